@@ -76,7 +76,7 @@ public final class Journal {
   /// A way into this journal for a partition loop, which owns it from then on. Callable on any
   /// loop.
   public JournalInlet inlet(Loop partitionLoop) {
-    JournalInlet inlet = new JournalInlet(this, disk, partitionLoop);
+    JournalInlet inlet = new JournalInlet(new Inbox(), settings, disk, partitionLoop);
     loop.post(() -> queue.open(inlet));
     return inlet;
   }
@@ -105,49 +105,6 @@ public final class Journal {
           write();
           stopIfIdle();
         });
-  }
-
-  JournalSettings settings() {
-    return settings;
-  }
-
-  /// Takes what an inlet gathered in a turn of its loop.
-  void handOver(JournalInlet inlet, List<JournalEntry> entries) {
-    onLoop(
-        () -> {
-          queue.add(inlet, entries);
-          dueWrite();
-        });
-  }
-
-  void mark(Loop owner, Outcome<Long> outcome) {
-    onLoop(
-        () -> {
-          queue.mark(owner, outcome);
-          dueWrite();
-        });
-  }
-
-  /// Runs what comes from an inlet, in the order in which it comes: at once if the inlet is on this
-  /// loop.
-  private void onLoop(Runnable message) {
-    if (loop.current()) {
-      message.run();
-    } else {
-      loop.post(message);
-    }
-  }
-
-  void filesSynced() {
-    loop.post(this::inletSynced);
-  }
-
-  void abandoned(IOException cause) {
-    loop.post(() -> fail("the directory failed", cause));
-  }
-
-  void syncFailed(IOException cause) {
-    loop.post(() -> fail("a partition's file can't be synced", cause));
   }
 
   private void dueWrite() {
@@ -380,6 +337,52 @@ public final class Journal {
 
   private static <T> void fail(Loop owner, Outcome<T> outcome, IOException cause) {
     owner.post(() -> outcome.failed(cause));
+  }
+
+  /// Brings the messages of inlets to the journal's loop.
+  private final class Inbox implements JournalInlet.Receiver {
+    @Override
+    public void handOver(JournalInlet inlet, List<JournalEntry> entries) {
+      onLoop(
+          () -> {
+            queue.add(inlet, entries);
+            dueWrite();
+          });
+    }
+
+    @Override
+    public void mark(Loop owner, Outcome<Long> outcome) {
+      onLoop(
+          () -> {
+            queue.mark(owner, outcome);
+            dueWrite();
+          });
+    }
+
+    /// Runs what comes from an inlet, in the order in which it comes: at once if the inlet is on
+    /// this loop.
+    private void onLoop(Runnable message) {
+      if (loop.current()) {
+        message.run();
+      } else {
+        loop.post(message);
+      }
+    }
+
+    @Override
+    public void filesSynced() {
+      loop.post(Journal.this::inletSynced);
+    }
+
+    @Override
+    public void abandoned(IOException cause) {
+      loop.post(() -> fail("the directory failed", cause));
+    }
+
+    @Override
+    public void syncFailed(IOException cause) {
+      loop.post(() -> fail("a partition's file can't be synced", cause));
+    }
   }
 
   /// Files are being synced so that the tail may move.

@@ -27,11 +27,16 @@ public final class JournalInlet {
   /// Which part of the smallest ring a file may have before it is synced.
   private static final int PIECES = 16;
 
-  private final Journal journal;
+  private final Receiver journal;
+  private final int entryBytesMax;
   private final Disk disk;
   private final Loop loop;
   private final ArrayDeque<JournalEntry> outstanding = new ArrayDeque<>();
   private final Map<DiskFile, Unsynced> unsynced = new LinkedHashMap<>();
+
+  /// Files with a whole piece to sync, in the order in which they got it.
+  private final LinkedHashSet<Unsynced> due = new LinkedHashSet<>();
+
   private final long pieceBytes;
   private List<JournalEntry> gathered = new ArrayList<>();
   private @Nullable Unsynced last;
@@ -39,17 +44,34 @@ public final class JournalInlet {
   private @Nullable Syncing syncing;
   private @Nullable IOException failure;
 
-  JournalInlet(Journal journal, Disk disk, Loop loop) {
+  JournalInlet(Receiver journal, JournalSettings settings, Disk disk, Loop loop) {
     this.journal = journal;
     this.disk = disk;
     this.loop = loop;
-    this.pieceBytes = journal.settings().ringBytesMin() / PIECES;
+    this.entryBytesMax = settings.entryBytesMax();
+    this.pieceBytes = settings.ringBytesMin() / PIECES;
+  }
+
+  /// The messages that an inlet sends. Callable on any loop.
+  interface Receiver {
+    /// Takes what an inlet gathered in a turn of its loop.
+    void handOver(JournalInlet inlet, List<JournalEntry> entries);
+
+    /// See [JournalInlet#mark].
+    void mark(Loop owner, Outcome<Long> outcome);
+
+    /// The answer to [JournalInlet#syncFiles].
+    void filesSynced();
+
+    void abandoned(IOException cause);
+
+    void syncFailed(IOException cause);
   }
 
   /// Whether a batch of that size belongs into the journal; a larger one is written and synced by
   /// its log.
   public boolean takes(int bytes) {
-    return bytes <= journal.settings().entryBytesMax();
+    return bytes <= entryBytesMax;
   }
 
   /// Hands over batches that were written to their file.
@@ -78,8 +100,11 @@ public final class JournalInlet {
       last = pieces;
     }
     pieces.bytes += bytes;
-    if (pieces.bytes >= pieceBytes && !syncingPiece) {
-      syncPiece(pieces);
+    if (pieces.bytes >= pieceBytes) {
+      due.add(pieces);
+      if (!syncingPiece) {
+        syncPiece(due.removeFirst());
+      }
     }
   }
 
@@ -110,7 +135,7 @@ public final class JournalInlet {
   /// be called before it is closed.
   public void forget(DiskFile file) {
     loop.requireCurrent();
-    unsynced.remove(file);
+    due.remove(unsynced.remove(file));
     if (last != null && last.file == file) {
       last = null;
     }
@@ -147,6 +172,7 @@ public final class JournalInlet {
     failure = cause;
     gathered.clear();
     unsynced.clear();
+    due.clear();
     syncing = null;
     while (!outstanding.isEmpty()) {
       outstanding.remove().failed(cause);
@@ -158,6 +184,7 @@ public final class JournalInlet {
     if (failure == null) {
       Syncing all = new Syncing(new LinkedHashSet<>(unsynced.keySet()));
       unsynced.clear();
+      due.clear();
       last = null;
       syncing = all;
       advance(all);
