@@ -73,7 +73,7 @@ final class Leader {
       return;
     }
     if (request.lastFetchedEpoch() >= 0) {
-      EpochEnd end = endOf(request.lastFetchedEpoch());
+      EpochEndAnswer end = endOf(request.lastFetchedEpoch());
       if (end.epoch() < 0) {
         // Whoever has records of an epoch that this log never had can't tell where they part.
         answer.accept(outOfRange());
@@ -165,26 +165,26 @@ final class Leader {
   }
 
   /// Where an epoch ended.
-  EpochEnd epochEnd(int currentLeaderEpoch, int epoch) {
+  EpochEndAnswer epochEnd(int currentLeaderEpoch, int epoch) {
     ErrorCode error = checkEpoch(currentLeaderEpoch);
-    return error == ErrorCode.NONE ? endOf(epoch) : EpochEnd.refused(error);
+    return error == ErrorCode.NONE ? endOf(epoch) : EpochEndAnswer.refused(error);
   }
 
   /// The leader's own epoch ends at the end of the log, even if nothing was written in it yet.
-  private EpochEnd endOf(int epoch) {
+  private EpochEndAnswer endOf(int epoch) {
     if (epoch == leaderEpoch()) {
-      return new EpochEnd(ErrorCode.NONE, epoch, log.endOffset());
+      return new EpochEndAnswer(ErrorCode.NONE, epoch, log.endOffset());
     }
     EpochHistory history = log.epochs();
     if (epoch > history.latest()
         && epoch < leaderEpoch()
         && history.latest() != EpochHistory.NONE) {
-      return new EpochEnd(ErrorCode.NONE, history.latest(), log.endOffset());
+      return new EpochEndAnswer(ErrorCode.NONE, history.latest(), log.endOffset());
     }
     EpochHistory.EpochEnd end = history.endOf(epoch, log.endOffset());
     return end == null
-        ? new EpochEnd(ErrorCode.NONE, -1, -1)
-        : new EpochEnd(ErrorCode.NONE, end.epoch(), end.endOffset());
+        ? new EpochEndAnswer(ErrorCode.NONE, -1, -1)
+        : new EpochEndAnswer(ErrorCode.NONE, end.epoch(), end.endOffset());
   }
 
   /// The producers that the log remembers.

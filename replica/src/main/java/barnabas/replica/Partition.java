@@ -195,13 +195,13 @@ public final class Partition {
   }
 
   /// Where an epoch ended (KIP-320).
-  public void epochEnd(int currentLeaderEpoch, int epoch, Consumer<EpochEnd> answer) {
+  public void epochEnd(int currentLeaderEpoch, int epoch, Consumer<EpochEndAnswer> answer) {
     switch (role()) {
       case Role.Leading(Leader leader) -> answer.accept(leader.epochEnd(currentLeaderEpoch, epoch));
       case Role.NotLeading other ->
           other.defer(
               () -> epochEnd(currentLeaderEpoch, epoch, answer),
-              refusal -> answer.accept(EpochEnd.refused(refusal.code())));
+              refusal -> answer.accept(EpochEndAnswer.refused(refusal.code())));
     }
   }
 

@@ -40,7 +40,7 @@ public record ReadAnswer(
     return new ReadAnswer(ErrorCode.NONE, highWatermark, logStartOffset, NOTHING, -1, -1, -1);
   }
 
-  static ReadAnswer diverging(long highWatermark, long logStartOffset, EpochEnd end) {
+  static ReadAnswer diverging(long highWatermark, long logStartOffset, EpochEndAnswer end) {
     return new ReadAnswer(
         ErrorCode.NONE, highWatermark, logStartOffset, NOTHING, -1, end.epoch(), end.offset());
   }

@@ -2,7 +2,7 @@ package barnabas.broker.api;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.Topic;
-import barnabas.replica.EpochEnd;
+import barnabas.replica.EpochEndAnswer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetForLeaderEpochRequest;
 import barnabas.wire.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
@@ -32,11 +32,11 @@ final class OffsetForLeaderEpochHandler implements Handler {
   public void handle(RequestContext context) {
     OffsetForLeaderEpochRequest request =
         OffsetForLeaderEpochRequest.read(context.body(), context.version());
-    PartitionCalls<EpochEnd> calls =
+    PartitionCalls<EpochEndAnswer> calls =
         new PartitionCalls<>(
             parts.shard(),
             context,
-            error -> new EpochEnd(error, -1, -1),
+            error -> new EpochEndAnswer(error, -1, -1),
             answers -> context.answer(response(request, answers)));
     for (OffsetForLeaderTopic topic : request.topics()) {
       Topic known = parts.shard().image().topic(topic.topic());
@@ -55,17 +55,17 @@ final class OffsetForLeaderEpochHandler implements Handler {
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
     return response(
         OffsetForLeaderEpochRequest.read(body, version),
-        PartitionCalls.forAll(new EpochEnd(error, -1, -1)));
+        PartitionCalls.forAll(new EpochEndAnswer(error, -1, -1)));
   }
 
   private static OffsetForLeaderEpochResponse response(
-      OffsetForLeaderEpochRequest request, List<EpochEnd> answers) {
-    Iterator<EpochEnd> next = answers.iterator();
+      OffsetForLeaderEpochRequest request, List<EpochEndAnswer> answers) {
+    Iterator<EpochEndAnswer> next = answers.iterator();
     List<OffsetForLeaderTopicResult> topics = new ArrayList<>();
     for (OffsetForLeaderTopic topic : request.topics()) {
       List<EpochEndOffset> partitions = new ArrayList<>();
       for (OffsetForLeaderPartition partition : topic.partitions()) {
-        EpochEnd end = next.next();
+        EpochEndAnswer end = next.next();
         partitions.add(
             new EpochEndOffset(
                 end.error().code(), partition.partition(), end.epoch(), end.offset(), List.of()));

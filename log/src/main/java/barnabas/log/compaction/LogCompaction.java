@@ -76,6 +76,7 @@ public final class LogCompaction {
 
   /// What there is reason to compact now; null if nothing, or if that must be found out first.
   public @Nullable Scope reason() {
+    environment.loop().requireCurrent();
     Compaction settings = log.settings().compaction();
     boolean able =
         settings.enabled()
@@ -221,6 +222,7 @@ public final class LogCompaction {
 
   /// Ends a pass that is under way as soon as it can.
   public void stop() {
+    environment.loop().requireCurrent();
     if (underWay != null) {
       underWay.stop();
     }

@@ -153,7 +153,7 @@ public final class LogDirectory {
     owner.post(
         () -> {
           LogShelf shelf =
-              new LogShelf(this, owner, disk, inlet, new Jitter(seed), meter, settings);
+              new LogShelf(new Inbox(), owner, disk, inlet, new Jitter(seed), meter, settings);
           loop.post(() -> keep(shelf));
           made.accept(shelf);
         });
@@ -300,73 +300,6 @@ public final class LogDirectory {
     }
   }
 
-  /// Gives a recovered log to the shelf that will own it. Callable on any loop.
-  void take(LogId log, LogShelf shelf, Outcome<RecoveredLog> outcome) {
-    loop.post(
-        () -> {
-          RecoveredLog taken = recovered.remove(log);
-          shelf
-              .loop()
-              .post(
-                  () -> {
-                    if (taken != null) {
-                      outcome.done(taken);
-                    } else {
-                      outcome.failed(new IOException("there is no log " + log));
-                    }
-                  });
-        });
-  }
-
-  /// Takes the entry of a new log. Callable on any loop.
-  void captured(LogId log, Checkpoint.Entry entry) {
-    loop.post(
-        () -> {
-          checkpoint.put(log, entry);
-          changed = true;
-        });
-  }
-
-  /// Forgets a deleted log. Callable on any loop.
-  void forget(LogId log) {
-    loop.post(
-        () -> {
-          recovered.remove(log);
-          checkpoint.remove(log);
-          changed = true;
-        });
-  }
-
-  /// Asks for a checkpoint before its time. Callable on any loop.
-  void checkpointSoon() {
-    loop.post(
-        () -> {
-          if (!checkpointing && failure == null && !stopped) {
-            checkpoint(() -> {});
-          }
-        });
-  }
-
-  /// Has the compactor look soon, at what a new checkpoint says. Callable on any loop.
-  void compactSoon() {
-    loop.post(
-        () -> {
-          if (failure == null && !stopped) {
-            checkpoint(compactor::lookSoon);
-          }
-        });
-  }
-
-  /// Has the compactor look soon. Callable on any loop.
-  void lookSoon() {
-    loop.post(compactor::lookSoon);
-  }
-
-  /// Takes the directory offline. Callable on any loop.
-  void failed(IOException cause) {
-    loop.post(() -> offline(cause));
-  }
-
   private void offline(IOException cause) {
     if (failure == null) {
       failure = cause;
@@ -378,6 +311,74 @@ public final class LogDirectory {
 
   private static void tell(LogShelf shelf, IOException cause) {
     shelf.loop().post(() -> shelf.offline(cause));
+  }
+
+  /// Brings the messages of shelves to the directory's loop.
+  private final class Inbox implements ShelfListener {
+    @Override
+    public void take(LogId log, Loop owner, Outcome<RecoveredLog> outcome) {
+      loop.post(
+          () -> {
+            RecoveredLog taken = recovered.remove(log);
+            owner.post(
+                () -> {
+                  if (taken != null) {
+                    outcome.done(taken);
+                  } else {
+                    outcome.failed(new IOException("there is no log " + log));
+                  }
+                });
+          });
+    }
+
+    @Override
+    public void created(LogId log, Checkpoint.Entry entry) {
+      loop.post(
+          () -> {
+            checkpoint.put(log, entry);
+            changed = true;
+          });
+    }
+
+    @Override
+    public void forget(LogId log) {
+      loop.post(
+          () -> {
+            recovered.remove(log);
+            checkpoint.remove(log);
+            changed = true;
+          });
+    }
+
+    @Override
+    public void checkpointSoon() {
+      loop.post(
+          () -> {
+            if (!checkpointing && failure == null && !stopped) {
+              checkpoint(() -> {});
+            }
+          });
+    }
+
+    @Override
+    public void compactSoon() {
+      loop.post(
+          () -> {
+            if (failure == null && !stopped) {
+              checkpoint(compactor::lookSoon);
+            }
+          });
+    }
+
+    @Override
+    public void lookSoon() {
+      loop.post(compactor::lookSoon);
+    }
+
+    @Override
+    public void failed(IOException cause) {
+      loop.post(() -> offline(cause));
+    }
   }
 
   /// Chance for one loop, so that loops don't share a source. Owned by that loop.

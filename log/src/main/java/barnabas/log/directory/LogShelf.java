@@ -52,7 +52,7 @@ public final class LogShelf {
 
   private static final int CHECKPOINT_BYTES_TIMES_MAX = 8;
 
-  private final LogDirectory directory;
+  private final ShelfListener directory;
   private final LogEnvironment environment;
   private final LogDirectorySettings settings;
 
@@ -66,7 +66,7 @@ public final class LogShelf {
   private @Nullable LogCompaction compacting;
 
   LogShelf(
-      LogDirectory directory,
+      ShelfListener directory,
       Loop loop,
       Disk disk,
       JournalInlet journal,
@@ -94,7 +94,7 @@ public final class LogShelf {
     loop().requireCurrent();
     directory.take(
         log,
-        this,
+        loop(),
         Outcome.of(recovered -> add(recovered, settings, listener, outcome), outcome::failed));
   }
 
@@ -112,7 +112,7 @@ public final class LogShelf {
                         folder -> created(folder, log, floor),
                         Outcome.of(
                             recovered -> {
-                              directory.captured(log, recovered.checkpoint());
+                              directory.created(log, recovered.checkpoint());
                               add(recovered, settings, listener, outcome);
                             },
                             outcome::failed)),
