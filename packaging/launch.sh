@@ -9,8 +9,9 @@ letter=ü
 
 common_flags=(-XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+# The C library keeps what the JVM's compiler has freed, unless it is told to trim.
 broker_flags=("${common_flags[@]}" -Xms48m -Xmx128m -XX:MaxDirectMemorySize=512m
-  -XX:+ExitOnOutOfMemoryError -Djdk.nio.maxCachedBufferSize=262144)
+  -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
 
 # Jars in the order of their bytes, whatever the locale: the start-up cache is good for one order only.
 class_path() {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -157,8 +158,9 @@ record Options(
 
   private static List<Row> named(String text) {
     List<String> parts = List.of(text.split("\\|"));
-    List<Row> chosen =
-        Row.all().stream().filter(row -> parts.stream().anyMatch(row.name()::contains)).toList();
+    Predicate<Row> named = row -> parts.stream().anyMatch(row.name()::contains);
+    List<Row> among = Row.all().stream().anyMatch(named) ? Row.all() : Curve.rows();
+    List<Row> chosen = among.stream().filter(named).toList();
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException("no row's name contains \"" + text + "\"");
     }
