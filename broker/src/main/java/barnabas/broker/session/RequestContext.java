@@ -132,6 +132,23 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return "ANONYMOUS";
   }
 
+  /// Whether the client may do this. Every handler asks, on the connection's loop, before it acts
+  /// or tells whether the resource exists.
+  public boolean allows(Operation operation, Resource resource) {
+    return Authorizer.ALLOW_ALL.allows(this, operation, resource);
+  }
+
+  /// Refuses the whole request unless the client may do this.
+  ///
+  /// @return whether it is refused, and thereby answered
+  public boolean refusedWithout(Operation operation, Resource resource) {
+    if (allows(operation, resource)) {
+      return false;
+    }
+    session.desk().requests().refuse(this, resource.denied(), Resource.DENIED);
+    return true;
+  }
+
   /// How many bytes the client may read at once.
   ///
   /// @param wantedBytes what it may read without quotas
