@@ -31,6 +31,9 @@ final class Append extends Durable implements JournalEntry {
   /// Whether it is made durable later, with others.
   boolean relaxed;
 
+  /// Whether it has records or a marker of a transaction.
+  boolean transactional;
+
   Append(
       AppendQueue queue,
       Segment segment,

@@ -2,6 +2,7 @@ package barnabas.log;
 
 import barnabas.log.file.LogId;
 import barnabas.log.journal.JournalInlet;
+import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// and is made durable at the same time; it is synced when both are done. A relaxed log syncs its
 /// files after so many records or so long. Tells the log's listener how far records are safe. Owned
 /// by the log's loop.
+///
+/// What belongs to a transaction is safe only once it is synced, in a relaxed log too: its
+/// coordinator and other partitions go on from it, and would not lose their part with it.
 final class AppendQueue {
 
   private final LogState state;
@@ -35,6 +39,9 @@ final class AppendQueue {
 
   private final ArrayDeque<Append> writing = new ArrayDeque<>();
   private final ArrayDeque<Durable> syncing = new ArrayDeque<>();
+
+  /// Appends of transactions that are not synced yet.
+  private final ArrayDeque<Append> transactional = new ArrayDeque<>(0);
 
   /// Segments with bytes that nothing makes durable yet.
   private final LinkedHashSet<Segment> unsynced = new LinkedHashSet<>();
@@ -79,7 +86,7 @@ final class AppendQueue {
   /// Takes notice of changed settings; going from relaxed to synced syncs first.
   void settingsChanged(LogSettings before) {
     if (!state.settings().synced()) {
-      safe(offsets.written());
+      safe(safeEnd());
     } else if (!before.synced()) {
       syncUnsynced();
     }
@@ -96,14 +103,28 @@ final class AppendQueue {
       Append append = waiting.removeFirst();
       for (var batch : RecordBatches.in(append.bytes)) {
         append.segment.blocks().add(batch);
+        append.transactional |= isOfTransaction(batch);
       }
       start(append);
     }
   }
 
+  private static boolean isOfTransaction(BatchHeader batch) {
+    return batch.isTransactional();
+  }
+
+  /// Whether there are appends for which no sync was begun. What follows them can't be made durable
+  /// alone.
+  private boolean followsRelaxed() {
+    return !unsynced.isEmpty() || (!writing.isEmpty() && writing.getLast().relaxed);
+  }
+
   private void start(Append append) {
     append.begin();
-    append.relaxed = !state.settings().synced();
+    append.relaxed = !(state.settings().synced() || append.transactional) || followsRelaxed();
+    if (append.transactional) {
+      transactional.addLast(append);
+    }
     writing.addLast(append);
     underWay++;
     if (!append.relaxed) {
@@ -199,6 +220,7 @@ final class AppendQueue {
     unsynced.clear();
     unsyncedRecords = 0;
     syncing.clear();
+    transactional.clear();
     safe(offsets.synced());
   }
 
@@ -255,9 +277,6 @@ final class AppendQueue {
       }
     }
     listener.written();
-    if (!state.settings().synced()) {
-      safe(offsets.written());
-    }
     advanceSynced();
   }
 
@@ -265,7 +284,7 @@ final class AppendQueue {
     LogSettings settings = state.settings();
     unsynced.add(append.segment);
     unsyncedRecords += append.recordCount;
-    if (unsyncedRecords >= settings.flushMessages()) {
+    if (append.transactional || unsyncedRecords >= settings.flushMessages()) {
       syncUnsynced();
     } else if (flush == null && settings.flushMs() < Long.MAX_VALUE) {
       flush = loop.after(settings.flushMs(), this::syncUnsynced);
@@ -287,12 +306,24 @@ final class AppendQueue {
       offsets.synced(next.endOffset);
       journaled = next instanceof Append append && append.journaled;
     }
+    while (!transactional.isEmpty() && transactional.getFirst().endOffset <= offsets.synced()) {
+      transactional.removeFirst();
+    }
     if (!state.isClosed()) {
       if (!journaled) {
         environment.noteSoon(this);
       }
-      safe(offsets.synced());
+      safe(safeEnd());
     }
+  }
+
+  private long safeEnd() {
+    if (state.settings().synced()) {
+      return offsets.synced();
+    }
+    return transactional.isEmpty()
+        ? offsets.written()
+        : Math.min(offsets.written(), transactional.getFirst().baseOffset);
   }
 
   private void safe(long end) {

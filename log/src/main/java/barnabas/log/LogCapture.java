@@ -8,6 +8,7 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
+import barnabas.log.producer.AbortedIndex;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
@@ -29,6 +30,7 @@ record LogCapture(
     ByteBuffer blockEntries,
     List<EpochHistory.Entry> epochs,
     ByteBuffer producers,
+    AbortedIndex aborted,
     long keepFrom) {
 
   static LogCapture of(
@@ -49,6 +51,7 @@ record LogCapture(
         BlockFile.unstored(log.id(), active.baseOffset(), table),
         epochs.equals(storedEpochs) ? List.of() : epochs,
         ProducerSnapshot.of(end, log.producers()),
+        log.producers().ended().aborted(),
         before.point().offset());
   }
 
@@ -58,12 +61,13 @@ record LogCapture(
     long base = entry.point().segmentBase();
     boolean stored =
         LogTasks.storeBlocks(folder, log, base, storedBlocks, blockEntries)
+            && aborted.store(folder, log)
             && LogTasks.storeState(
                 folder,
                 log,
                 new EpochFile.Content(entry.generation(), entry.point().offset(), epochs),
                 producers);
-    LogTasks.deleteSnapshotsBefore(folder, log, keepFrom);
+    LogTasks.deleteOldState(folder, log, keepFrom, aborted.files());
     return stored;
   }
 }

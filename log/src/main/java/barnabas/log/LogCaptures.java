@@ -127,6 +127,7 @@ public final class LogCaptures {
       if (stored) {
         pending.table.stored(pending.blocks);
         checkpointed = pending.capture.entry();
+        state.producers().ended().storedBefore(checkpointed.point().offset());
         LOG.debug("log {}: checkpointed up to {}", state.id(), checkpointed.point().offset());
         if (!pending.capture.epochs().isEmpty()) {
           storedEpochs = pending.capture.epochs();
@@ -142,6 +143,15 @@ public final class LogCaptures {
     capturing = null;
     if (pending != null) {
       pending.captured.done(checkpointed);
+    }
+  }
+
+  /// Has the log, and each snapshot that is written from now on, forget the aborted transactions
+  /// that end before an offset.
+  public void forgetAbortedBefore(long offset) {
+    boolean changed = state.producers().ended().forgetAbortedBefore(offset);
+    if (changed && capturing != null && !capturing.started) {
+      abandon();
     }
   }
 

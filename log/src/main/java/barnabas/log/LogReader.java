@@ -2,6 +2,7 @@ package barnabas.log;
 
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.Damage;
+import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
@@ -27,6 +28,7 @@ final class LogReader {
   private final LogState state;
   private final Segments segments;
   private final LogEnvironment environment;
+  private boolean indexDamageTold;
 
   LogReader(LogState state, Segments segments, LogEnvironment environment) {
     this.state = state;
@@ -136,7 +138,16 @@ final class LogReader {
     LOG.error("{}: {}", state.name(), damage);
   }
 
-  private ReadResult damaged(Damage damage) {
+  /// What is read where the aborted transactions can't be found out.
+  ReadResult withoutIndex(IOException cause) {
+    if (cause instanceof AbortedPageDamaged && !indexDamageTold) {
+      indexDamageTold = true;
+      LOG.error("{}: read_committed is refused: {}", state.name(), cause.getMessage());
+    }
+    return refused(cause);
+  }
+
+  ReadResult damaged(Damage damage) {
     return new ReadResult.Refused(
         new Refusal(ErrorCode.CORRUPT_MESSAGE, state.name() + ": " + damage));
   }

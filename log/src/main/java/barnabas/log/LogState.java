@@ -93,6 +93,11 @@ final class LogState {
     return producers;
   }
 
+  /// See [PartitionLog#lastStableOffset].
+  long lastStableOffset(long highWatermark) {
+    return Math.max(offsets.start(), producers.stableOffset(highWatermark));
+  }
+
   List<Damage> damages() {
     return damages;
   }
@@ -137,8 +142,9 @@ final class LogState {
     }
     facts = recovered.facts();
     epochs = recovered.epochs();
+    recovered.producers().usedAt(nowNanos);
+    recovered.producers().keepAges(producers);
     producers = recovered.producers();
-    producers.usedAt(nowNanos);
     damages = recovered.damages();
     offsets.cut(facts.startOffset(), recovered.endOffset());
   }

@@ -33,6 +33,7 @@ final class LogSweep {
   private boolean learning;
   private boolean warnedOfFuture;
   private long committedOffset;
+  private long stableOffset;
 
   LogSweep(
       LogState state,
@@ -52,14 +53,15 @@ final class LogSweep {
     this.nextLookNanos = environment.firstLookNanos();
   }
 
-  /// Up to where records were committed the last time.
-  long committedOffset() {
-    return committedOffset;
+  /// Up to where records were committed and their transactions decided the last time.
+  long stableOffset() {
+    return stableOffset;
   }
 
   /// @param highWatermark records at or behind it stay
   void run(long highWatermark) {
     committedOffset = Math.min(highWatermark, state.offsets().safe());
+    stableOffset = state.producers().stableOffset(committedOffset);
     state.producers().expire(environment.loop().nanos(), state.settings().producerExpirationMs());
     if (environment.loop().nanos() - nextLookNanos >= 0) {
       retain();

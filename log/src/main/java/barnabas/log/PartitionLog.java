@@ -6,6 +6,7 @@ import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentTimes;
+import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.record.RecordBatch;
@@ -16,6 +17,7 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// What the log is lies in a [LogState] and in [Segments]; each activity of the log is a class that
 /// works on these. The log makes them all, and hands calls on.
 public final class PartitionLog {
+
+  /// With so many pages of aborted transactions in memory, a checkpoint is asked for.
+  private static final int UNSTORED_PAGES_MAX = 8;
 
   private final LogEnvironment environment;
   private final LogState state;
@@ -95,6 +100,12 @@ public final class PartitionLog {
   /// log, in the page cache. Goes back only with a truncation.
   public long safeOffset() {
     return offsets.safe();
+  }
+
+  /// The offset before which every transaction has a marker below the high watermark; never before
+  /// the log's start.
+  public long lastStableOffset(long highWatermark) {
+    return state.lastStableOffset(highWatermark);
   }
 
   /// The leader epochs that wrote it. Read only.
@@ -208,9 +219,16 @@ public final class PartitionLog {
     int before = producers.count();
     for (RecordBatch batch : RecordBatches.in(batches)) {
       state.epochs().wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
-      producers.apply(batch, nowNanos);
+      if (batch.isControl()) {
+        producers.applyControl(batch, nowNanos);
+      } else {
+        producers.apply(batch, nowNanos);
+      }
     }
     environment.directory().producersCame(producers.count() - before);
+    if (producers.ended().aborted().unstoredPages() >= UNSTORED_PAGES_MAX) {
+      environment.directory().checkpointSoon();
+    }
   }
 
   /// Reads whole batches from the one that holds `offset` on.
@@ -239,6 +257,18 @@ public final class PartitionLog {
         reader.read(new ReadPlan.Wanted(offset, maxBytes, limit, firstWhole), result);
       }
     }
+  }
+
+  /// Reads as [#read] does with a whole first batch, up to the last stable offset.
+  ///
+  /// @param result also gets the aborted transactions that reach into what was read
+  public void readStable(
+      long offset,
+      int maxBytes,
+      long highWatermark,
+      BiConsumer<ReadResult, List<AbortedTransaction>> result) {
+    new StableRead(this, environment, reader, offset, maxBytes, result)
+        .run(lastStableOffset(highWatermark));
   }
 
   /// Finds the first record at or behind the log's start whose timestamp is `timestampMs` or later.
@@ -377,9 +407,9 @@ public final class PartitionLog {
     return segments;
   }
 
-  /// Up to where records were committed when it was last swept.
-  public long committedOffset() {
-    return sweep.committedOffset();
+  /// Up to where records were committed and their transactions decided when it was last swept.
+  public long sweptStableOffset() {
+    return sweep.stableOffset();
   }
 
   /// Says durably that segments which begin before an offset may be written anew, see

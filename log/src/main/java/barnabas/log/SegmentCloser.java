@@ -56,6 +56,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
       bases.add(old.baseOffset());
     }
     if (!bases.isEmpty()) {
+      state.producers().ended().forgetAbortedBefore(segments.first().baseOffset());
       LOG.debug("log {}: starts at {}; segments {} are deleted", state.id(), start, bases);
       environment
           .disk()

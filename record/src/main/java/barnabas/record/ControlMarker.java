@@ -1,6 +1,7 @@
 package barnabas.record;
 
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.Optional;
 
 /// The end of a transaction on a partition: the one record of a control batch (KIP-98).
@@ -27,6 +28,14 @@ public record ControlMarker(boolean committed, int coordinatorEpoch) {
         .control()
         .append(timestampMs, key, value)
         .build();
+  }
+
+  /// The marker in a control batch; empty if it has no record, or one of another kind.
+  ///
+  /// @throws MalformedBatchException if the record is cut short
+  public static Optional<ControlMarker> in(RecordBatch batch) {
+    Iterator<Record> records = batch.records(batch.sizeInBytes()).iterator();
+    return records.hasNext() ? of(records.next()) : Optional.empty();
   }
 
   /// The marker that a record of a control batch is; empty for control records of other kinds.

@@ -6,6 +6,8 @@ import barnabas.record.RecordReader;
 import barnabas.record.RecordSource;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 /// What compaction makes of a batch: itself, another one, or nothing. Used inside a task.
 ///
@@ -15,8 +17,11 @@ import java.util.Arrays;
 /// - A record without a key goes.
 /// - A batch without records stays if the log remembers it of its producer, so that sequence
 ///   numbers can be told from the log alone.
-/// - Control batches stay. Records of transactions stay unless a record outside of any supersedes
-///   them: who was aborted is not known here.
+/// - Aborted records go; committed ones are like any others.
+/// - A marker is like a tombstone once no record of its transaction is left, but the last one of a
+///   producer that the log remembers stays, so that its epochs can be told from the log alone.
+///
+/// Batches are shown in their order, from the log's first one on.
 final class BatchCompaction {
 
   private final Superseded keys;
@@ -24,6 +29,11 @@ final class BatchCompaction {
   private final long nowMs;
   private final long horizonMs;
   private final long[] remembered;
+  private final long compactedTo;
+
+  /// The producers of which records of a transaction have stayed since their last marker.
+  private final Set<Long> awaitingMarker = new HashSet<>();
+
   private long recordsSeen;
   private long recordsKept;
   private long tombstonesGoMs = Long.MAX_VALUE;
@@ -32,7 +42,10 @@ final class BatchCompaction {
   /// @param nowMs the time by which tombstones go
   /// @param deleteRetentionMs how long others stay from now on
   /// @param remembered base offsets of batches that the log remembers of producers, ascending
-  BatchCompaction(Superseded keys, long nowMs, long deleteRetentionMs, long[] remembered) {
+  /// @param compactedTo no aborted transaction that ends before it is told to consumers any more
+  BatchCompaction(
+      Superseded keys, long nowMs, long deleteRetentionMs, long[] remembered, long compactedTo) {
+    this.compactedTo = compactedTo;
     this.keys = keys;
     this.mappedTo = keys.mappedTo();
     this.nowMs = nowMs;
@@ -47,25 +60,36 @@ final class BatchCompaction {
   }
 
   /// @param bytes those of the batch, which must be there until what is left of it was written
-  Remains of(BatchHeader batch, RecordSource bytes) {
+  /// @param aborted whether its transaction was
+  Remains of(BatchHeader batch, RecordSource bytes, boolean aborted) {
     recordsSeen += batch.recordCount();
-    Remains left = left(batch, bytes);
-    recordsKept +=
+    Remains left = left(batch, bytes, aborted);
+    int kept =
         switch (left) {
           case Remains.Whole.STAYS -> batch.recordCount();
           case Remains.Whole.GOES -> 0;
           case Remains.Part part -> part.filter().kept();
         };
+    recordsKept += kept;
+    if (kept > 0 && batch.isTransactional() && !batch.isControl()) {
+      awaitingMarker.add(batch.producerId());
+    }
     return left;
   }
 
-  private Remains left(BatchHeader batch, RecordSource bytes) {
+  private Remains left(BatchHeader batch, RecordSource bytes, boolean aborted) {
     boolean isRemembered = Arrays.binarySearch(remembered, batch.baseOffset()) >= 0;
-    if (batch.baseOffset() >= mappedTo || batch.isControl()) {
+    if (batch.baseOffset() >= mappedTo) {
       return Remains.Whole.STAYS;
+    }
+    if (batch.isControl()) {
+      return endsRecords(batch) || isRemembered ? Remains.Whole.STAYS : spentMarker(batch, bytes);
     }
     if (batch.recordCount() == 0) {
       return isRemembered ? Remains.Whole.STAYS : Remains.Whole.GOES;
+    }
+    if (aborted) {
+      return isRemembered ? part(BatchFilter.of(batch, bytes, _ -> false)) : Remains.Whole.GOES;
     }
     boolean tombstonesGo =
         batch.hasDeleteHorizon() && batch.baseTimestamp() <= nowMs && isDecided(batch);
@@ -85,13 +109,32 @@ final class BatchCompaction {
     return filter.kept() == batch.recordCount() ? Remains.Whole.STAYS : part(filter);
   }
 
+  /// Whether records of a marker's transaction have stayed.
+  private boolean endsRecords(BatchHeader marker) {
+    return awaitingMarker.remove(marker.producerId());
+  }
+
+  /// A consumer that is told of an aborted transaction drops its producer's records until it meets
+  /// the marker. So a marker stays as long as the log may tell of it.
+  private Remains spentMarker(BatchHeader marker, RecordSource bytes) {
+    if (!marker.hasDeleteHorizon()) {
+      tombstonesGoMs = Math.min(tombstonesGoMs, horizonMs);
+      return new Remains.Part(BatchFilter.of(marker, bytes, _ -> true), horizonMs);
+    }
+    if (marker.baseTimestamp() <= nowMs && marker.baseOffset() < compactedTo) {
+      return Remains.Whole.GOES;
+    }
+    tombstonesGoMs = Math.min(tombstonesGoMs, marker.baseTimestamp());
+    return Remains.Whole.STAYS;
+  }
+
   private static Remains part(BatchFilter filter) {
     return new Remains.Part(filter, Remains.Part.NO_HORIZON);
   }
 
   /// Whether it is known of all its records that nothing older lives on once this pass is over.
   private boolean isDecided(BatchHeader batch) {
-    return batch.nextOffset() <= mappedTo && !batch.isTransactional();
+    return batch.nextOffset() <= mappedTo;
   }
 
   private boolean keeps(RecordReader record, boolean tombstonesGo) {

@@ -6,6 +6,8 @@ import barnabas.log.Segment;
 import barnabas.log.Segments;
 import barnabas.log.file.CompactedFile;
 import barnabas.log.file.SegmentSwap;
+import barnabas.log.producer.AbortedPageDamaged;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -34,6 +36,8 @@ public final class CompactionPass {
   private final LogCompaction.Scope scope;
   private final CompactorSettings settings;
   private final long[] remembered;
+  private final long compactedTo;
+  private final AbortedBatches aborted;
   private final Consumer<End> ended;
   private final int generation;
   private final long beganNanos;
@@ -50,6 +54,7 @@ public final class CompactionPass {
   private boolean stopping;
 
   /// @param remembered base offsets of the batches that the log remembers of producers, ascending
+  /// @param compactedTo how far earlier passes came
   CompactionPass(
       PartitionLog log,
       LogEnvironment environment,
@@ -57,6 +62,7 @@ public final class CompactionPass {
       LogCompaction.Scope scope,
       CompactorSettings settings,
       long[] remembered,
+      long compactedTo,
       Consumer<End> ended) {
     this.log = log;
     this.environment = environment;
@@ -64,6 +70,8 @@ public final class CompactionPass {
     this.scope = scope;
     this.settings = settings;
     this.remembered = remembered;
+    this.compactedTo = compactedTo;
+    this.aborted = new AbortedBatches(log.id(), log.producers().ended().aborted());
     this.ended = ended;
     this.generation = log.facts().generation();
     this.beganNanos = environment.loop().nanos();
@@ -71,7 +79,8 @@ public final class CompactionPass {
         new PacedTasks(log.id(), environment, settings, this::isVoid, this::giveUp, this::failed);
     this.held = new HeldSegments(segments);
     this.search =
-        new KeySearch(log.id(), segments, scope, settings, tasks, new Holding(), this::compact);
+        new KeySearch(
+            log.id(), segments, scope, settings, tasks, new Holding(), aborted, this::compact);
     this.copiedTo = segments.first().baseOffset();
   }
 
@@ -101,13 +110,22 @@ public final class CompactionPass {
         Outcome.of(
             freed -> {
               if (freed) {
-                search.start();
+                tasks.rested(this::prepareSnapshots);
               } else {
                 environment.directory().checkpointSoon();
                 end(End.Kind.GIVEN_UP);
               }
             },
             this::failed));
+  }
+
+  private void prepareSnapshots() {
+    tasks.inLogLane(
+        folder -> {
+          ProducerSnapshot.beforeCompaction(folder, log.id(), compactedTo, scope.to());
+          return true;
+        },
+        _ -> search.start());
   }
 
   /// Ends as soon as it can.
@@ -118,7 +136,8 @@ public final class CompactionPass {
   private void compact(Superseded found) {
     long deleteRetentionMs = log.settings().compaction().deleteRetentionMs();
     BatchCompaction made =
-        new BatchCompaction(found, environment.trustedWallMs(), deleteRetentionMs, remembered);
+        new BatchCompaction(
+            found, environment.trustedWallMs(), deleteRetentionMs, remembered, compactedTo);
     superseded = found;
     compaction = made;
     copyNext(made);
@@ -134,7 +153,7 @@ public final class CompactionPass {
     hold(
         group,
         sources -> {
-          SegmentCopy copy = new SegmentCopy(log.id(), sources, by);
+          SegmentCopy copy = new SegmentCopy(log.id(), sources, by, aborted);
           copying = copy;
           copy(group, copy, by);
         });
@@ -245,7 +264,10 @@ public final class CompactionPass {
           "{}: {}, so only as many keys are looked at as memory has room for",
           log.name(),
           OutOfRoom.words(cause));
-    } else if (cause instanceof SegmentDamaged) {
+    } else if (cause instanceof AbortedPageDamaged
+        && (isVoid() || !aborted.isPartOf(log.producers().ended().aborted()))) {
+      giveUp();
+    } else if (cause instanceof SegmentDamaged || cause instanceof AbortedPageDamaged) {
       LOG.warn("{} can't be compacted: {}", log.name(), cause.getMessage());
       giveUp(End.Kind.DAMAGED);
     } else if (OutOfRoom.causedBy(cause) || log.isClosed()) {

@@ -64,7 +64,8 @@ final class KeyParts {
   ///
   /// @param bytesMax about how many bytes to read
   /// @return whether the segment is over
-  boolean divide(Folder folder, BatchCursor cursor, int bytesMax) throws IOException {
+  boolean divide(Folder folder, BatchCursor cursor, AbortedBatches aborted, int bytesMax)
+      throws IOException {
     DiskFile file = entries == null ? nameless(folder, "keys") : entries;
     entries = file;
     int until = (int) Math.min((long) cursor.position() + bytesMax, Integer.MAX_VALUE);
@@ -74,7 +75,9 @@ final class KeyParts {
         return true;
       }
       try {
-        add(file, batch, cursor::recordBytes);
+        if (KeyScan.hasKeys(batch) && !aborted.has(folder, batch)) {
+          add(file, batch, cursor::recordBytes);
+        }
       } catch (MalformedBatchException | UnusableCodecException unreadable) {
         throw cursor.unreadable(unreadable);
       }
@@ -84,17 +87,14 @@ final class KeyParts {
   }
 
   private void add(DiskFile file, BatchHeader batch, RecordSource bytes) throws IOException {
-    if (batch.recordCount() == 0 || batch.isControl()) {
-      return;
-    }
-    int supersedes = KeyScan.supersedes(batch) ? 1 : 0;
+
     try (RecordReader record = RecordReader.of(batch, bytes.open())) {
       while (record.next()) {
         if (record.hasKey()) {
           hash.take(record);
           Part part = parts[(int) (hash.high() >>> shift)];
           part.buffer.putLong(hash.high()).putLong(hash.low());
-          part.buffer.putLong(record.offset() << 1 | supersedes);
+          part.buffer.putLong(record.offset());
           if (!part.buffer.hasRemaining()) {
             flush(file, part);
           }
@@ -119,14 +119,12 @@ final class KeyParts {
     Slice slice = left.removeFirst();
     OffsetMap latest =
         new OffsetMap(settings.mapBytes(), settings.mapLoad(), Math.max(1, slice.part.entries()));
-    boolean fits =
-        forEach(
-            slice, (high, low, offset, supersedes) -> !supersedes || latest.put(high, low, offset));
+    boolean fits = forEach(slice, latest::put);
     if (fits) {
       GoneOffsets.Writer writer = new GoneOffsets.Writer(output, goneBytes);
       forEach(
           slice,
-          (high, low, offset, _) -> {
+          (high, low, offset) -> {
             if (latest.latest(high, low) > offset) {
               writer.add(offset);
             }
@@ -175,9 +173,9 @@ final class KeyParts {
     while (chunk.hasRemaining()) {
       long high = chunk.getLong();
       long low = chunk.getLong();
-      long entry = chunk.getLong();
+      long offset = chunk.getLong();
       boolean within = slice.holds(high);
-      if (within && !visitor.entry(high, low, entry >> 1, (entry & 1) == 1)) {
+      if (within && !visitor.entry(high, low, offset)) {
         return false;
       }
     }
@@ -205,9 +203,8 @@ final class KeyParts {
   }
 
   private interface Visitor {
-    /// @param supersedes whether it takes the place of earlier records of its key
     /// @return whether there should be more
-    boolean entry(long high, long low, long offset, boolean supersedes) throws IOException;
+    boolean entry(long high, long low, long offset) throws IOException;
   }
 
   /// Entries whose hashes begin alike, in the order of their offsets.

@@ -5,14 +5,14 @@ import barnabas.record.MalformedBatchException;
 import barnabas.record.RecordReader;
 import barnabas.record.RecordSource;
 import barnabas.record.UnusableCodecException;
+import barnabas.world.Folder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Puts the keys of what was not compacted yet into an [OffsetMap], until all is in it or it is
 /// full. Handed between the pass's loop and its tasks.
 ///
-/// Records of transactions don't count: whether they were committed is not known here, so they
-/// supersede nothing. Control records have no key in this sense.
+/// Aborted records supersede nothing. Control records have no key in this sense.
 final class KeyScan implements Superseded {
 
   private final CompactorSettings settings;
@@ -36,14 +36,20 @@ final class KeyScan implements Superseded {
   ///
   /// @param bytesMax about how many bytes to read
   /// @return whether the segment is over, or the map full
-  boolean scan(BatchCursor cursor, int bytesMax) throws IOException {
+  boolean scan(Folder folder, BatchCursor cursor, AbortedBatches aborted, int bytesMax)
+      throws IOException {
     int until = (int) Math.min((long) cursor.position() + bytesMax, Integer.MAX_VALUE);
     while (cursor.position() < until) {
       @Nullable BatchHeader batch = cursor.next();
       if (batch == null || full) {
         return true;
       }
-      if (batch.nextOffset() > from) {
+      if (batch.nextOffset() <= from) {
+        continue;
+      }
+      if (aborted.has(folder, batch)) {
+        mappedTo = batch.nextOffset();
+      } else {
         try {
           add(batch, cursor::recordBytes);
         } catch (MalformedBatchException | UnusableCodecException unreadable) {
@@ -58,7 +64,7 @@ final class KeyScan implements Superseded {
   ///
   /// @param bytes those of the batch
   void add(BatchHeader batch, RecordSource bytes) {
-    if (supersedes(batch)) {
+    if (hasKeys(batch)) {
       try (RecordReader record = RecordReader.of(batch, bytes.open())) {
         add(record, map());
       }
@@ -81,9 +87,9 @@ final class KeyScan implements Superseded {
     }
   }
 
-  /// Whether records of a batch take the place of earlier ones.
-  static boolean supersedes(BatchHeader batch) {
-    return batch.recordCount() > 0 && !batch.isControl() && !batch.isTransactional();
+  /// Whether a batch has records of data.
+  static boolean hasKeys(BatchHeader batch) {
+    return batch.recordCount() > 0 && !batch.isControl();
   }
 
   @Override

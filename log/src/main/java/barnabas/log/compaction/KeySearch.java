@@ -21,6 +21,7 @@ final class KeySearch {
   private final CompactorSettings settings;
   private final PacedTasks tasks;
   private final Holder holder;
+  private final AbortedBatches aborted;
   private final Consumer<Superseded> found;
   private final KeyScan scan;
   private final ArrayDeque<Segment> left = new ArrayDeque<>();
@@ -39,6 +40,7 @@ final class KeySearch {
       CompactorSettings settings,
       PacedTasks tasks,
       Holder holder,
+      AbortedBatches aborted,
       Consumer<Superseded> found) {
     this.log = log;
     this.segments = segments;
@@ -46,6 +48,7 @@ final class KeySearch {
     this.settings = settings;
     this.tasks = tasks;
     this.holder = holder;
+    this.aborted = aborted;
     this.found = found;
     this.scan = new KeyScan(settings, scope.from(), scope.to());
   }
@@ -81,7 +84,7 @@ final class KeySearch {
   private void scan(BatchCursor cursor) {
     int before = cursor.position();
     tasks.piece(
-        _ -> scan.scan(cursor, settings.pieceBytes()),
+        folder -> scan.scan(folder, cursor, aborted, settings.pieceBytes()),
         over -> {
           bytesScanned += cursor.position() - before;
           ended(cursor.position() - before, over, over ? this::scanNext : () -> scan(cursor));
@@ -118,7 +121,7 @@ final class KeySearch {
   private void divide(KeyParts into, BatchCursor cursor) {
     int before = cursor.position();
     tasks.piece(
-        folder -> into.divide(folder, cursor, settings.pieceBytes()),
+        folder -> into.divide(folder, cursor, aborted, settings.pieceBytes()),
         over ->
             ended(
                 cursor.position() - before,

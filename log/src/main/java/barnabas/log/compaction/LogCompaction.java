@@ -98,7 +98,7 @@ public final class LogCompaction {
         scope.overdueMs > 0
             || scope.dirtyRatio > settings.dirtyRatioMin()
             || known.tombstonesGoMs() <= environment.trustedWallMs()
-                && scope.to >= known.compactedTo();
+                && scope.to >= Math.max(scope.from, known.compactedTo());
     return due ? scope : null;
   }
 
@@ -132,10 +132,10 @@ public final class LogCompaction {
     return new Scope(from, to, ratio, overdueMs(oldest, settings));
   }
 
-  /// Whether a segment is closed, committed, and known by the checkpoint to be synced.
+  /// Whether a segment is closed, stable, and known by the checkpoint to be synced.
   private boolean isSettled(Segment segment) {
     return segment != segments.active()
-        && segment.nextOffset() <= log.committedOffset()
+        && segment.nextOffset() <= log.sweptStableOffset()
         && segment.baseOffset() < log.captures().checkpointed().point().segmentBase();
   }
 
@@ -204,6 +204,8 @@ public final class LogCompaction {
       return;
     }
     int generation = log.facts().generation();
+    long compactedTo = Math.min(compactedTo(), scope.from());
+    log.captures().forgetAbortedBefore(compactedTo);
     underWay =
         new CompactionPass(
             log,
@@ -212,6 +214,7 @@ public final class LogCompaction {
             scope,
             settings,
             remembered(),
+            compactedTo,
             end -> {
               underWay = null;
               note(end, generation);
@@ -246,6 +249,9 @@ public final class LogCompaction {
     List<Long> offsets = new ArrayList<>();
     for (ProducerEntry entry : log.producers().entries()) {
       entry.forEach((_, _, first, _, _) -> offsets.add(first));
+      if (entry.markerOffset() >= 0) {
+        offsets.add(entry.markerOffset());
+      }
     }
     return offsets.stream().mapToLong(Long::longValue).sorted().toArray();
   }

@@ -37,6 +37,7 @@ final class SegmentCopy {
   private final LogId log;
   private final long base;
   private final BatchCompaction compaction;
+  private final AbortedBatches aborted;
   private final List<Source> sources;
   private final ArrayDeque<Source> left;
   private final BlockBuilder blocks;
@@ -59,13 +60,14 @@ final class SegmentCopy {
   private int goneEpoch;
   private long goneMaxTimestamp;
 
-  SegmentCopy(LogId log, List<Source> sources, BatchCompaction compaction) {
+  SegmentCopy(LogId log, List<Source> sources, BatchCompaction compaction, AbortedBatches aborted) {
     this.log = log;
     this.base = sources.getFirst().facts().baseOffset();
     this.nextOffset = sources.getLast().facts().nextOffset();
     this.sources = sources;
     this.left = new ArrayDeque<>(sources);
     this.compaction = compaction;
+    this.aborted = aborted;
     this.blocks = new BlockBuilder(log, base, new BlockTable());
     this.changed = sources.size() > 1;
   }
@@ -121,7 +123,7 @@ final class SegmentCopy {
     }
     compaction.prepare(batch);
     try {
-      switch (compaction.of(batch, reading::recordBytes)) {
+      switch (compaction.of(batch, reading::recordBytes, aborted.has(folder, batch))) {
         case Remains.Whole.GOES -> gone(folder, batch);
         case Remains.Whole.STAYS -> {
           fillGap(folder);

@@ -6,6 +6,7 @@ public final class LogFiles {
   private static final String SEGMENT_SUFFIX = ".log";
   private static final String BLOCKS_SUFFIX = ".blocks";
   private static final String PRODUCERS_SUFFIX = ".producers";
+  private static final String ABORTED_SUFFIX = ".aborted";
   private static final String SWAP_SUFFIX = ".swap";
   private static final int DIGITS = 20;
 
@@ -30,6 +31,16 @@ public final class LogFiles {
 
   public static String producers(LogId log, long offset) {
     return log.folderName() + "/" + digits(offset) + PRODUCERS_SUFFIX;
+  }
+
+  /// The file of aborted transactions of which the last one ends at an offset.
+  public static String aborted(LogId log, long lastOffset) {
+    return log.folderName() + "/" + digits(lastOffset) + ABORTED_SUFFIX;
+  }
+
+  /// The offset in the name of a file of aborted transactions, or -1 if it is another name.
+  public static long abortedOffset(String name) {
+    return number(name, ABORTED_SUFFIX);
   }
 
   /// The file that says that a compacted segment takes the place of those in a range of offsets.

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Small pieces of work on a log's files, for use inside a disk task. What only saves work later is
 /// left out when the disk is full.
@@ -72,6 +73,19 @@ public final class LogTasks {
     }
   }
 
+  /// Stores a file of aborted transactions. Its name becomes durable with the next snapshot's.
+  ///
+  /// @return false if there was no space
+  public static boolean storeAborted(Folder folder, LogId log, long lastOffset, ByteBuffer bytes)
+      throws IOException {
+    try {
+      WholeFile.write(folder, LogFiles.aborted(log, lastOffset), bytes);
+      return true;
+    } catch (IOException cause) {
+      return full(cause);
+    }
+  }
+
   /// Stores the recovery points of a directory.
   ///
   /// @return false if there was no space
@@ -97,14 +111,17 @@ public final class LogTasks {
     }
   }
 
-  /// Deletes producer snapshots of offsets before `offset`; those that it can't find now, another
-  /// time.
-  public static void deleteSnapshotsBefore(Folder folder, LogId log, long offset)
+  /// Deletes producer snapshots of offsets before `offset`, and files of aborted transactions that
+  /// are not needed; those that it can't find now, another time.
+  ///
+  /// @param aborted the offsets in the names of those that are needed
+  public static void deleteOldState(Folder folder, LogId log, long offset, Set<Long> aborted)
       throws IOException {
     try {
       for (String name : folder.list(log.folderName())) {
         long at = LogFiles.producersOffset(name);
-        if (at >= 0 && at < offset) {
+        long last = LogFiles.abortedOffset(name);
+        if ((at >= 0 && at < offset) || (last >= 0 && !aborted.contains(last))) {
           folder.delete(log.folderName() + "/" + name);
         }
       }

@@ -122,6 +122,6 @@ public final class SegmentScan {
   /// Hears of each batch of a scan.
   public interface Visitor {
     /// @param batch good during the call only
-    void batch(BatchHeader batch);
+    void batch(BatchHeader batch) throws IOException;
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// 0  magic    int32   what kind of file
-/// 4  version  int32   of its content, 1 or 2
+/// 4  version  int32   of its content, 1 to 3
 /// 8  length   int32   bytes of content
 /// 12 content
 ///    crc      int32   CRC-32C of all before it
@@ -30,8 +30,8 @@ public final class WholeFile {
   /// The version that f18e3c6 wrote.
   static final int FIRST_VERSION = 1;
 
-  /// The version that is written: each content has a tagged tail.
-  public static final int VERSION = 2;
+  /// The version that is written. Since 2 contents have tags; since 3 producers have transactions.
+  public static final int VERSION = 3;
 
   /// What a file is called until it is whole.
   public static final String UNFINISHED = ".unfinished";
@@ -174,7 +174,7 @@ public final class WholeFile {
   }
 
   /// Puts a file in the place of the one of that name: whole, synced, renamed, its folder synced.
-  static void replace(Folder folder, String parent, String name, ByteBuffer bytes)
+  public static void replace(Folder folder, String parent, String name, ByteBuffer bytes)
       throws IOException {
     String path = parent.isEmpty() ? name : parent + "/" + name;
     write(folder, path + UNFINISHED, bytes);

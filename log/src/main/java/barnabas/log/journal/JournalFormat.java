@@ -31,9 +31,9 @@ public final class JournalFormat {
   /// The version of heads that f18e3c6 wrote.
   static final int FIRST_VERSION = 1;
 
-  /// The version of heads that is written: it says which version its groups have, and has a tagged
-  /// tail.
-  static final int VERSION = 2;
+  /// The version of heads that is written. Since 2 they name the version of their groups and have
+  /// tags; since 3 the directory may hold transactions.
+  static final int VERSION = 3;
 
   /// The only version of groups and their frames so far.
   static final int GROUP_VERSION = 1;

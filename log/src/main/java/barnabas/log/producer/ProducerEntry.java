@@ -4,8 +4,8 @@ import barnabas.record.BatchHeader;
 import barnabas.wire.UnknownTag;
 import java.util.List;
 
-/// What a log remembers of one producer: its epoch and its last five batches. Owned by
-/// [ProducerStates].
+/// What a log remembers of one producer: its epoch, its last five batches, its open transaction and
+/// its last marker. Owned by [ProducerStates].
 public final class ProducerEntry {
 
   /// As many as a producer may have in flight, so that each can be answered again.
@@ -27,19 +27,65 @@ public final class ProducerEntry {
   /// When it last appended, by the loop's clock that never goes back.
   long usedNanos;
 
+  /// The offset behind its last batch or marker, and the largest timestamp in that.
+  long endOffset;
+
+  long lastTimestampMs = -1;
+
+  /// Where its open transaction begins, -1 if it has none; and since when this process knows it.
+  long transactionOffset = -1;
+
+  long openedNanos;
+
+  /// Of its last marker; -1 if it has none.
+  long markerOffset = -1;
+
+  int coordinatorEpoch = -1;
+
+  /// Whether the log saw its epoch begin, so that no batch of that epoch can have been forgotten.
+  boolean epochRaised;
+
   ProducerEntry(long producerId, short epoch) {
     this.producerId = producerId;
     this.epoch = epoch;
   }
 
+  public short epoch() {
+    return epoch;
+  }
+
+  /// Where its open transaction begins, -1 if it has none.
+  public long transactionOffset() {
+    return transactionOffset;
+  }
+
+  public boolean hasOpenTransaction() {
+    return transactionOffset >= 0;
+  }
+
+  /// Since when this process knows its open transaction, by the loop's clock.
+  public long openedNanos() {
+    return openedNanos;
+  }
+
+  /// Where its last marker is, -1 if it has none.
+  public long markerOffset() {
+    return markerOffset;
+  }
+
+  /// The epoch of the coordinator that sent its last marker, -1 if it has none.
+  public int coordinatorEpoch() {
+    return coordinatorEpoch;
+  }
+
   /// The sequence number that its next batch begins with.
   public int nextSequence() {
-    return (lastSequence[newest] + 1) & Integer.MAX_VALUE;
+    return count == 0 ? 0 : (lastSequence[newest] + 1) & Integer.MAX_VALUE;
   }
 
   /// The offset behind its last record, 0 if none is remembered.
   long nextOffset() {
-    return count == 0 ? 0 : lastOffset[newest] + 1;
+    return endOffset;
   }
 
   /// The remembered batch with exactly these sequence numbers: how many batches ago it was, or -1.
@@ -54,9 +100,9 @@ public final class ProducerEntry {
   }
 
   ProducerSummary summary() {
-    return count == 0
-        ? new ProducerSummary(producerId, epoch, -1, -1)
-        : new ProducerSummary(producerId, epoch, lastSequence[newest], timestampMs[newest]);
+    int sequence = count == 0 ? -1 : lastSequence[newest];
+    return new ProducerSummary(
+        producerId, epoch, sequence, lastTimestampMs, coordinatorEpoch, transactionOffset);
   }
 
   ProducerDecision.Duplicate duplicate(int ago) {
@@ -68,7 +114,10 @@ public final class ProducerEntry {
     if (batch.producerEpoch() != epoch) {
       epoch = batch.producerEpoch();
       count = 0;
+      epochRaised = true;
     }
+    endOffset = batch.nextOffset();
+    lastTimestampMs = batch.maxTimestamp();
     if (batch.baseSequence() >= 0) {
       add(
           batch.baseSequence(),
@@ -87,6 +136,8 @@ public final class ProducerEntry {
     firstOffset[newest] = firstAt;
     lastOffset[newest] = lastAt;
     timestampMs[newest] = timestamp;
+    endOffset = lastAt + 1;
+    lastTimestampMs = timestamp;
   }
 
   /// Gives the remembered batches to `visitor`, oldest first.

@@ -1,9 +1,13 @@
 package barnabas.log.producer;
 
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
 import barnabas.log.file.WholeFile;
 import barnabas.wire.Reader;
 import barnabas.wire.Writer;
+import barnabas.world.Folder;
 import barnabas.world.UnknownFormatException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +18,7 @@ public final class ProducerSnapshot {
 
   private static final int MAGIC = 0x42505245;
 
+  private static final int TRANSACTIONS_SINCE = 3;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private ProducerSnapshot() {}
@@ -30,8 +35,11 @@ public final class ProducerSnapshot {
         version,
         out -> {
           out.int64(offset);
-          out.int32(states.count());
+          out.int32(states.count() + states.open().size());
           states.entries().forEach(entry -> write(version, out, entry));
+          if (version >= TRANSACTIONS_SINCE) {
+            states.ended().write(out);
+          }
         });
   }
 
@@ -39,6 +47,38 @@ public final class ProducerSnapshot {
   public static @Nullable ProducerStates decode(String path, long offset, ByteBuffer bytes)
       throws UnknownFormatException {
     return WholeFile.decode(path, MAGIC, bytes, (version, in) -> decode(version, in, offset));
+  }
+
+  /// Makes a log's snapshots fit for a pass of compaction, which may remove markers: none of them
+  /// may tell of a transaction whose marker is gone. For use inside a disk task; durable with the
+  /// next sync of the log's folder.
+  ///
+  /// @param compactedTo markers before it may go; aborted records before it are gone
+  /// @param passEnd where the pass ends; the checkpoint needs no snapshot before it
+  public static void beforeCompaction(Folder folder, LogId log, long compactedTo, long passEnd)
+      throws IOException {
+    for (String name : folder.list(log.folderName())) {
+      long offset = LogFiles.producersOffset(name);
+      if (offset < 0) {
+        continue;
+      }
+      ProducerStates states =
+          offset < Math.max(compactedTo, passEnd) ? null : read(folder, log, offset);
+      if (states == null) {
+        folder.delete(LogFiles.producers(log, offset));
+      } else if (states.ended().forgetAbortedBefore(compactedTo)) {
+        WholeFile.replace(
+            folder, log.folderName(), name, encode(WholeFile.VERSION, offset, states));
+      }
+    }
+  }
+
+  /// The states in a log's snapshot; null if it is missing or damaged. For use inside a disk task.
+  public static @Nullable ProducerStates read(Folder folder, LogId log, long offset)
+      throws IOException {
+    String path = LogFiles.producers(log, offset);
+    ByteBuffer bytes = WholeFile.read(folder, path);
+    return bytes == null ? null : decode(path, offset, bytes);
   }
 
   private static @Nullable ProducerStates decode(int version, Reader in, long offset) {
@@ -49,7 +89,11 @@ public final class ProducerSnapshot {
     for (int left = in.int32(); left > 0; left--) {
       entries.add(read(version, WholeFile.entry(version, in)));
     }
-    return ProducerStates.of(entries);
+    ProducerStates states = ProducerStates.of(entries);
+    if (version >= TRANSACTIONS_SINCE) {
+      states.ended().read(in);
+    }
+    return states;
   }
 
   private static void write(int version, Writer out, ProducerEntry entry) {
@@ -65,6 +109,9 @@ public final class ProducerSnapshot {
           out.int64(lastAt);
           out.int64(timestampMs);
         });
+    if (version >= TRANSACTIONS_SINCE) {
+      writeTransaction(out, entry);
+    }
     WholeFile.tail(version, out, entry.tags);
     WholeFile.endEntry(version, out, begin);
   }
@@ -74,7 +121,32 @@ public final class ProducerSnapshot {
     for (int left = in.int8(); left > 0; left--) {
       entry.add(in.int32(), in.int32(), in.int64(), in.int64(), in.int64());
     }
+    if (version >= TRANSACTIONS_SINCE && in.bool()) {
+      readTransaction(in, entry);
+    }
     entry.tags = WholeFile.tail(version, in);
     return entry;
+  }
+
+  private static void writeTransaction(Writer out, ProducerEntry entry) {
+    boolean transactional = entry.hasOpenTransaction() || entry.markerOffset >= 0;
+    out.bool(transactional);
+    if (transactional) {
+      out.int64(entry.transactionOffset);
+      out.int64(entry.markerOffset);
+      out.int32(entry.coordinatorEpoch);
+      out.int64(entry.endOffset);
+      out.int64(entry.lastTimestampMs);
+      out.bool(entry.epochRaised);
+    }
+  }
+
+  private static void readTransaction(Reader in, ProducerEntry entry) {
+    entry.transactionOffset = in.int64();
+    entry.markerOffset = in.int64();
+    entry.coordinatorEpoch = in.int32();
+    entry.endOffset = in.int64();
+    entry.lastTimestampMs = in.int64();
+    entry.epochRaised = in.bool();
   }
 }

@@ -1,13 +1,16 @@
 package barnabas.log.producer;
 
 import barnabas.record.BatchHeader;
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a log remembers of its producers, so that a batch is neither appended twice nor out of its
 /// order (KIP-98, KIP-360). Owned by the log's loop.
@@ -20,61 +23,108 @@ import java.util.List;
 /// not be taken for its first, or the producer's order would be lost.
 ///
 /// Ids cost a client nothing, so no more than some thousands are remembered: whoever has not been
-/// heard of for longest is forgotten, as if its time were over.
+/// heard of for longest is forgotten, as if its time were over. A producer with an open transaction
+/// is never forgotten; its coordinator bounds how many there are, and for how long.
 public final class ProducerStates {
 
-  /// How many producers one log remembers.
+  /// How many producers without an open transaction one log remembers.
   static final int COUNT_MAX = 10_000;
 
-  private final LinkedHashMap<Long, ProducerEntry> entries;
+  /// Those without an open transaction, least recently used first.
+  private final LinkedHashMap<Long, ProducerEntry> entries = new LinkedHashMap<>();
 
-  public ProducerStates() {
-    this(new LinkedHashMap<>());
-  }
+  /// Those with one, in the order of their transactions' first offsets.
+  private final LinkedHashMap<Long, ProducerEntry> open = new LinkedHashMap<>();
 
-  private ProducerStates(LinkedHashMap<Long, ProducerEntry> entries) {
-    this.entries = entries;
-  }
+  private final EndedTransactions ended = new EndedTransactions();
 
-  /// The states of entries in the order of their use, least recent first.
+  /// The states of entries in the order of [#entries].
   static ProducerStates of(Collection<ProducerEntry> used) {
-    LinkedHashMap<Long, ProducerEntry> entries = new LinkedHashMap<>();
-    used.forEach(entry -> entries.put(entry.producerId, entry));
-    return new ProducerStates(entries);
+    ProducerStates states = new ProducerStates();
+    for (ProducerEntry entry : used) {
+      (entry.hasOpenTransaction() ? states.open : states.entries).put(entry.producerId, entry);
+    }
+    return states;
+  }
+
+  /// What is remembered of a producer, null if nothing.
+  public @Nullable ProducerEntry find(long producerId) {
+    ProducerEntry entry = entries.get(producerId);
+    return entry != null ? entry : open.get(producerId);
   }
 
   /// Whether a batch may be appended. Changes nothing. A batch without a producer id always may.
   ///
-  /// @param behindRefused whether it comes behind a batch of its producer that was refused
-  public ProducerDecision decide(RecordBatch batch, boolean behindRefused) {
+  /// @param fromZero whether a producer of which no batch is known must begin with sequence 0:
+  ///   behind a batch that was refused, and where each transaction has an epoch of its own
+  ///   (KIP-890)
+  public ProducerDecision decide(RecordBatch batch, boolean fromZero) {
     if (!batch.hasProducerId()) {
       return ProducerDecision.Accept.ACCEPT;
     }
-    ProducerEntry entry = entries.get(batch.producerId());
-    int first = batch.baseSequence();
+    ProducerEntry entry = find(batch.producerId());
     if (entry == null) {
-      return first == 0 || !behindRefused
-          ? ProducerDecision.Accept.ACCEPT
-          : outOfOrder(batch, 0, "one before it was refused");
+      return decideFirst(batch, fromZero, 0);
     }
-    if (batch.producerEpoch() < entry.epoch) {
-      String reason =
-          "producer %d has epoch %d by now, not %d"
-              .formatted(entry.producerId, entry.epoch, batch.producerEpoch());
-      return new ProducerDecision.Refused(
-          new Refusal(ErrorCode.INVALID_PRODUCER_EPOCH, reason), entry.nextOffset());
+    Refusal fenced = fenced(entry, batch.producerEpoch());
+    if (fenced != null) {
+      return new ProducerDecision.Refused(fenced, entry.nextOffset());
     }
-    if (batch.producerEpoch() > entry.epoch) {
-      return first == 0
+    ProducerDecision decision = decideSequence(entry, batch, fromZero);
+    Refusal outside = outsideTransaction(entry, batch.producerEpoch(), batch.isTransactional());
+    return outside != null && decision instanceof ProducerDecision.Accept
+        ? new ProducerDecision.Refused(outside, entry.nextOffset())
+        : decision;
+  }
+
+  /// Why the broker may not append a transactional batch without a sequence for a producer; null if
+  /// it may.
+  public @Nullable Refusal decideOwn(long producerId, short epoch) {
+    ProducerEntry entry = find(producerId);
+    if (entry == null) {
+      return null;
+    }
+    Refusal fenced = fenced(entry, epoch);
+    return fenced != null ? fenced : outsideTransaction(entry, epoch, true);
+  }
+
+  private static @Nullable Refusal fenced(ProducerEntry entry, short epoch) {
+    return epoch >= entry.epoch
+        ? null
+        : new Refusal(
+            ErrorCode.INVALID_PRODUCER_EPOCH,
+            "producer %d has epoch %d by now, not %d"
+                .formatted(entry.producerId, entry.epoch, epoch));
+  }
+
+  /// The next marker decides on all that the producer has appended since its transaction began, so
+  /// nothing else may get in between.
+  private static @Nullable Refusal outsideTransaction(
+      ProducerEntry entry, short epoch, boolean transactional) {
+    if (!entry.hasOpenTransaction() || (transactional && epoch == entry.epoch)) {
+      return null;
+    }
+    return new Refusal(
+        ErrorCode.INVALID_TXN_STATE,
+        "producer %d has an open transaction of epoch %d from offset %d on"
+            .formatted(entry.producerId, entry.epoch, entry.transactionOffset));
+  }
+
+  private static ProducerDecision decideFirst(RecordBatch batch, boolean fromZero, long dependsOn) {
+    return batch.baseSequence() == 0 || !fromZero
+        ? ProducerDecision.Accept.ACCEPT
+        : outOfOrder(batch, dependsOn, "those before it are missing");
+  }
+
+  private static ProducerDecision decideSequence(
+      ProducerEntry entry, RecordBatch batch, boolean fromZero) {
+    if (batch.producerEpoch() > entry.epoch || (entry.count == 0 && entry.epochRaised)) {
+      return batch.baseSequence() == 0
           ? ProducerDecision.Accept.ACCEPT
           : outOfOrder(batch, entry.nextOffset(), "a new epoch begins with 0");
     }
-    return decideInEpoch(entry, batch);
-  }
-
-  private static ProducerDecision decideInEpoch(ProducerEntry entry, RecordBatch batch) {
     if (entry.count == 0) {
-      return ProducerDecision.Accept.ACCEPT;
+      return decideFirst(batch, fromZero, entry.nextOffset());
     }
     int ago = entry.find(batch.baseSequence(), batch.lastSequence());
     if (ago >= 0) {
@@ -92,20 +142,96 @@ public final class ProducerStates {
         new Refusal(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, reason), dependsOn);
   }
 
-  /// Notes that a batch was appended, with the offsets it carries.
+  /// Notes that a batch of data was appended, with the offsets it carries.
   public void apply(BatchHeader batch, long nowNanos) {
     if (!batch.hasProducerId()) {
       return;
     }
+    ProducerEntry entry = take(batch, nowNanos);
+    if (entry.hasOpenTransaction()) {
+      return;
+    }
+    // A batch that compaction has emptied opens nothing: its marker may be gone.
+    if (batch.isTransactional() && batch.recordCount() > 0) {
+      entry.transactionOffset = batch.baseOffset();
+      entry.openedNanos = nowNanos;
+      open.put(entry.producerId, entry);
+    } else {
+      keep(entry);
+    }
+  }
+
+  /// Notes that a control batch was appended.
+  public void applyControl(RecordBatch batch, long nowNanos) {
+    ControlMarker marker = ControlMarker.in(batch).orElse(null);
+    if (marker == null) {
+      return;
+    }
+    ProducerEntry entry = take(batch, nowNanos);
+    entry.markerOffset = batch.baseOffset();
+    entry.coordinatorEpoch = marker.coordinatorEpoch();
+    if (entry.hasOpenTransaction()) {
+      ended.holdBack(entry.transactionOffset, entry.markerOffset);
+      if (!marker.committed()) {
+        ended.abort(
+            new AbortedTransaction(entry.producerId, entry.transactionOffset, entry.markerOffset));
+      }
+    }
+    close(entry);
+  }
+
+  /// Notes that batches from an offset on are lost. The marker of any open transaction may be among
+  /// them: left open, it would wait for ever or be decided by the marker of another one.
+  public void lostFrom(long offset) {
+    if (!open.isEmpty()) {
+      ended.abort(AbortedTransaction.inDoubt(firstOpenOffset(), offset - 1));
+      List.copyOf(open.values()).forEach(this::close);
+    }
+  }
+
+  /// The entry of a batch's producer with that batch, taken out of those that may be forgotten.
+  private ProducerEntry take(BatchHeader batch, long nowNanos) {
     Long id = batch.producerId();
     ProducerEntry entry = entries.remove(id);
+    if (entry == null) {
+      entry = open.get(id);
+    }
     if (entry == null) {
       entry = new ProducerEntry(id, batch.producerEpoch());
     }
     entry.add(batch);
     entry.usedNanos = nowNanos;
-    entries.put(id, entry);
+    return entry;
+  }
+
+  private void close(ProducerEntry entry) {
+    entry.transactionOffset = -1;
+    open.remove(entry.producerId);
+    keep(entry);
+  }
+
+  private void keep(ProducerEntry entry) {
+    entries.put(entry.producerId, entry);
     forgetOldest(entries.size() - COUNT_MAX);
+  }
+
+  /// The offset before which every transaction has a marker below the high watermark.
+  public long stableOffset(long highWatermark) {
+    return Math.min(firstOpenOffset(), ended.stableOffset(highWatermark));
+  }
+
+  private long firstOpenOffset() {
+    return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().transactionOffset;
+  }
+
+  /// The producers with an open transaction, that of the oldest one first.
+  public Collection<ProducerEntry> open() {
+    return open.values();
+  }
+
+  /// The transactions that have their marker.
+  public EndedTransactions ended() {
+    return ended;
   }
 
   /// Forgets so many producers, those that have not been heard of for longest.
@@ -134,25 +260,38 @@ public final class ProducerStates {
   /// Counts all producers as used at `nowNanos`: the first moment of a process.
   public void usedAt(long nowNanos) {
     entries.values().forEach(entry -> entry.usedNanos = nowNanos);
+    open.values().forEach(entry -> entry.openedNanos = nowNanos);
   }
 
-  /// How many producers are remembered.
+  /// Takes over the ages of open transactions from the states before a truncation.
+  public void keepAges(ProducerStates before) {
+    for (ProducerEntry entry : open.values()) {
+      ProducerEntry known = before.find(entry.producerId);
+      if (known != null && known.transactionOffset == entry.transactionOffset) {
+        entry.openedNanos = known.openedNanos;
+      }
+    }
+  }
+
+  /// How many producers are remembered that may be forgotten: those without an open transaction.
   public int count() {
     return entries.size();
   }
 
-  /// What is remembered of each, least recently used first.
+  /// What is remembered of each, in the order of [#entries].
   public List<ProducerSummary> summaries() {
-    return entries.values().stream().map(ProducerEntry::summary).toList();
+    return entries().stream().map(ProducerEntry::summary).toList();
   }
 
   /// Whether nothing is remembered.
   public boolean isBlank() {
-    return entries.isEmpty();
+    return entries.isEmpty() && open.isEmpty() && ended.isBlank();
   }
 
-  /// What is remembered, least recently used first.
+  /// What is remembered: least recently used first, then those of [#open].
   public Collection<ProducerEntry> entries() {
-    return entries.values();
+    List<ProducerEntry> all = new ArrayList<>(entries.values());
+    all.addAll(open.values());
+    return all;
   }
 }

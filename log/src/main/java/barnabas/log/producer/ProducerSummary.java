@@ -3,6 +3,13 @@ package barnabas.log.producer;
 /// What a log tells of one producer that it remembers.
 ///
 /// @param lastSequence of its last record, -1 if no batch of this epoch is remembered
-/// @param lastTimestampMs the largest in its last batch, -1 as above
+/// @param lastTimestampMs the largest in its last batch or marker
+/// @param coordinatorEpoch that of its last marker, -1 if it has none
+/// @param transactionOffset where its open transaction begins, -1 if it has none
 public record ProducerSummary(
-    long producerId, short epoch, int lastSequence, long lastTimestampMs) {}
+    long producerId,
+    short epoch,
+    int lastSequence,
+    long lastTimestampMs,
+    int coordinatorEpoch,
+    long transactionOffset) {}

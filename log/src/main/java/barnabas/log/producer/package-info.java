@@ -1,4 +1,4 @@
-/// What a log remembers of idempotent producers, so that it knows a repeated batch.
+/// What a log remembers of producers: their last batches, and their open and aborted transactions.
 ///
 /// Begin with [barnabas.log.producer.ProducerStates]. It is owned by the loop of its log, and
 /// stored with checkpoints as a [barnabas.log.producer.ProducerSnapshot].

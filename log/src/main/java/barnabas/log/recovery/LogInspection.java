@@ -14,8 +14,9 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
-import barnabas.log.file.WholeFile;
+import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.log.producer.ProducerSnapshot;
+import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordSource;
 import barnabas.world.DiskFile;
@@ -127,19 +128,25 @@ public final class LogInspection {
         && EpochFile.read(folder, log) == null) {
       faults.add("epochs: damaged");
     }
+    ProducerStates newest = null;
     for (String name : folder.list(log.folderName())) {
       long offset = LogFiles.producersOffset(name);
-      if (offset >= 0 && !snapshotIsWhole(log, offset)) {
+      if (offset < 0) {
+        continue;
+      }
+      newest = ProducerSnapshot.read(folder, log, offset);
+      if (newest == null) {
         faults.add(name + ": damaged");
       }
     }
+    if (newest != null) {
+      try {
+        newest.ended().aborted().check(folder, log);
+      } catch (AbortedPageDamaged damaged) {
+        faults.add(String.valueOf(damaged.getMessage()));
+      }
+    }
     return faults;
-  }
-
-  private boolean snapshotIsWhole(LogId log, long offset) throws IOException {
-    String path = LogFiles.producers(log, offset);
-    var bytes = WholeFile.read(folder, path);
-    return bytes != null && ProducerSnapshot.decode(path, offset, bytes) != null;
   }
 
   /// The closed blocks of a segment, as its block file has them.

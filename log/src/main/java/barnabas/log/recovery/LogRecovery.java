@@ -107,7 +107,9 @@ public final class LogRecovery {
     ProducerStates producers = producers(point, current, epochs);
     committed = committed(point, current, facts, evidence);
     sought = evidence.pointsLost() ? Long.MAX_VALUE : committed;
-    RecoveryPoint end = scan(point, epochs, producers);
+    ProducerReplay replay = new ProducerReplay(folder, log, producers, point.offset());
+    RecoveryPoint end = scan(point, epochs, replay);
+    replay.reach(end.offset());
     long first = segments.getFirst().baseOffset();
     if (first > facts.startOffset()) {
       damages.addFirst(new Damage(facts.startOffset(), first, "the bytes are missing"));
@@ -237,7 +239,8 @@ public final class LogRecovery {
   }
 
   /// What was known of producers at the point. Where batches behind a snapshot are gone, it may say
-  /// what is no longer so.
+  /// what is no longer so, such as that a transaction is open. Without it, each transaction is
+  /// still found of which a record is left.
   private ProducerStates producers(
       RecoveryPoint point, Checkpoint.@Nullable Entry current, EpochHistory epochs)
       throws IOException {
@@ -259,7 +262,7 @@ public final class LogRecovery {
     return before;
   }
 
-  private RecoveryPoint scan(RecoveryPoint point, EpochHistory epochs, ProducerStates producers)
+  private RecoveryPoint scan(RecoveryPoint point, EpochHistory epochs, ProducerReplay producers)
       throws IOException {
     long proven = lastProven();
     for (long base : List.copyOf(bases.tailSet(point.segmentBase()))) {
@@ -304,7 +307,7 @@ public final class LogRecovery {
   }
 
   private SegmentFacts scanSegment(
-      long base, int size, RecoveryPoint point, EpochHistory epochs, ProducerStates producers)
+      long base, int size, RecoveryPoint point, EpochHistory epochs, ProducerReplay producers)
       throws IOException {
     boolean holdsPoint = base == point.segmentBase();
     if (holdsPoint && size == point.position()) {
@@ -323,7 +326,7 @@ public final class LogRecovery {
         batch -> {
           if (batch.baseOffset() >= point.offset()) {
             epochs.wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
-            producers.apply(batch, 0);
+            producers.apply(batch, scan);
           }
         });
     damages.addAll(scan.damages());

@@ -8,20 +8,23 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentScan;
-import barnabas.log.file.WholeFile;
+import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Finds a log's producer states as they were at an offset: from the snapshot there, else from an
 /// older one and the batches behind it, else from all batches. For use inside a disk task.
 final class ProducerRecovery {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerRecovery.class);
 
   private final Folder folder;
   private final LogId log;
@@ -40,7 +43,7 @@ final class ProducerRecovery {
   ProducerStates at(long offset, SortedSet<Long> snapshots, List<SegmentFacts> segments)
       throws IOException {
     for (long from : snapshots.reversed()) {
-      @Nullable ProducerStates states = from > offset ? null : snapshot(from);
+      @Nullable ProducerStates states = from > offset ? null : snapshot(from, segments);
       if (states != null) {
         replay(states, from, offset, segments);
         return states;
@@ -51,39 +54,55 @@ final class ProducerRecovery {
     return states;
   }
 
-  private @Nullable ProducerStates snapshot(long offset) throws IOException {
-    String path = LogFiles.producers(log, offset);
-    ByteBuffer bytes = WholeFile.read(folder, path);
-    return bytes == null ? null : ProducerSnapshot.decode(path, offset, bytes);
+  /// A snapshot counts only with all the files of aborted transactions that it names.
+  private @Nullable ProducerStates snapshot(long offset, List<SegmentFacts> segments)
+      throws IOException {
+    ProducerStates states = ProducerSnapshot.read(folder, log, offset);
+    if (states == null) {
+      return null;
+    }
+    states
+        .ended()
+        .forgetAbortedBefore(segments.isEmpty() ? offset : segments.getFirst().baseOffset());
+    try {
+      states.ended().aborted().check(folder, log);
+      return states;
+    } catch (AbortedPageDamaged _) {
+      LOG.warn("log {}: a file of aborted transactions is damaged or missing, and is rebuilt", log);
+      return null;
+    }
   }
 
   private void replay(ProducerStates states, long from, long to, List<SegmentFacts> segments)
       throws IOException {
+    ProducerReplay replay = new ProducerReplay(folder, log, states, from);
     for (SegmentFacts segment : segments) {
       if (segment.nextOffset() > from && segment.baseOffset() < to) {
-        replay(states, from, to, segment);
+        replay(replay, from, to, segment);
       }
     }
+    replay.reach(to);
   }
 
-  private void replay(ProducerStates states, long from, long to, SegmentFacts segment)
+  private void replay(ProducerReplay replay, long from, long to, SegmentFacts segment)
       throws IOException {
     DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
     try {
       BlockBuilder blocks = new BlockBuilder(log, segment.baseOffset(), new BlockTable());
-      new SegmentScan(
+      SegmentScan scan =
+          new SegmentScan(
               file,
               segment.baseOffset(),
               segment.size(),
               blocks,
-              new SegmentEpochs(folder, log, epochs, to))
-          .run(
-              segment.nextOffset(),
-              batch -> {
-                if (batch.baseOffset() >= from && batch.baseOffset() < to) {
-                  states.apply(batch, 0);
-                }
-              });
+              new SegmentEpochs(folder, log, epochs, to));
+      scan.run(
+          segment.nextOffset(),
+          batch -> {
+            if (batch.baseOffset() >= from && batch.baseOffset() < to) {
+              replay.apply(batch, scan);
+            }
+          });
     } finally {
       file.close();
     }

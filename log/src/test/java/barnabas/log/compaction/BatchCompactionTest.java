@@ -38,13 +38,13 @@ final class BatchCompactionTest {
   }
 
   @Test
-  void aRecordOfATransactionSupersedesNothingSinceItMayHaveBeenAborted() {
+  void aCommittedRecordSupersedesLikeAnyOther() {
     RecordBatch plain = batch(0, "a=1");
     RecordBatch inTransaction = builder(1, "a=2").producer(7, (short) 0, 0).transactional().build();
 
     BatchCompaction thinning = thinning(NOW_MS, plain, inTransaction);
 
-    assertThat(left(thinning, plain)).containsExactly("0 a=1");
+    assertThat(left(thinning, plain)).isEmpty();
     assertThat(left(thinning, inTransaction)).containsExactly("1 a=2");
   }
 
@@ -57,19 +57,19 @@ final class BatchCompactionTest {
   }
 
   @Test
-  void aTombstoneOfATransactionGetsNoHorizon() {
+  void aCommittedTombstoneGetsAHorizon() {
     RecordBatch tombstone = builder(0, "a").producer(7, (short) 0, 0).transactional().build();
 
-    assertThat(of(thinning(NOW_MS, tombstone), tombstone)).isEqualTo(Remains.Whole.STAYS);
+    assertThat(thinned(thinning(NOW_MS, tombstone), tombstone).hasDeleteHorizon()).isTrue();
   }
 
   @Test
-  void controlBatchesStayAsTheyAre() {
+  void noRecordSupersedesAMarker() {
     RecordBatch marker =
         builder(0, "marker=1").producer(7, (short) 0, 0).transactional().control().build();
 
-    assertThat(of(thinning(NOW_MS, marker, batch(1, "marker=2")), marker))
-        .isEqualTo(Remains.Whole.STAYS);
+    assertThat(left(thinning(NOW_MS, marker, batch(1, "marker=2")), marker))
+        .containsExactly("0 marker=1");
   }
 
   @Test
@@ -108,7 +108,7 @@ final class BatchCompactionTest {
     RecordBatch latest = batch(1, "a=2");
 
     RecordBatch left =
-        thinned(new BatchCompaction(scan(old, latest), NOW_MS, 0, new long[] {0}), old);
+        thinned(new BatchCompaction(scan(old, latest), NOW_MS, 0, new long[] {0}, 0), old);
 
     assertThat(left).isNotNull();
     assertThat(left.recordCount()).isZero();
@@ -118,7 +118,7 @@ final class BatchCompactionTest {
   }
 
   private static BatchCompaction thinning(long nowMs, RecordBatch... scanned) {
-    return new BatchCompaction(scan(scanned), nowMs, RETENTION_MS, NONE);
+    return new BatchCompaction(scan(scanned), nowMs, RETENTION_MS, NONE, 0);
   }
 
   private static KeyScan scan(RecordBatch... batches) {
@@ -134,7 +134,7 @@ final class BatchCompactionTest {
   }
 
   private static Remains of(BatchCompaction thinning, RecordBatch batch) {
-    return thinning.of(batch, bytesOf(batch));
+    return thinning.of(batch, bytesOf(batch), false);
   }
 
   private static @Nullable RecordBatch thinned(BatchCompaction thinning, RecordBatch batch) {

@@ -3,6 +3,8 @@ package barnabas.log.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.ReadResult;
+import barnabas.log.directory.TransactionModel;
+import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerDecision;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
@@ -10,8 +12,12 @@ import barnabas.record.RecordBatches;
 import barnabas.world.FileSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a compacted log from its start to its end and compares it with a plain map of all that was
@@ -20,6 +26,8 @@ final class CompactionCheck {
 
   private final CompactionRig rig;
   private final TreeMap<Long, CompactionRig.Entry> read = new TreeMap<>();
+  private final Set<Long> stored = new TreeSet<>();
+  private long highWatermark;
   private long end;
 
   CompactionCheck(CompactionRig rig) {
@@ -31,15 +39,26 @@ final class CompactionCheck {
     return read;
   }
 
+  /// The offsets of all records that were served, aborted ones and markers too.
+  Set<Long> stored() {
+    return stored;
+  }
+
   /// @return false if the power went meanwhile
   boolean run() {
     long start = rig.log.startOffset();
-    end = rig.acknowledged;
+    highWatermark = rig.acknowledged;
+    TransactionModel model = new TransactionModel(rig.batches.values(), highWatermark);
+    model.checkStableOffset(rig.log, highWatermark, "seed " + rig.world.seed());
+    end = rig.log.lastStableOffset(highWatermark);
     if (!readAll(start)) {
       return false;
     }
     String seed = "seed " + rig.world.seed();
     TreeMap<Long, CompactionRig.Entry> appended = new TreeMap<>(rig.history.subMap(start, end));
+    appended
+        .keySet()
+        .removeIf(offset -> !model.isVisible(rig.batches.floorEntry(offset).getValue()));
     assertThat(appended.entrySet()).as(seed).containsAll(read.entrySet());
     assertThat(latest(read.values())).as(seed).isEqualTo(latest(appended.values()));
     long nowMs = rig.loop().wallMs();
@@ -60,7 +79,7 @@ final class CompactionCheck {
   private boolean checkProducers(long start) {
     TreeMap<Long, RecordBatch> last = new TreeMap<>();
     for (RecordBatch batch : rig.batches.values()) {
-      if (batch.hasProducerId() && batch.baseOffset() >= start) {
+      if (batch.hasProducerId() && !batch.isControl() && batch.baseOffset() >= start) {
         last.put(batch.producerId(), batch);
       }
     }
@@ -79,9 +98,20 @@ final class CompactionCheck {
     while (next < end) {
       ReadResult[] result = new ReadResult[1];
       long from = next;
+      List<AbortedTransaction> aborted = new ArrayList<>();
       int bytesMax = 1 + rig.chance.nextInt(3_000);
       int life = rig.node.lives();
-      rig.loop().post(() -> rig.log.read(from, bytesMax, end, true, given -> result[0] = given));
+      rig.loop()
+          .post(
+              () ->
+                  rig.log.readStable(
+                      from,
+                      bytesMax,
+                      highWatermark,
+                      (given, among) -> {
+                        result[0] = given;
+                        aborted.addAll(among);
+                      }));
       if (!rig.await(life, () -> result[0] != null)) {
         return false;
       }
@@ -96,13 +126,17 @@ final class CompactionCheck {
       if (!rig.await(life, () -> filled[0])) {
         return false;
       }
-      take(bytes.rewind(), next, batches.nextOffset());
+      take(bytes.rewind(), next, batches.nextOffset(), aborted);
       next = batches.nextOffset();
     }
     return true;
   }
 
-  private void take(ByteBuffer bytes, long from, long to) {
+  private void take(ByteBuffer bytes, long from, long to, List<AbortedTransaction> aborted) {
+    List<Long> consumed =
+        TransactionModel.consumed(RecordBatches.in(bytes), aborted).stream()
+            .map(RecordBatch::baseOffset)
+            .toList();
     long expected = -1;
     for (RecordBatch batch : RecordBatches.in(bytes)) {
       String where = "seed " + rig.world.seed() + ": " + batch;
@@ -114,7 +148,8 @@ final class CompactionCheck {
       for (Record each : batch.records(1 << 20)) {
         assertThat(each.offset()).as(where).isBetween(offset, batch.lastOffset());
         offset = each.offset() + 1;
-        if (each.offset() >= from) {
+        stored.add(each.offset());
+        if (each.offset() >= from && consumed.contains(batch.baseOffset())) {
           CompactionRig.Entry entry =
               new CompactionRig.Entry(
                   each.offset(), each.timestampMs(), text(each.key()), text(each.value()));

@@ -19,6 +19,7 @@ import barnabas.log.producer.ProducerEntry;
 import barnabas.record.BatchBuilder;
 import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimMedium;
@@ -70,6 +71,9 @@ final class CompactionRig {
 
   /// Whether the log was truncated at some time.
   boolean truncated;
+
+  /// Whether all producers but the first write in transactions.
+  boolean transactions;
 
   private int written;
 
@@ -282,6 +286,10 @@ final class CompactionRig {
     Compression[] codecs = Compression.values();
     Compression codec = codecs[chance.nextInt(codecs.length)];
     long producer = chance.nextInt(PRODUCERS + 1);
+    if (isTransactional(producer) && chance.chance(45)) {
+      mark(producer, chance.chance(60));
+      return;
+    }
     List<Entry> entries = new ArrayList<>();
     int count = 1 + chance.nextInt(4);
     for (int i = 0; i < count; i++) {
@@ -304,6 +312,23 @@ final class CompactionRig {
     append(producer, Compression.NONE, List.of(tombstone, entry(tombstone.offset + 1, key, value)));
   }
 
+  /// Ends a producer's transaction. On the log's loop.
+  void mark(long producer, boolean committed) {
+    RecordBatch marker =
+        new ControlMarker(committed, 0).batch(producer, (short) 0, loop().wallMs());
+    marker.assign(log.endOffset(), node.lives());
+    if (log.append(marker.bytes()) instanceof AppendResult.Appended) {
+      batches.put(marker.baseOffset(), marker);
+    }
+    if (chance.chance(20)) {
+      log.producers().ended().closePage();
+    }
+  }
+
+  private boolean isTransactional(long producer) {
+    return transactions && producer > 0 && producer < PRODUCERS;
+  }
+
   private Entry entry(long offset, String key, @Nullable String value) {
     return new Entry(offset, loop().wallMs(), key, value);
   }
@@ -319,6 +344,9 @@ final class CompactionRig {
             .compression(CompressionChoice.of(codec));
     if (producer < PRODUCERS) {
       builder.producer(producer, (short) 0, nextSequence(producer));
+    }
+    if (isTransactional(producer)) {
+      builder.transactional();
     }
     for (Entry entry : entries) {
       builder.append(entry.timestampMs, bytes(entry.key), bytes(entry.value));

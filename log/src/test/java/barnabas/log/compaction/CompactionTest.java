@@ -34,6 +34,7 @@ final class CompactionTest {
   /// @return how many records compaction took away
   static long run(long seed) {
     CompactionRig rig = new CompactionRig(seed);
+    rig.transactions = seed % 3 != 0;
     for (int i = 0; i < LIVES; i++) {
       live(rig);
     }
@@ -82,6 +83,7 @@ final class CompactionTest {
       CompactionRig rig =
           new CompactionRig(seed, SimTuning.CALM, Compaction.ON.withDirtyRatioMin(0));
       assertThat(rig.start()).isTrue();
+      rig.transactions = seed % 2 == 1;
       append(rig, 40);
       rig.node.cutPowerAfter(steps);
       rig.rest(400);

@@ -9,6 +9,7 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentSwap;
+import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchBuilder;
 import barnabas.record.BatchHeader;
 import barnabas.record.Compression;
@@ -141,10 +142,13 @@ final class LargeBatchTest {
     DiskFile file = folder.open(LogFiles.segment(LogWorld.LOG, 0));
     SegmentFacts facts = new SegmentFacts(0, (int) file.size(), end);
     KeyScan keys = new KeyScan(CompactorSettings.DEFAULT, 0, end);
-    assertThat(keys.scan(new BatchCursor(file, facts, epochs), Integer.MAX_VALUE)).isTrue();
-    BatchCompaction thinning = new BatchCompaction(keys, 0, 1_000, new long[0]);
+    assertThat(
+            keys.scan(
+                folder, new BatchCursor(file, facts, epochs), noneAborted(), Integer.MAX_VALUE))
+        .isTrue();
+    BatchCompaction thinning = new BatchCompaction(keys, 0, 1_000, new long[0], 0);
     List<SegmentCopy.Source> sources = List.of(new SegmentCopy.Source(file, facts, epochs));
-    SegmentCopy copy = new SegmentCopy(LogWorld.LOG, sources, thinning);
+    SegmentCopy copy = new SegmentCopy(LogWorld.LOG, sources, thinning, noneAborted());
     assertThat(copy.run(folder, Integer.MAX_VALUE)).isTrue();
     file.close();
     DiskFile made = folder.open(SegmentSwap.cleaned(LogFiles.segment(LogWorld.LOG, 0)));
@@ -188,5 +192,9 @@ final class LargeBatchTest {
 
   private static String text(ByteBuffer bytes) {
     return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+  }
+
+  private static AbortedBatches noneAborted() {
+    return new AbortedBatches(LogWorld.LOG, new ProducerStates().ended().aborted());
   }
 }

@@ -68,6 +68,9 @@ final class CrashCheck {
     if (!readAll(expected, start, end) || !checkTimestamps(expected, start, end)) {
       return false;
     }
+    if (rig.transactions && !new CrashTransactions(rig, model).check(where)) {
+      return false;
+    }
     model.acknowledged = end;
     model.startAcknowledged = start;
     model.startAsked = Math.max(start, model.startAsked);
@@ -100,6 +103,7 @@ final class CrashCheck {
     RecordBatch sent = batch.view();
     boolean remembered =
         sent.hasProducerId()
+            && !sent.isControl()
             && batch.baseOffset() >= log.startOffset()
             && model.lastOf(sent.producerId(), ProducerEntry.BATCHES_MAX).contains(batch);
     if (remembered) {

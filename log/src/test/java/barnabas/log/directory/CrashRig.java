@@ -64,6 +64,9 @@ final class CrashRig {
   /// Whether the disk fails, so that reads may be refused.
   boolean failing;
 
+  /// Whether there are transactions, in the logs whose batches stay as they are.
+  boolean transactions;
+
   /// Who is told what happens.
   final CrashStory story;
 
@@ -207,12 +210,17 @@ final class CrashRig {
     int bytes = 0;
     int count = chance.chance(80) ? 1 : 3;
     for (int i = 0; i < count; i++) {
-      CrashLog.Batch batch = batch(model, next, valueBytes(model), count == 1);
+      boolean transactional =
+          transactions && count == 1 && !model.settings.compaction().enabled() && chance.chance(50);
+      CrashLog.Batch batch =
+          transactional
+              ? new CrashTransactions(this, model).next(next, leaderEpoch(), valueBytes(model))
+              : batch(model, next, valueBytes(model), count == 1);
       batches.add(batch);
       next = batch.nextOffset();
       bytes += batch.bytes().length;
     }
-    if (!model.isHarmed()) {
+    if (!model.isHarmed() && !batches.getFirst().view().isControl()) {
       assertThat(log.producers().decide(batches.getFirst().view(), false))
           .as("seed %s: %s takes what comes next at %s", world.seed(), model, log.endOffset())
           .isInstanceOf(ProducerDecision.Accept.class);
@@ -348,6 +356,7 @@ final class CrashRig {
     public void safe(long end) {
       story.tell(CrashRig.this, model, "safe " + end);
       if (model.truncating == null) {
+        new CrashTransactions(CrashRig.this, model).checkSafe(end);
         boolean lasts = model.settings.synced() || !powerFails;
         long kept = lasts ? end : model.open().syncedOffset();
         model.acknowledged = Math.max(model.acknowledged, kept);

@@ -58,10 +58,10 @@ final class CrashTest {
   @Test
   void seedsThatFailedOnceHold() {
     for (long seed : new long[] {1021, 1546, 1901, 1923, 1968, 1994, 2085, 2823}) {
-      run(seed, Kind.STORMS, CrashStory.UNTOLD);
+      run(seed, Kind.STORMS, CrashStory.UNTOLD, DiskFaults.NONE, false);
     }
     for (long seed : new long[] {848, 1565, 2285, 3850}) {
-      run(seed, Kind.DAMAGE, CrashStory.UNTOLD);
+      run(seed, Kind.DAMAGE, CrashStory.UNTOLD, DiskFaults.NONE, false);
     }
   }
 
@@ -90,7 +90,8 @@ final class CrashTest {
             Kind.CRASHES,
             CrashStory.UNTOLD,
             operation ->
-                operation.kind() == lyingAbout ? new DiskFaults.Lies() : DiskFaults.Fault.NONE);
+                operation.kind() == lyingAbout ? new DiskFaults.Lies() : DiskFaults.Fault.NONE,
+            false);
       } catch (AssertionError noticed) {
         return seed;
       }
@@ -116,12 +117,14 @@ final class CrashTest {
   ///
   /// @return offsets that were acknowledged
   static long run(long seed, Kind kind, CrashStory story) {
-    return run(seed, kind, story, DiskFaults.NONE);
+    return run(seed, kind, story, DiskFaults.NONE, seed % 3 != 0);
   }
 
-  private static long run(long seed, Kind kind, CrashStory story, DiskFaults usual) {
+  private static long run(
+      long seed, Kind kind, CrashStory story, DiskFaults usual, boolean transactions) {
     CrashRig rig = new CrashRig(seed, story);
     rig.usual = usual;
+    rig.transactions = transactions;
     rig.powerFails = kind.powerFails;
     failNoMore(rig);
     CrashLife life = new CrashLife(rig);

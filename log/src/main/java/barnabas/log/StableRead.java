@@ -1,0 +1,106 @@
+package barnabas.log;
+
+import barnabas.log.file.Damage;
+import barnabas.log.file.LogId;
+import barnabas.log.producer.AbortedIndex;
+import barnabas.log.producer.AbortedTransaction;
+import barnabas.world.Outcome;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/// One read for a consumer with `read_committed`: batches, and the aborted transactions among them.
+/// Owned by the log's loop.
+final class StableRead {
+  private final PartitionLog log;
+  private final LogEnvironment environment;
+  private final LogReader reader;
+  private final long offset;
+  private final int maxBytes;
+  private final BiConsumer<ReadResult, List<AbortedTransaction>> result;
+
+  StableRead(
+      PartitionLog log,
+      LogEnvironment environment,
+      LogReader reader,
+      long offset,
+      int maxBytes,
+      BiConsumer<ReadResult, List<AbortedTransaction>> result) {
+    this.log = log;
+    this.environment = environment;
+    this.reader = reader;
+    this.offset = offset;
+    this.maxBytes = maxBytes;
+    this.result = result;
+  }
+
+  /// @param limitOffset records at or behind it are not given
+  void run(long limitOffset) {
+    log.read(
+        offset,
+        maxBytes,
+        Math.min(limitOffset, index().searchEnd(offset)),
+        true,
+        read -> {
+          if (read instanceof ReadResult.Batches batches
+              && batches.nextOffset() > offset
+              && !index().isEmpty()) {
+            search(batches, limitOffset);
+          } else {
+            result.accept(read, List.of());
+          }
+        });
+  }
+
+  private AbortedIndex index() {
+    return log.producers().ended().aborted();
+  }
+
+  /// Goes by the index of the moment at which the batches were chosen: compaction changes both.
+  private void search(ReadResult.Batches batches, long limitOffset) {
+    AbortedIndex index = index();
+    List<AbortedTransaction> known = index.findInMemory(offset, batches.nextOffset());
+    if (known != null) {
+      found(batches, known);
+      return;
+    }
+    LogId id = log.id();
+    environment
+        .disk()
+        .run(
+            environment.loop(),
+            id.lane(),
+            folder -> index.find(folder, id, offset, batches.nextOffset()),
+            Outcome.of(
+                aborted -> found(batches, aborted),
+                cause -> {
+                  batches.payload().release();
+                  if (log.isClosed() || !index().files().containsAll(index.files())) {
+                    run(limitOffset);
+                  } else {
+                    result.accept(reader.withoutIndex(cause), List.of());
+                  }
+                }));
+  }
+
+  private void found(ReadResult.Batches batches, List<AbortedTransaction> aborted) {
+    for (AbortedTransaction each : aborted) {
+      if (each.isInDoubt()) {
+        batches.payload().release();
+        stopBefore(each);
+        return;
+      }
+    }
+    result.accept(batches, aborted);
+  }
+
+  private void stopBefore(AbortedTransaction doubt) {
+    if (doubt.firstOffset() > offset) {
+      run(doubt.firstOffset());
+    } else {
+      String words = "the markers of their transactions may be lost";
+      result.accept(
+          reader.damaged(new Damage(doubt.firstOffset(), doubt.lastOffset() + 1, words)),
+          List.of());
+    }
+  }
+}

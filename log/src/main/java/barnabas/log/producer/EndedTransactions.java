@@ -1,0 +1,100 @@
+package barnabas.log.producer;
+
+import barnabas.wire.Reader;
+import barnabas.wire.UnknownTag;
+import barnabas.wire.Writer;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// What a log knows of transactions that have their marker: which of them still hold the last
+/// stable offset back, and which were aborted. Owned by [ProducerStates].
+public final class EndedTransactions {
+  /// Beyond so many, neighbours count as one: that holds readers back longer, never shorter.
+  private static final int UNSTABLE_MAX = 1024;
+
+  /// Those whose marker is not known to be below the high watermark. Both offsets ascend.
+  private final ArrayDeque<Span> unstable = new ArrayDeque<>(0);
+
+  private AbortedIndex aborted = AbortedIndex.EMPTY;
+
+  /// What a later release has stored besides.
+  private List<UnknownTag> tags = List.of();
+
+  EndedTransactions() {}
+
+  /// The aborted ones, as they are now.
+  public AbortedIndex aborted() {
+    return aborted;
+  }
+
+  /// Forgets the aborted ones that end before an offset, since their records are gone.
+  ///
+  /// @return whether anything has changed
+  public boolean forgetAbortedBefore(long offset) {
+    boolean changes = aborted.reachesBefore(offset);
+    if (changes) {
+      aborted = aborted.from(offset);
+    }
+    return changes;
+  }
+
+  /// Closes the page of the newest aborted ones before it is full.
+  public void closePage() {
+    aborted = aborted.withPageClosed();
+  }
+
+  /// Gives back the memory of the pages that end before an offset: they have their files.
+  public void storedBefore(long offset) {
+    aborted = aborted.storedBefore(offset);
+  }
+
+  void abort(AbortedTransaction transaction) {
+    aborted = aborted.with(transaction);
+  }
+
+  /// Keeps readers before a transaction until its marker is committed.
+  void holdBack(long firstOffset, long markerOffset) {
+    while (!unstable.isEmpty() && unstable.getLast().firstOffset >= firstOffset) {
+      unstable.removeLast();
+    }
+    unstable.addLast(new Span(firstOffset, markerOffset));
+    if (unstable.size() > UNSTABLE_MAX) {
+      Span oldest = unstable.removeFirst();
+      unstable.addFirst(new Span(oldest.firstOffset, unstable.removeFirst().markerOffset));
+    }
+  }
+
+  /// Up to where these transactions let readers go. Forgets those whose marker is committed.
+  long stableOffset(long highWatermark) {
+    while (!unstable.isEmpty() && unstable.getFirst().markerOffset < highWatermark) {
+      unstable.removeFirst();
+    }
+    return unstable.isEmpty()
+        ? highWatermark
+        : Math.min(highWatermark, unstable.getFirst().firstOffset);
+  }
+
+  boolean isBlank() {
+    return unstable.isEmpty() && aborted.isEmpty();
+  }
+
+  void write(Writer out) {
+    out.int32(unstable.size());
+    for (Span span : unstable) {
+      out.int64(span.firstOffset);
+      out.int64(span.markerOffset);
+    }
+    aborted.write(out);
+    out.unknownTags(tags);
+  }
+
+  void read(Reader in) {
+    for (int left = in.int32(); left > 0; left--) {
+      unstable.addLast(new Span(in.int64(), in.int64()));
+    }
+    aborted = AbortedIndex.read(in);
+    tags = in.unknownTags();
+  }
+
+  private record Span(long firstOffset, long markerOffset) {}
+}

@@ -1,0 +1,82 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.LogId;
+import barnabas.log.file.SegmentScan;
+import barnabas.log.producer.AbortedIndex;
+import barnabas.log.producer.ProducerStates;
+import barnabas.record.BatchHeader;
+import barnabas.record.MalformedBatchException;
+import barnabas.record.RecordBatch;
+import barnabas.world.Folder;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings producer states forward over a log's batches, and tells them where batches are missing.
+/// For use inside a disk task.
+final class ProducerReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
+
+  private final Folder folder;
+  private final LogId log;
+  private final ProducerStates states;
+  private long nextOffset;
+
+  /// False once the disk was full: pages stay in memory until the next checkpoint then.
+  private boolean hasRoom = true;
+
+  /// @param offset at which the states are
+  ProducerReplay(Folder folder, LogId log, ProducerStates states, long offset) {
+    this.folder = folder;
+    this.log = log;
+    this.states = states;
+    this.nextOffset = offset;
+  }
+
+  /// Takes the batch that a scan is showing.
+  void apply(BatchHeader batch, SegmentScan scan) throws IOException {
+    reach(batch.baseOffset());
+    nextOffset = batch.nextOffset();
+    if (!batch.isControl()) {
+      states.apply(batch, 0);
+      return;
+    }
+    try {
+      states.applyControl(RecordBatch.of(batch, scan::recordBytes), 0);
+    } catch (MalformedBatchException unreadable) {
+      LOG.error("log {}: the marker at {} can't be read", log, batch.baseOffset(), unreadable);
+      lostFrom(batch.baseOffset());
+    }
+    storePages();
+  }
+
+  /// Says that no more batches come before an offset.
+  void reach(long offset) throws IOException {
+    if (offset > nextOffset) {
+      lostFrom(nextOffset);
+      nextOffset = offset;
+      storePages();
+    }
+  }
+
+  private void lostFrom(long offset) {
+    if (!states.open().isEmpty()) {
+      LOG.warn(
+          "log {}: markers may be lost at offset {}; read_committed is refused from {} up to there",
+          log,
+          offset,
+          states.open().iterator().next().transactionOffset());
+    }
+    states.lostFrom(offset);
+  }
+
+  private void storePages() throws IOException {
+    AbortedIndex aborted = states.ended().aborted();
+    if (hasRoom && aborted.unstoredPages() > 0) {
+      hasRoom = aborted.store(folder, log);
+      if (hasRoom) {
+        states.ended().storedBefore(nextOffset);
+      }
+    }
+  }
+}
