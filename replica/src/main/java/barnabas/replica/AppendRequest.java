@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// A batch that somebody wants at the end of a partition.
 ///
@@ -11,13 +12,15 @@ import java.nio.ByteBuffer;
 /// @param timeoutMs how long to wait for the high watermark with acks=-1
 /// @param zstd whether the client may compress with zstd
 /// @param slot a number of the caller's, given back with the answer
+/// @param verifier asks the coordinator of a transactional batch; null if there is none
 public record AppendRequest(
     ByteBuffer records,
     short acks,
     int timeoutMs,
     boolean zstd,
     int slot,
-    AppendListener listener) {
+    AppendListener listener,
+    @Nullable Verifier verifier) {
 
   /// Waits for all in-sync replicas.
   public static final short ACKS_ALL = -1;
@@ -28,9 +31,20 @@ public record AppendRequest(
   /// Waits for nobody.
   public static final short ACKS_NONE = 0;
 
+  /// An append outside of any transaction.
+  public AppendRequest(
+      ByteBuffer records,
+      short acks,
+      int timeoutMs,
+      boolean zstd,
+      int slot,
+      AppendListener listener) {
+    this(records, acks, timeoutMs, zstd, slot, listener, null);
+  }
+
   /// The same append with another listener.
   public AppendRequest heardBy(AppendListener other) {
-    return new AppendRequest(records, acks, timeoutMs, zstd, slot, other);
+    return new AppendRequest(records, acks, timeoutMs, zstd, slot, other, verifier);
   }
 
   void answer(AppendAnswer answer) {

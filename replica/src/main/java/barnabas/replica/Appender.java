@@ -45,6 +45,7 @@ final class Appender {
   private final BatchWork work;
   private final PartitionLog log;
   private final Progress progress;
+  private final Verifications verifications;
   private final RefusedProducers refused;
   private final PartitionCounts counts;
   private final BiConsumer<String, RuntimeException> bugs;
@@ -59,6 +60,7 @@ final class Appender {
       BatchWork work,
       PartitionLog log,
       Progress progress,
+      Verifications verifications,
       LeaderSettings settings,
       RefusedProducers refused,
       PartitionCounts counts,
@@ -67,6 +69,7 @@ final class Appender {
     this.work = work;
     this.log = log;
     this.progress = progress;
+    this.verifications = verifications;
     this.settings = settings;
     this.refused = refused;
     this.counts = counts;
@@ -115,13 +118,15 @@ final class Appender {
 
   /// Refuses appends from offset `from` on, which were undone.
   void undone(long from, Refusal refusal) {
+    verifications.undone();
     progress.refuseBehind(from, request -> refuse(request, refusal));
   }
 
-  /// Answers everything that is still to be checked.
+  /// Answers everything that is still to be checked or verified.
   void stop(AppendAnswer answer) {
     ArrayDeque<Candidate> stopped = new ArrayDeque<>(queue);
     queue.clear();
+    verifications.stop(new Refusal(answer.error(), String.valueOf(answer.message())));
     stopped.forEach(candidate -> candidate.appended(candidate.request.slot(), answer));
   }
 
@@ -181,9 +186,43 @@ final class Appender {
         } else {
           batch.stampCreateTime(maxTimestampMs);
         }
-        admit(request, batch);
+        verify(request, batch);
       }
     }
+  }
+
+  /// Admits a sound batch, after its coordinator's answer if it begins a transaction.
+  private void verify(AppendRequest request, RecordBatch batch) {
+    long producerId = batch.producerId();
+    boolean begins =
+        batch.isTransactional() && verifications.wouldBegin(producerId, batch.producerEpoch());
+    if (!begins && !verifications.holds(producerId)) {
+      admit(request, batch);
+      return;
+    }
+    verifications.add(
+        producerId,
+        new Verifications.Waiting(
+            batch.producerEpoch(),
+            request.verifier(),
+            () -> batch.isTransactional() && !isDuplicate(batch),
+            refusal -> {
+              if (refusal == null) {
+                admit(request, batch);
+              } else {
+                refuse(request, refusal);
+              }
+            }));
+  }
+
+  private boolean isDuplicate(RecordBatch batch) {
+    return log.producers().decide(batch, false) instanceof ProducerDecision.Duplicate;
+  }
+
+  /// Whether its transaction has an epoch of its own, whose sequences begin with 0.
+  private static boolean hasOwnEpoch(AppendRequest request, RecordBatch batch) {
+    Verifier verifier = request.verifier();
+    return verifier != null && batch.isTransactional() && verifier.joins();
   }
 
   /// Appends a sound batch if its producer may send it now.
@@ -193,7 +232,7 @@ final class Appender {
       refuse(request, closed);
       return;
     }
-    switch (log.producers().decide(batch, refused.isBehind(batch))) {
+    switch (log.producers().decide(batch, refused.isBehind(batch) || hasOwnEpoch(request, batch))) {
       case ProducerDecision.Accept _ -> {
         switch (write(batch)) {
           case AppendResult.Appended(long baseOffset, long endOffset) -> {

@@ -3,9 +3,11 @@ package barnabas.replica;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.producer.AbortedTransaction;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +27,19 @@ final class Leader {
   private final PartitionLog log;
   private final Progress progress;
   private final Appender appender;
+  private final Transactions transactions;
   private LeaderSettings settings;
 
-  Leader(PartitionLog log, Progress progress, Appender appender, LeaderSettings settings) {
+  Leader(
+      PartitionLog log,
+      Progress progress,
+      Appender appender,
+      Transactions transactions,
+      LeaderSettings settings) {
     this.log = log;
     this.progress = progress;
     this.appender = appender;
+    this.transactions = transactions;
     this.settings = settings;
   }
 
@@ -40,6 +49,20 @@ final class Leader {
 
   long highWatermark() {
     return progress.highWatermark();
+  }
+
+  long lastStableOffset() {
+    return log.lastStableOffset(highWatermark());
+  }
+
+  /// Up to where a consumer may read.
+  private long readableEnd(boolean readCommitted) {
+    return readCommitted ? lastStableOffset() : highWatermark();
+  }
+
+  /// Takes markers.
+  Transactions transactions() {
+    return transactions;
   }
 
   /// Takes appends.
@@ -80,7 +103,7 @@ final class Leader {
         return;
       }
       if (end.epoch() < request.lastFetchedEpoch() || end.offset() < request.offset()) {
-        answer.accept(ReadAnswer.diverging(highWatermark(), log.startOffset(), end));
+        answer.accept(empty(ErrorCode.NONE).divergingAt(end));
         return;
       }
     }
@@ -94,53 +117,67 @@ final class Leader {
             log.endOffset());
       }
       answer.accept(outOfRange());
-    } else if (request.offset() >= highWatermark()) {
-      answer.accept(ReadAnswer.nothing(highWatermark(), log.startOffset()));
+    } else if (request.offset() >= readableEnd(request.readCommitted())) {
+      answer.accept(empty(ErrorCode.NONE));
     } else {
-      readCommitted(request, answer);
+      readRecords(request, answer);
     }
   }
 
-  private void readCommitted(ReadRequest request, Consumer<ReadAnswer> answer) {
-    log.read(
-        request.offset(),
-        Math.max(0, request.bytesMax()),
-        highWatermark(),
-        true,
-        result ->
-            answer.accept(
-                switch (result) {
-                  case ReadResult.Batches batches ->
-                      ReadAnswer.of(highWatermark(), log.startOffset(), batches);
-                  case ReadResult.OutOfRange _ -> outOfRange();
-                  case ReadResult.Refused(Refusal refusal) ->
-                      ReadAnswer.refused(refusal.code(), highWatermark(), log.startOffset());
-                }));
+  private void readRecords(ReadRequest request, Consumer<ReadAnswer> answer) {
+    int bytesMax = Math.max(0, request.bytesMax());
+    if (request.readCommitted()) {
+      log.readStable(
+          request.offset(),
+          bytesMax,
+          highWatermark(),
+          (result, aborted) -> answer.accept(answerOf(result, aborted)));
+    } else {
+      log.read(
+          request.offset(),
+          bytesMax,
+          highWatermark(),
+          true,
+          result -> answer.accept(answerOf(result, List.of())));
+    }
+  }
+
+  private ReadAnswer answerOf(ReadResult result, List<AbortedTransaction> aborted) {
+    return switch (result) {
+      case ReadResult.Batches batches -> empty(ErrorCode.NONE).with(batches, aborted);
+      case ReadResult.OutOfRange _ -> outOfRange();
+      case ReadResult.Refused(Refusal refusal) -> empty(refusal.code());
+    };
   }
 
   private ReadAnswer outOfRange() {
-    return ReadAnswer.refused(ErrorCode.OFFSET_OUT_OF_RANGE, highWatermark(), log.startOffset());
+    return empty(ErrorCode.OFFSET_OUT_OF_RANGE);
   }
 
-  /// The offset that belongs to a timestamp, among what is committed.
-  void listOffset(long timestampMs, int leaderEpoch, Consumer<ListedOffset> answer) {
+  private ReadAnswer empty(ErrorCode error) {
+    return ReadAnswer.empty(error, highWatermark(), lastStableOffset(), log.startOffset());
+  }
+
+  /// The offset that belongs to a timestamp, among what the consumer may read.
+  void listOffset(
+      long timestampMs, int leaderEpoch, boolean readCommitted, Consumer<ListedOffset> answer) {
     ErrorCode epoch = checkEpoch(leaderEpoch);
     if (epoch != ErrorCode.NONE) {
       answer.accept(ListedOffset.refused(epoch));
     } else if (timestampMs == LATEST) {
-      answer.accept(listed(highWatermark(), leaderEpoch()));
+      answer.accept(listed(readableEnd(readCommitted), leaderEpoch()));
     } else if (timestampMs == EARLIEST || timestampMs == EARLIEST_LOCAL) {
       answer.accept(listed(log.startOffset(), epochAt(log.startOffset())));
     } else if (timestampMs == LATEST_TIERED || timestampMs == EARLIEST_PENDING_UPLOAD) {
       answer.accept(ListedOffset.NONE);
     } else if (timestampMs == MAX_TIMESTAMP || timestampMs >= 0) {
-      search(timestampMs, answer);
+      search(timestampMs, readableEnd(readCommitted), answer);
     } else {
       answer.accept(ListedOffset.refused(ErrorCode.UNSUPPORTED_VERSION));
     }
   }
 
-  private void search(long timestampMs, Consumer<ListedOffset> answer) {
+  private void search(long timestampMs, long end, Consumer<ListedOffset> answer) {
     Outcome<PartitionLog.Found> outcome =
         Outcome.of(
             found ->
@@ -149,9 +186,9 @@ final class Leader {
                         ErrorCode.NONE, found.timestampMs(), found.offset(), found.leaderEpoch())),
             _ -> answer.accept(ListedOffset.refused(ErrorCode.KAFKA_STORAGE_ERROR)));
     if (timestampMs == MAX_TIMESTAMP) {
-      log.findMaxTimestamp(highWatermark(), outcome);
+      log.findMaxTimestamp(end, outcome);
     } else {
-      log.findTimestamp(timestampMs, highWatermark(), outcome);
+      log.findTimestamp(timestampMs, end, outcome);
     }
   }
 
@@ -200,10 +237,17 @@ final class Leader {
     } else if (offset < 0 || offset > highWatermark()) {
       answer.accept(DeletedRecords.refused(ErrorCode.OFFSET_OUT_OF_RANGE));
     } else {
+      long before = log.startOffset();
       log.deleteRecordsBefore(
           offset,
           Outcome.of(
-              start -> answer.accept(new DeletedRecords(ErrorCode.NONE, start)),
+              start -> {
+                // Kafka Streams asks again and again, mostly for what is gone already.
+                if (start > before) {
+                  LOG.info("{}: starts at {}, as a client asked", log.name(), start);
+                }
+                answer.accept(new DeletedRecords(ErrorCode.NONE, start));
+              },
               _ -> answer.accept(DeletedRecords.refused(ErrorCode.KAFKA_STORAGE_ERROR))));
     }
   }

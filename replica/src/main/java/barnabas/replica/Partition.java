@@ -108,6 +108,16 @@ public final class Partition {
     return role() instanceof Role.Leading(Leader leader) ? leader.highWatermark() : -1;
   }
 
+  /// The end of what `read_committed` may read, -1 while it does not lead.
+  public long lastStableOffset() {
+    return role() instanceof Role.Leading(Leader leader) ? leader.lastStableOffset() : -1;
+  }
+
+  /// The oldest first; none while it does not lead.
+  public List<OpenTransaction> openTransactions() {
+    return role() instanceof Role.Leading(Leader leader) ? leader.transactions().open() : List.of();
+  }
+
   /// The log, null until it is open and after it failed.
   public @Nullable PartitionLog log() {
     return log;
@@ -134,7 +144,7 @@ public final class Partition {
   }
 
   /// A bug in an append may have left anything behind, so it costs the partition.
-  private void failed(RuntimeException bug) {
+  void failed(RuntimeException bug) {
     bugs.accept("appending to " + topic + "-" + id.partition(), bug);
     fail(BUG_IN_APPEND.reason());
   }
@@ -153,6 +163,29 @@ public final class Partition {
     } catch (RuntimeException bug) {
       failed(bug);
       return new AppendResult.Refused(BUG_IN_APPEND);
+    }
+  }
+
+  /// Ends a producer's transaction. The answer is NONE once the marker is synced and committed,
+  /// INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if it is outdated, else worth a
+  /// retry.
+  public void appendMarker(Marker marker, Consumer<ErrorCode> answer) {
+    switch (role()) {
+      case Role.Leading(Leader leader) -> leader.transactions().appendMarker(marker, answer);
+      case Role.NotLeading other ->
+          other.defer(() -> appendMarker(marker, answer), refusal -> answer.accept(refusal.code()));
+    }
+  }
+
+  /// Checks a producer's epoch, and has its transaction verified unless it is open here. Within
+  /// `then(null)` the caller may [#appendOwn] a transactional batch without a sequence.
+  public void inTransaction(
+      long producerId, short epoch, Verifier verifier, Consumer<@Nullable Refusal> then) {
+    switch (role()) {
+      case Role.Leading(Leader leader) ->
+          leader.transactions().enter(producerId, epoch, verifier, then);
+      case Role.NotLeading other ->
+          other.defer(() -> inTransaction(producerId, epoch, verifier, then), then::accept);
     }
   }
 
@@ -185,11 +218,18 @@ public final class Partition {
 
   /// The offset that belongs to a timestamp or to one of Kafka's special timestamps.
   public void listOffset(long timestampMs, int leaderEpoch, Consumer<ListedOffset> answer) {
+    listOffset(timestampMs, leaderEpoch, false, answer);
+  }
+
+  /// The same, with `stable` among the records before the last stable offset.
+  public void listOffset(
+      long timestampMs, int leaderEpoch, boolean stable, Consumer<ListedOffset> answer) {
     switch (role()) {
-      case Role.Leading(Leader leader) -> leader.listOffset(timestampMs, leaderEpoch, answer);
+      case Role.Leading(Leader leader) ->
+          leader.listOffset(timestampMs, leaderEpoch, stable, answer);
       case Role.NotLeading other ->
           other.defer(
-              () -> listOffset(timestampMs, leaderEpoch, answer),
+              () -> listOffset(timestampMs, leaderEpoch, stable, answer),
               refusal -> answer.accept(ListedOffset.refused(refusal.code())));
     }
   }
@@ -219,22 +259,7 @@ public final class Partition {
   /// Deletes the records before an offset, -1 for all that is committed.
   public void deleteRecords(long beforeOffset, Consumer<DeletedRecords> answer) {
     switch (role()) {
-      case Role.Leading(Leader leader) -> {
-        long start = leader.log().startOffset();
-        leader.deleteRecords(
-            beforeOffset,
-            deleted -> {
-              // Kafka Streams asks again and again, mostly for what is gone already.
-              if (deleted.lowWatermark() > start) {
-                LOG.info(
-                    "{}-{}: starts at {}, as a client asked",
-                    topic,
-                    id.partition(),
-                    deleted.lowWatermark());
-              }
-              answer.accept(deleted);
-            });
-      }
+      case Role.Leading(Leader leader) -> leader.deleteRecords(beforeOffset, answer);
       case Role.NotLeading other ->
           other.defer(
               () -> deleteRecords(beforeOffset, answer),
@@ -401,8 +426,11 @@ public final class Partition {
   private void takeRole() {
     PartitionLog open = Objects.requireNonNull(log, "a role needs a log");
     Progress progress = new Progress(loop, open, leadership, settings.inSyncReplicasMin(), parked);
-    Appender appender = new Appender(loop, work, open, progress, settings, refused, counts, bugs);
-    role = new Role.Leading(new Leader(open, progress, appender, settings));
+    Verifications verifications = new Verifications(this, open);
+    var transactions = new Transactions(loop, open, progress, this, verifications, listeners);
+    Appender appender =
+        new Appender(loop, work, open, progress, verifications, settings, refused, counts, bugs);
+    role = new Role.Leading(new Leader(open, progress, appender, transactions, settings));
     LOG.debug(
         "{}-{}: leads log {} in epoch {} from offset {} to {}",
         topic,

@@ -12,6 +12,9 @@ public interface PartitionListener {
   /// All before `end` is committed.
   void committed(long end);
 
+  /// A producer's marker was appended just now, and ends at `endOffset`. It may still be undone.
+  default void marked(long producerId, boolean committed, long endOffset) {}
+
   /// Some of what was appended is undone.
   void undone(Refusal refusal);
 

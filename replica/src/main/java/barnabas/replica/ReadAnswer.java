@@ -1,63 +1,77 @@
 package barnabas.replica;
 
 import barnabas.log.ReadResult;
+import barnabas.log.producer.AbortedTransaction;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Reader;
+import java.util.List;
 
 /// What was read, as far as it is committed.
 ///
 /// @param highWatermark the end of what is committed, -1 if unknown
+/// @param lastStableOffset the end of what no open transaction holds back, -1 if unknown
 /// @param logStartOffset the first offset that is kept, -1 if unknown
 /// @param records whole batches; the receiver releases them
 /// @param recordsEnd the offset behind the records, -1 if there are none
+/// @param aborted the aborted transactions that reach into the records, for `read_committed`
 /// @param divergingEpoch the epoch at which the reader's log and this one part, or -1
 /// @param divergingEndOffset where they part, or -1
 public record ReadAnswer(
     ErrorCode error,
     long highWatermark,
+    long lastStableOffset,
     long logStartOffset,
     Payload records,
     long recordsEnd,
+    List<AbortedTransaction> aborted,
     int divergingEpoch,
     long divergingEndOffset) {
 
   /// No records.
   static final Payload NOTHING = Payload.of(Reader.NO_BYTES);
 
-  static ReadAnswer of(long highWatermark, long logStartOffset, ReadResult.Batches batches) {
+  /// An answer without records or offsets.
+  public static ReadAnswer refused(ErrorCode error) {
+    return empty(error, -1, -1, -1);
+  }
+
+  static ReadAnswer empty(
+      ErrorCode error, long highWatermark, long lastStableOffset, long logStartOffset) {
     return new ReadAnswer(
-        ErrorCode.NONE,
+        error, highWatermark, lastStableOffset, logStartOffset, NOTHING, -1, List.of(), -1, -1);
+  }
+
+  ReadAnswer with(ReadResult.Batches batches, List<AbortedTransaction> among) {
+    return new ReadAnswer(
+        error,
         highWatermark,
+        lastStableOffset,
         logStartOffset,
         batches.payload(),
         batches.nextOffset(),
+        among,
         -1,
         -1);
   }
 
-  static ReadAnswer nothing(long highWatermark, long logStartOffset) {
-    return new ReadAnswer(ErrorCode.NONE, highWatermark, logStartOffset, NOTHING, -1, -1, -1);
-  }
-
-  static ReadAnswer diverging(long highWatermark, long logStartOffset, EpochEndAnswer end) {
+  ReadAnswer divergingAt(EpochEndAnswer end) {
     return new ReadAnswer(
-        ErrorCode.NONE, highWatermark, logStartOffset, NOTHING, -1, end.epoch(), end.offset());
+        error,
+        highWatermark,
+        lastStableOffset,
+        logStartOffset,
+        NOTHING,
+        -1,
+        List.of(),
+        end.epoch(),
+        end.offset());
   }
 
-  /// An answer without records.
-  public static ReadAnswer refused(ErrorCode error) {
-    return new ReadAnswer(error, -1, -1, NOTHING, -1, -1, -1);
-  }
-
-  static ReadAnswer refused(ErrorCode error, long highWatermark, long logStartOffset) {
-    return new ReadAnswer(error, highWatermark, logStartOffset, NOTHING, -1, -1, -1);
-  }
-
-  /// Whether committed records follow these: the read stopped at its limit, at a segment's end or
+  /// Whether readable records follow these: the read stopped at its limit, at a segment's end or
   /// before bytes that are not checked yet. Waiting for appends would add nothing to it.
-  public boolean stopsShort() {
-    return records.size() > 0 && recordsEnd < highWatermark;
+  public boolean stopsShort(boolean readCommitted) {
+    return records.size() > 0 && recordsEnd < (readCommitted ? lastStableOffset : highWatermark);
   }
 
   /// The same without records, which are released.
@@ -66,7 +80,6 @@ public record ReadAnswer(
       return this;
     }
     records.release();
-    return new ReadAnswer(
-        error, highWatermark, logStartOffset, NOTHING, -1, divergingEpoch, divergingEndOffset);
+    return empty(error, highWatermark, lastStableOffset, logStartOffset);
   }
 }

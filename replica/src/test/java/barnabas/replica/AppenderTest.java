@@ -85,6 +85,7 @@ class AppenderTest {
         work,
         led.log,
         led.progress,
+        new Verifications(led.partition(), led.log),
         new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true),
         new RefusedProducers(),
         new PartitionCounts(),

@@ -32,6 +32,23 @@ final class LedLog {
     return new Leadership(1, epoch, List.of(1), List.of(1));
   }
 
+  /// A partition that has no log yet.
+  Partition partition() {
+    return new Partition(
+        log.id(),
+        "flights",
+        loop,
+        new BatchWork(loop, node.work(), 1 << 20),
+        new PartitionSettings(
+            new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true),
+            LogSettings.DEFAULT),
+        leadership(0),
+        () -> {},
+        (words, bug) -> {
+          throw new AssertionError(words, bug);
+        });
+  }
+
   /// Runs a task on the partition's loop, to its end.
   void on(Runnable task) {
     boolean[] ran = new boolean[1];

@@ -1,6 +1,8 @@
 package barnabas.broker.api;
 
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.log.producer.ProducerSummary;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
@@ -23,13 +25,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// DescribeProducers, key 61, version 0: lists the idempotent producers that a partition remembers
-/// (KIP-664).
-///
-/// There are no transactions yet, so no producer has an open one.
+/// DescribeProducers, key 61, version 0: lists the producers that a partition remembers, with their
+/// open transactions (KIP-664).
 final class DescribeProducersHandler implements Handler {
-  private static final int NO_COORDINATOR = -1;
-  private static final long NO_TRANSACTION = -1;
 
   private final ApiParts parts;
 
@@ -49,10 +47,13 @@ final class DescribeProducersHandler implements Handler {
             answers -> context.answer(response(request, answers)));
     Set<FetchKey> named = new HashSet<>();
     for (TopicRequest topic : request.topics()) {
+      boolean allowed = context.allows(Operation.READ, Resource.topic(topic.name()));
       Topic known = parts.shard().image().topic(topic.name());
       for (int index : topic.partitionIndexes()) {
         if (TopicNames.fault(topic.name()) != null) {
           calls.answer(KnownProducers.refused(ErrorCode.INVALID_TOPIC_EXCEPTION));
+        } else if (!allowed) {
+          calls.answer(KnownProducers.refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
         } else if (!named.add(new FetchKey(topic.name(), Uuid.ZERO, index))) {
           calls.answer(KnownProducers.refused(ErrorCode.INVALID_REQUEST));
         } else {
@@ -106,8 +107,8 @@ final class DescribeProducersHandler implements Handler {
         producer.epoch(),
         producer.lastSequence(),
         producer.lastTimestampMs(),
-        NO_COORDINATOR,
-        NO_TRANSACTION,
+        producer.coordinatorEpoch(),
+        producer.transactionOffset(),
         List.of());
   }
 }

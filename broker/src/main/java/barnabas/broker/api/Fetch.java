@@ -1,7 +1,9 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Shard;
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Topic;
 import barnabas.replica.ReadAnswer;
@@ -83,7 +85,9 @@ final class Fetch {
       Topic topic = topic(image, key);
       topics[slot] = topic;
       answers[slot] = null;
-      if (topic == null) {
+      if (isDenied(key, topic)) {
+        answered(slot, ReadAnswer.refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+      } else if (topic == null) {
         answered(slot, ReadAnswer.refused(unknown(key)));
       } else if (key.partition() < 0 || key.partition() >= topic.partitions().size()) {
         answered(slot, ReadAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
@@ -102,6 +106,16 @@ final class Fetch {
     return key.topicId().isZero() ? image.topic(key.topic()) : image.topic(key.topicId());
   }
 
+  /// Asked in each round, so that a session outlives no right. An unknown id has no name to ask
+  /// for.
+  private boolean isDenied(FetchKey key, @Nullable Topic topic) {
+    if (topic == null && !key.topicId().isZero()) {
+      return false;
+    }
+    return !context.allows(
+        Operation.READ, Resource.topic(topic == null ? key.topic() : topic.name()));
+  }
+
   private static ErrorCode unknown(FetchKey key) {
     return key.topicId().isZero()
         ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -110,10 +124,18 @@ final class Fetch {
 
   private ReadRequest bounded(FetchSession.Entry entry) {
     ReadRequest wanted = entry.wanted();
-    return wanted.bytesMax() <= bytesMax
+    return wanted.bytesMax() <= bytesMax && !readsCommitted()
         ? wanted
         : new ReadRequest(
-            wanted.offset(), wanted.leaderEpoch(), wanted.lastFetchedEpoch(), bytesMax);
+            wanted.offset(),
+            wanted.leaderEpoch(),
+            wanted.lastFetchedEpoch(),
+            Math.min(wanted.bytesMax(), bytesMax),
+            readsCommitted());
+  }
+
+  private boolean readsCommitted() {
+    return request.isolationLevel() == FetchAnswer.READ_COMMITTED;
   }
 
   private FetchRead readFor(List<FetchRead> reads, Shard owner) {
@@ -154,7 +176,7 @@ final class Fetch {
       ReadAnswer answer = answer(slot);
       bytes += answer.records().size();
       urgent |= answer.error() != ErrorCode.NONE || answer.divergingEpoch() >= 0;
-      urgent |= answer.stopsShort();
+      urgent |= answer.stopsShort(readsCommitted());
     }
     if (urgent || bytes >= Math.min(request.minBytes(), bytesMax) || isOver() || !mayWait()) {
       respond();

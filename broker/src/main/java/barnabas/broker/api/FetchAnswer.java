@@ -53,7 +53,7 @@ final class FetchAnswer {
             key.partition(),
             answer.error().code(),
             answer.highWatermark(),
-            answer.highWatermark(),
+            answer.lastStableOffset(),
             answer.logStartOffset(),
             answer.divergingEpoch() < 0
                 ? EpochEndOffset.DEFAULT
@@ -61,7 +61,7 @@ final class FetchAnswer {
                     answer.divergingEpoch(), answer.divergingEndOffset(), List.of()),
             LeaderIdAndEpoch.DEFAULT,
             SnapshotId.DEFAULT,
-            readCommitted ? List.of() : null,
+            readCommitted ? aborted(answer) : null,
             -1,
             answer.records(),
             List.of()));
@@ -69,6 +69,17 @@ final class FetchAnswer {
 
   FetchResponse response(int sessionId) {
     return new FetchResponse(0, (short) 0, sessionId, topics, List.of(), List.of());
+  }
+
+  /// In the order of their first offsets: kafkajs looks only at the head of the list.
+  private static List<FetchResponse.AbortedTransaction> aborted(ReadAnswer answer) {
+    List<FetchResponse.AbortedTransaction> aborted = new ArrayList<>(answer.aborted().size());
+    for (var each : answer.aborted()) {
+      aborted.add(
+          new FetchResponse.AbortedTransaction(each.producerId(), each.firstOffset(), List.of()));
+    }
+    aborted.sort((one, other) -> Long.compare(one.firstOffset(), other.firstOffset()));
+    return aborted;
   }
 
   private static boolean sameTopic(FetchKey one, FetchKey other) {

@@ -127,6 +127,7 @@ final class FetchSession implements Attachment {
     private final FetchKey key;
     private ReadRequest wanted = new ReadRequest(0, -1, -1, 0);
     private long toldHighWatermark = -1;
+    private long toldLastStableOffset = -1;
     private long toldLogStartOffset = -1;
     private boolean told;
 
@@ -150,9 +151,11 @@ final class FetchSession implements Attachment {
               || answer.records().size() > 0
               || answer.divergingEpoch() >= 0
               || answer.highWatermark() != toldHighWatermark
+              || answer.lastStableOffset() != toldLastStableOffset
               || answer.logStartOffset() != toldLogStartOffset;
       told = answer.error() == ErrorCode.NONE;
       toldHighWatermark = answer.highWatermark();
+      toldLastStableOffset = answer.lastStableOffset();
       toldLogStartOffset = answer.logStartOffset();
       return news;
     }

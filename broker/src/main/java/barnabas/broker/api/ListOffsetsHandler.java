@@ -1,6 +1,8 @@
 package barnabas.broker.api;
 
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Topic;
 import barnabas.replica.ListedOffset;
 import barnabas.wire.ErrorCode;
@@ -53,11 +55,15 @@ final class ListOffsetsHandler implements Handler {
             ListOffsetsHandler::refused,
             answers -> context.answer(response(request, answers)));
     Set<PartitionName> twice = namedTwice(request);
+    boolean stable = request.isolationLevel() == FetchAnswer.READ_COMMITTED;
     for (ListOffsetsTopic topic : request.topics()) {
+      boolean allowed = context.allows(Operation.DESCRIBE, Resource.topic(topic.name()));
       Topic known = parts.shard().image().topic(topic.name());
       for (ListOffsetsPartition partition : topic.partitions()) {
         long timestamp = partition.timestamp();
-        if (timestamp < LOWEST_TIMESTAMP_BY_VERSION[context.version()]) {
+        if (!allowed) {
+          calls.answer(refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+        } else if (timestamp < LOWEST_TIMESTAMP_BY_VERSION[context.version()]) {
           calls.answer(refused(ErrorCode.UNSUPPORTED_VERSION));
         } else if (twice.contains(new PartitionName(topic.name(), partition.partitionIndex()))) {
           calls.answer(refused(ErrorCode.INVALID_REQUEST));
@@ -66,7 +72,7 @@ final class ListOffsetsHandler implements Handler {
               known,
               partition.partitionIndex(),
               (asked, answer) ->
-                  asked.listOffset(timestamp, partition.currentLeaderEpoch(), answer));
+                  asked.listOffset(timestamp, partition.currentLeaderEpoch(), stable, answer));
         }
       }
     }

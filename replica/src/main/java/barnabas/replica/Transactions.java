@@ -1,0 +1,179 @@
+package barnabas.replica;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.log.producer.ProducerEntry;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What coordinators ask of a partition that this broker leads: to end a transaction with a marker,
+/// or to append inside one. Owned by the partition's loop.
+///
+/// Markers may come late and more than once. A repeated one is written again and ends nothing; one
+/// that would end a later transaction than its own is refused.
+final class Transactions {
+  /// After so long without a commit the sender of a marker hears that it should try again.
+  private static final int MARKER_TIMEOUT_MS = 30_000;
+
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final Loop loop;
+  private final PartitionLog log;
+  private final Progress progress;
+  private final Partition partition;
+  private final Verifications verifications;
+  private final List<PartitionListener> listeners;
+
+  /// @param listeners the partition's, whoever they are at the time
+  Transactions(
+      Loop loop,
+      PartitionLog log,
+      Progress progress,
+      Partition partition,
+      Verifications verifications,
+      List<PartitionListener> listeners) {
+    this.loop = loop;
+    this.log = log;
+    this.progress = progress;
+    this.partition = partition;
+    this.verifications = verifications;
+    this.listeners = listeners;
+  }
+
+  /// See [Partition#appendMarker].
+  void appendMarker(Marker marker, Consumer<ErrorCode> answer) {
+    Refusal closed = log.refusal();
+    if (closed != null) {
+      answer.accept(closed.code());
+      return;
+    }
+    ErrorCode error = decide(marker);
+    if (error == ErrorCode.NONE) {
+      write(marker, answer);
+    } else {
+      // The sender gives up for good, so the reason must not be undone.
+      answerAt(log.endOffset(), error, answer);
+    }
+  }
+
+  /// See [Partition#inTransaction].
+  void enter(long producerId, short epoch, Verifier verifier, Consumer<@Nullable Refusal> then) {
+    verifications.add(
+        producerId,
+        new Verifications.Waiting(
+            epoch,
+            verifier,
+            () -> true,
+            refusal -> then.accept(refusal != null ? refusal : decideOwn(producerId, epoch))));
+  }
+
+  /// The oldest first.
+  List<OpenTransaction> open() {
+    List<OpenTransaction> open = new ArrayList<>();
+    for (ProducerEntry entry : log.producers().open()) {
+      long openMs = (loop.nanos() - entry.openedNanos()) / NANOS_PER_MS;
+      open.add(
+          new OpenTransaction(entry.producerId, entry.epoch(), entry.transactionOffset(), openMs));
+    }
+    return open;
+  }
+
+  private @Nullable Refusal decideOwn(long producerId, short epoch) {
+    return log.takesAppends() ? log.producers().decideOwn(producerId, epoch) : log.refusal();
+  }
+
+  private ErrorCode decide(Marker marker) {
+    ProducerEntry entry = log.producers().find(marker.producerId());
+    if (verifications.isLate(marker)
+        || (entry != null && (hasOldEpoch(marker, entry) || beganThisEpoch(marker, entry)))) {
+      return ErrorCode.INVALID_PRODUCER_EPOCH;
+    }
+    return entry != null && hasOldCoordinator(marker, entry)
+        ? ErrorCode.TRANSACTION_COORDINATOR_FENCED
+        : ErrorCode.NONE;
+  }
+
+  private static boolean hasOldEpoch(Marker marker, ProducerEntry entry) {
+    return marker.producerEpoch() < entry.epoch();
+  }
+
+  /// Whether it ended the transaction before the one that is open (KIP-1228).
+  private static boolean beganThisEpoch(Marker marker, ProducerEntry entry) {
+    return marker.raisesEpoch()
+        && entry.hasOpenTransaction()
+        && marker.producerEpoch() == entry.epoch();
+  }
+
+  private static boolean hasOldCoordinator(Marker marker, ProducerEntry entry) {
+    return marker.coordinatorEpoch() < entry.coordinatorEpoch();
+  }
+
+  private void write(Marker marker, Consumer<ErrorCode> answer) {
+    long producerId = marker.producerId();
+    RecordBatch batch =
+        new ControlMarker(marker.committed(), marker.coordinatorEpoch())
+            .batch(producerId, marker.producerEpoch(), loop.wallMs());
+    verifications.marked(producerId);
+    switch (partition.appendOwn(batch)) {
+      case AppendResult.Refused(Refusal refusal) -> answer.accept(refusal.code());
+      case AppendResult.Appended(long _, long endOffset) -> {
+        listeners.forEach(listener -> listener.marked(producerId, marker.committed(), endOffset));
+        answerAt(
+            endOffset,
+            ErrorCode.NONE,
+            error -> {
+              if (error == ErrorCode.NONE) {
+                verifications.ended(producerId, progress.highWatermark());
+              }
+              answer.accept(error);
+            });
+      }
+    }
+  }
+
+  /// Answers once the high watermark has come to `end`, or says why it has not.
+  private void answerAt(long end, ErrorCode error, Consumer<ErrorCode> answer) {
+    if (!partition.isLeading()) {
+      answer.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      return;
+    }
+    AppendRequest request =
+        new AppendRequest(
+            Reader.NO_BYTES,
+            AppendRequest.ACKS_ALL,
+            MARKER_TIMEOUT_MS,
+            false,
+            0,
+            new Sender(answer));
+    progress.await(request, end, AppendAnswer.refused(error, null));
+  }
+
+  /// Who waits for a marker.
+  private static final class Sender implements AppendListener {
+    private final Consumer<ErrorCode> hearing;
+    private boolean answered;
+
+    Sender(Consumer<ErrorCode> hearing) {
+      this.hearing = hearing;
+    }
+
+    @Override
+    public void appended(int slot, AppendAnswer answer) {
+      answered = true;
+      hearing.accept(answer.error());
+    }
+
+    @Override
+    public boolean awaits(int slot) {
+      return !answered;
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package barnabas.replica;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.producer.ProducerEntry;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a transaction begin in a partition only once its coordinator has said that a marker will
+/// follow (KIP-890). Meanwhile all that its producer sends waits, in order; other producers go on.
+/// Owned by the partition's loop.
+final class Verifications {
+  /// Of one producer, which has five requests under way as a rule.
+  static final int WAITING_MAX = 100;
+
+  private static final Refusal CROWDED =
+      new Refusal(ErrorCode.REQUEST_TIMED_OUT, "too much waits for the transaction's coordinator");
+  private static final Refusal NO_COORDINATOR =
+      new Refusal(ErrorCode.INVALID_TXN_STATE, "a transactional batch without a transactional id");
+
+  private final Partition partition;
+  private final PartitionLog log;
+  private final Map<Long, Line> lines = new LinkedHashMap<>();
+
+  /// [Verified#at] of each producer's transaction, until its marker is committed.
+  private final Map<Long, Long> verifiedAt = new LinkedHashMap<>();
+
+  Verifications(Partition partition, PartitionLog log) {
+    this.partition = partition;
+    this.log = log;
+  }
+
+  /// Whether something of a producer waits.
+  boolean holds(long producerId) {
+    return !lines.isEmpty() && lines.containsKey(producerId);
+  }
+
+  /// Whether a transactional batch would begin a transaction now. One of an old epoch would not,
+  /// nor any while the log takes none: they are refused.
+  boolean wouldBegin(long producerId, short epoch) {
+    ProducerEntry entry = log.producers().find(producerId);
+    return log.takesAppends()
+        && (entry == null
+            || epoch > entry.epoch()
+            || (epoch == entry.epoch() && !entry.hasOpenTransaction()));
+  }
+
+  /// Lets an append go on behind those of its producer, possibly before this call returns.
+  void add(long producerId, Waiting append) {
+    Line line = lines.get(producerId);
+    if (line == null) {
+      line = new Line(producerId);
+      lines.put(producerId, line);
+      line.waiting.addLast(append);
+      advance(line);
+    } else if (line.waiting.size() < WAITING_MAX) {
+      line.waiting.addLast(append);
+    } else {
+      append.then.accept(CROWDED);
+    }
+  }
+
+  /// A producer's marker is being appended: an answer that is under way may speak of the
+  /// transaction that it ends.
+  void marked(long producerId) {
+    Line line = lines.get(producerId);
+    if (line != null) {
+      line.overtaken = true;
+    }
+  }
+
+  /// Appends were undone, markers perhaps among them.
+  void undone() {
+    lines.values().forEach(line -> line.overtaken = true);
+  }
+
+  /// Whether a marker was decided before its producer's transaction here was verified, and so
+  /// belongs to an earlier one.
+  boolean isLate(Marker marker) {
+    Long at = verifiedAt.get(marker.producerId());
+    return at != null && marker.decidedAt() <= at;
+  }
+
+  /// A producer's marker is committed. Its next transaction may have begun meanwhile.
+  void ended(long producerId, long highWatermark) {
+    ProducerEntry entry = log.producers().find(producerId);
+    if (entry == null || (!entry.hasOpenTransaction() && entry.markerOffset() < highWatermark)) {
+      verifiedAt.remove(producerId);
+    }
+  }
+
+  /// Refuses all that waits.
+  void stop(Refusal refusal) {
+    List<Waiting> stopped = new ArrayList<>();
+    for (Line line : lines.values()) {
+      stopped.addAll(line.waiting);
+      line.waiting.clear();
+    }
+    lines.clear();
+    stopped.forEach(append -> append.then.accept(refusal));
+  }
+
+  private void advance(Line line) {
+    while (!line.waiting.isEmpty()) {
+      Waiting first = line.waiting.getFirst();
+      boolean begins = first.isNew.getAsBoolean() && wouldBegin(line.producerId, first.epoch);
+      if (begins && first.verifier != null) {
+        line.overtaken = false;
+        first.verifier.verify(
+            partition, line.producerId, first.epoch, verified -> answered(line, verified));
+        return;
+      }
+      line.waiting.removeFirst().then.accept(begins ? NO_COORDINATOR : null);
+    }
+    lines.remove(line.producerId, line);
+  }
+
+  /// An answer counts for the first append only: the others may have been sent after it was given.
+  private void answered(Line line, Verified verified) {
+    try {
+      if (!line.overtaken && !line.waiting.isEmpty()) {
+        if (verified.refusal() == null) {
+          remember(line.producerId, verified.at());
+        }
+        line.waiting.removeFirst().then.accept(verified.refusal());
+      }
+      advance(line);
+    } catch (RuntimeException bug) {
+      partition.failed(bug);
+    }
+  }
+
+  /// Not while a transaction of an older epoch is open here, which still needs its own marker.
+  private void remember(long producerId, long at) {
+    ProducerEntry entry = log.producers().find(producerId);
+    if (entry == null || !entry.hasOpenTransaction()) {
+      verifiedAt.put(producerId, at);
+    }
+  }
+
+  /// An append that waits for its turn.
+  ///
+  /// @param isNew whether it is transactional and no duplicate; asked when its turn has come
+  /// @param then hears why it is refused, or null if it may be decided on, within that call
+  record Waiting(
+      short epoch,
+      @Nullable Verifier verifier,
+      BooleanSupplier isNew,
+      Consumer<@Nullable Refusal> then) {}
+
+  /// What waits of one producer. The first is being verified.
+  private static final class Line {
+    private final long producerId;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
+
+    /// Whether the answer that is under way counts no more.
+    private boolean overtaken;
+
+    Line(long producerId) {
+      this.producerId = producerId;
+    }
+  }
+}
