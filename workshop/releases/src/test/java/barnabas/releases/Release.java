@@ -30,6 +30,7 @@ final class Release {
           "replica",
           "coordinator",
           "broker",
+          "sockets",
           "host");
   private static final Pattern SCHEMA_PACKAGE =
       Pattern.compile("<schema.package>([^<]+)</schema.package>");
@@ -81,6 +82,10 @@ final class Release {
     List<Path> roots = new ArrayList<>();
     for (String room : ROOMS) {
       Path main = sources.resolve(room).resolve("src/main");
+      if (!Files.exists(main)) {
+        // Not every release has every module.
+        continue;
+      }
       roots.add(main.resolve("java"));
       if (Files.exists(main.resolve("schema"))) {
         Path generated = sources.resolve(room).resolve("generated");
