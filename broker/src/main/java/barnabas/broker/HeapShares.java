@@ -2,11 +2,13 @@ package barnabas.broker;
 
 /// How much of the heap each thing may take on one loop that clients can make more and more of.
 ///
-/// Together they leave a third of the heap to the partitions and to what a request is made of. The
-/// bytes of each were measured in a real process; see the memory budget in docs/configuration.md.
+/// Without transactions they leave a third of the heap to the partitions and to what a request is
+/// made of. The bytes of each were measured in a real process; see the memory budget in
+/// docs/configuration.md.
 ///
 /// @param memberBytes members of groups
 /// @param storedBytes committed offsets and what else is stored of groups
+/// @param transactionBytes transactional ids and their open transactions
 /// @param sessionPartitions partitions in fetch sessions
 /// @param waitingPartitions partitions of fetches that wait
 /// @param fetchRequestBytes requests to fetch many partitions, while they are read
@@ -15,6 +17,7 @@ package barnabas.broker;
 public record HeapShares(
     long memberBytes,
     long storedBytes,
+    long transactionBytes,
     int sessionPartitions,
     int waitingPartitions,
     long fetchRequestBytes,
@@ -23,6 +26,7 @@ public record HeapShares(
 
   private static final int MEMBERS = 12;
   private static final int STORED = 6;
+  private static final int TRANSACTIONS = 4;
   private static final int FETCHES = 12;
   private static final int BATCHES = 12;
   private static final int SESSION_PARTITION_BYTES = 250;
@@ -37,6 +41,7 @@ public record HeapShares(
     return new HeapShares(
         each / MEMBERS,
         each / STORED,
+        each / TRANSACTIONS,
         count(each / FETCHES, SESSION_PARTITION_BYTES),
         count(each / FETCHES, WAITING_PARTITION_BYTES),
         each / FETCHES / FETCH_GROWTH,

@@ -12,6 +12,7 @@ import barnabas.broker.session.Interception;
 import barnabas.broker.session.Requests;
 import barnabas.broker.session.Session;
 import barnabas.broker.session.WriterPool;
+import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Command;
@@ -26,6 +27,7 @@ import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,7 @@ public final class Node {
   private final List<ShardLogs> logs = new ArrayList<>();
   private final List<Shard> shards = new ArrayList<>();
   private final List<List<Desk>> desks = new ArrayList<>();
+  private final List<Coordinators> coordinators = new ArrayList<>();
   private final LagWatch lag;
   private final NodeStart start;
   private final Control control;
@@ -84,17 +87,21 @@ public final class Node {
       shards.add(shard(number, placement));
     }
     Shard.introduce(shards);
-    List<Coordinators> coordinators = new ArrayList<>();
+
     for (Shard shard : shards) {
       coordinators.add(
           new Coordinators(
-              shard, logs.get(shard.number()), settings.configs(), new Chance(chance.nextLong())));
+              shard,
+              settings.configs(),
+              new Chance(chance.nextLong()),
+              new ProducerIdBlocks(shard, id, control),
+              coordinators));
     }
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
     this.lag = new LagWatch(shards.getFirst(), coordinators);
     for (Shard shard : shards) {
-      desks.add(desks(shard, List.copyOf(coordinators), quotas.get(shard.number())));
+      desks.add(desks(shard, quotas.get(shard.number())));
     }
   }
 
@@ -140,14 +147,14 @@ public final class Node {
         bugs);
   }
 
-  private List<Desk> desks(Shard shard, List<Coordinators> coordinators, Quotas quotas) {
+  private List<Desk> desks(Shard shard, Quotas quotas) {
     ApiParts parts =
         new ApiParts(
             shard,
             id,
             control,
             settings.configs(),
-            coordinators,
+            List.copyOf(coordinators),
             world.directories().stream().map(World.Directory::disk).toList(),
             world.logLevels(),
             (int) chance.nextLong());
@@ -201,6 +208,12 @@ public final class Node {
   /// changed. To be called before the start.
   public void onConfigs(Consumer<ClusterImage> listener) {
     start.onConfigs(listener);
+  }
+
+  /// Puts something between each loop and the link that its markers and verifications take. To be
+  /// called before the start.
+  public void interceptTransactions(BiFunction<Loop, TransactionLink, TransactionLink> wrap) {
+    coordinators.forEach(each -> each.intercept(wrap));
   }
 
   /// Where it listens, in the order of the settings. On the quorum's loop, once it has started.
@@ -260,6 +273,10 @@ public final class Node {
 
   List<Shard> shards() {
     return shards;
+  }
+
+  Coordinators coordinators(Shard shard) {
+    return coordinators.get(shard.number());
   }
 
   ShardLogs logs(Shard shard) {

@@ -270,6 +270,7 @@ final class NodeStart implements Controller.ClusterListener {
           .loop()
           .post(
               () -> {
+                node.coordinators(shard).upToDate();
                 node.desks(shard).forEach(Desk::open);
                 quorumLoop.post(
                     () -> {

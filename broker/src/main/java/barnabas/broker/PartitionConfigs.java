@@ -4,6 +4,7 @@ import barnabas.log.Compaction;
 import barnabas.log.LogSettings;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;
+import barnabas.metadata.TopicNames;
 import barnabas.metadata.TopicSettings;
 import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
@@ -17,8 +18,11 @@ final class PartitionConfigs {
 
   static PartitionSettings of(Configs configs, ClusterImage image, String topic) {
     TopicSettings settings = TopicSettings.of(configs, image, topic);
+    // Markers must not outlast the outcome that they tell, whatever the topic's configs say.
+    long flushMessages = topic.equals(TopicNames.TRANSACTION_STATE) ? 1 : settings.flushMessages();
     return new PartitionSettings(
-        leader(settings), log(settings, configs.brokerNumber(image, "producer.id.expiration.ms")));
+        leader(settings),
+        log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")));
   }
 
   private static LeaderSettings leader(TopicSettings settings) {
@@ -34,7 +38,8 @@ final class PartitionConfigs {
         settings.deleted());
   }
 
-  private static LogSettings log(TopicSettings settings, long producerExpirationMs) {
+  private static LogSettings log(
+      TopicSettings settings, long flushMessages, long producerExpirationMs) {
     return new LogSettings(
         settings.segmentBytes(),
         settings.segmentMs(),
@@ -42,7 +47,7 @@ final class PartitionConfigs {
         settings.segmentIndexBytes(),
         settings.deleted() ? settings.retentionMs() : -1,
         settings.deleted() ? settings.retentionBytes() : -1,
-        settings.flushMessages(),
+        flushMessages,
         settings.flushMs(),
         producerExpirationMs,
         new Compaction(

@@ -178,9 +178,6 @@ class HostileInputTest {
               assertThat(range.minVersion()).isZero();
               assertThat(range.maxVersion()).isEqualTo((short) 13);
             });
-    assertThat(response.apiKeys()).noneMatch(range -> range.apiKey() == 24);
-    assertThat(response.finalizedFeatures())
-        .noneMatch(feature -> feature.name().equals("transaction.version"));
   }
 
   @Test

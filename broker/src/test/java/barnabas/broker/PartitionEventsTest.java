@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.coordinator.engine.EventLog;
 import barnabas.coordinator.engine.PartitionEvents;
+import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.engine.RecordCodec;
+import barnabas.replica.Marker;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
@@ -21,7 +23,7 @@ class PartitionEventsTest {
   private final List<String> seen = new ArrayList<>();
 
   @Test
-  void whatIsAppendedButNotYetCommittedIsReplayedToo() {
+  void whatIsNotYetCommittedAndMarkersThatComeMeanwhileAreReplayedToo() {
     OneNode node = new OneNode(new SimWorld(1, SimTuning.ROUGH));
     Uuid topic = node.createTopic("state", 1);
     Shard owner = node.owner(topic, 0);
@@ -33,19 +35,30 @@ class PartitionEventsTest {
         .loop()
         .post(
             () -> {
-              events.append(List.of("one", "two"));
-              events.append(List.of("three"));
+              events.append(List.of("one", "two"), null);
+              events.append(List.of("three"), new ProducerIdentity(7, (short) 0));
               events.replay(new Noted());
+              partition.appendMarker(new Marker(7, (short) 0, true, 0, false, 1), _ -> {});
             });
-    node.world.runUntil(() -> seen.contains("done at 3"), 10_000);
+    node.world.runUntil(() -> seen.contains("done at 4"), 10_000);
 
-    assertThat(seen).containsExactly("one", "two", "three", "done at 3");
+    assertThat(seen).containsExactly("one", "two", "[three] of 7", "7 commits", "done at 4");
   }
 
   private final class Noted implements EventLog.Replay<String> {
     @Override
     public void events(List<String> events) {
       seen.addAll(events);
+    }
+
+    @Override
+    public void pending(long producerId, List<String> events) {
+      seen.add(events + " of " + producerId);
+    }
+
+    @Override
+    public void marked(long producerId, boolean committed) {
+      seen.add(producerId + (committed ? " commits" : " aborts"));
     }
 
     @Override

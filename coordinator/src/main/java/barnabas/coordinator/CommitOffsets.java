@@ -1,6 +1,7 @@
 package barnabas.coordinator;
 
 import barnabas.coordinator.engine.Decision;
+import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
@@ -10,21 +11,34 @@ import barnabas.coordinator.state.StoredGroups;
 import barnabas.metadata.PartitionId;
 import barnabas.wire.ErrorCode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Commits offsets for a member of a generation, or, with generation −1, for nobody in particular.
 /// The answer is NONE, or why they are not committed.
 ///
 /// @param generation the member's epoch in a group of the consumer protocol
+/// @param producer whose open transaction the offsets belong to; null if they count at once
 record CommitOffsets(
-    String groupId, String memberId, int generation, List<GroupEvent.OffsetStored> offsets)
+    String groupId,
+    String memberId,
+    int generation,
+    List<GroupEvent.OffsetStored> offsets,
+    @Nullable ProducerIdentity producer)
     implements GroupCommand<ErrorCode> {
 
   @Override
   public Decision<GroupEvent, ErrorCode> decide(StoredGroups groups) {
-    ErrorCode refusal = refusal(groups);
+    ErrorCode refusal =
+        isFencedByProducerOnly(producer, memberId, generation) ? ErrorCode.NONE : refusal(groups);
     return refusal == ErrorCode.NONE
-        ? Decision.of(List.copyOf(offsets), ErrorCode.NONE)
+        ? new Decision<>(List.copyOf(offsets), ErrorCode.NONE, producer)
         : Decision.answer(refusal);
+  }
+
+  /// Producers from before KIP-447 name no member, and commit whoever the group's members are.
+  static boolean isFencedByProducerOnly(
+      @Nullable ProducerIdentity producer, String memberId, int generation) {
+    return producer != null && memberId.isEmpty() && generation < 0;
   }
 
   /// Fences: only a member of the generation in force commits, and nobody else while there are
@@ -45,7 +59,10 @@ record CommitOffsets(
     if (generation != group.generation()) {
       return ErrorCode.ILLEGAL_GENERATION;
     }
-    return group.unassigned() ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
+    // Producers take REBALANCE_IN_PROGRESS for fatal. The next reader waits for their offsets.
+    return group.unassigned() && producer == null
+        ? ErrorCode.REBALANCE_IN_PROGRESS
+        : ErrorCode.NONE;
   }
 
   /// The same where members have epochs of their own: who missed a change of its epoch may still

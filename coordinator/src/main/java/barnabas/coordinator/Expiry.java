@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /// - its commit, if the group never had members; or when the commit itself said, as old clients
 ///   may.
 ///
-/// While members join, and with members that tell nothing of topics, none expires.
+/// While members join, while a transaction has offsets of the group, and with members that tell
+/// nothing of topics, none expires.
 final class Expiry {
   private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
 
@@ -88,7 +89,7 @@ final class Expiry {
 
   private void gather(String groupId, long nowMs, List<RemoveStored.Key> gone) {
     Predicate<String> read = read(groupId);
-    if (read == null) {
+    if (read == null || !context.stored().pending().of(groupId).isEmpty()) {
       return;
     }
     ClassicGroup stored = context.stored().group(groupId);

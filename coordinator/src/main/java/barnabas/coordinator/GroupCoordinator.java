@@ -19,8 +19,10 @@ import barnabas.coordinator.consumer.ConsumerGroups;
 import barnabas.coordinator.consumer.ConsumerHeartbeats;
 import barnabas.coordinator.consumer.Downgrade;
 import barnabas.coordinator.consumer.TargetAssignments;
+import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.Engine;
 import barnabas.coordinator.engine.EventLog;
+import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.membership.GroupSettings;
@@ -72,7 +74,7 @@ import org.slf4j.LoggerFactory;
 /// Every answer comes once, on the loop, possibly before the call returns. A request's buffers may
 /// be reused as soon as the call returns. Who may do what, and whether topics exist, is for the
 /// caller to know.
-public final class GroupCoordinator {
+public final class GroupCoordinator implements Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinator.class);
 
   /// Answers that wait to be committed, at most; what is asked beyond is refused.
@@ -150,21 +152,7 @@ public final class GroupCoordinator {
     expiry = new Expiry(context, groups, clock);
   }
 
-  /// The `__consumer_offsets` partition that a group belongs to. Every client and broker must agree
-  /// on it, so it is Kafka's: the absolute value of the name's hash, where the one that has none is
-  /// 0.
-  ///
-  /// @param partitions how many there are, 1 or more
-  public static int partitionFor(String groupId, int partitions) {
-    int hash = groupId.hashCode();
-    return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitions;
-  }
-
-  /// Reads the groups from the log. Meanwhile everything is refused with
-  /// COORDINATOR_LOAD_IN_PROGRESS.
-  ///
-  /// @param loaded hears null once commands are taken, or why they never will be; nothing if
-  ///   [#lost] comes first
+  @Override
   public void load(Consumer<@Nullable Refusal> loaded) {
     context.loop().requireCurrent();
     closed = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
@@ -174,7 +162,7 @@ public final class GroupCoordinator {
           if (refusal == null) {
             open(began);
           } else {
-            closed = CoordinatorContext.forGroups(refusal);
+            closed = Coordinator.errorOf(refusal);
             LOG.warn("{}: can't load its groups: {}", context.name(), refusal.reason());
           }
           loaded.accept(refusal);
@@ -217,7 +205,7 @@ public final class GroupCoordinator {
     }
   }
 
-  /// Whether commands are taken: the groups are loaded.
+  @Override
   public boolean isOpen() {
     return refusal() == null;
   }
@@ -228,17 +216,22 @@ public final class GroupCoordinator {
     return closed;
   }
 
-  /// Says that the log is committed up to `offset`: answers that waited for it leave.
+  @Override
   public void committed(long offset) {
     context.loop().requireCurrent();
     engine.committed(offset);
   }
 
-  /// Says that this broker leads the partition no more, or that what was appended may be lost.
-  /// Everybody who waits is refused and all is forgotten, until [#load].
+  @Override
+  public void marked(long producerId, boolean committed, long endOffset) {
+    context.loop().requireCurrent();
+    engine.marked(producerId, committed, endOffset);
+  }
+
+  @Override
   public void lost(Refusal refusal) {
     context.loop().requireCurrent();
-    ErrorCode code = CoordinatorContext.forGroups(refusal);
+    ErrorCode code = Coordinator.errorOf(refusal);
     int count = context.stored().groupIds().size();
     closed = code;
     expiry.end();
@@ -317,9 +310,18 @@ public final class GroupCoordinator {
   /// the topics, whatever its version, and so has the answer.
   public void commitOffsets(
       OffsetCommitRequest request, short version, Consumer<OffsetCommitResponse> answer) {
+    commitOffsets(request, version, null, answer);
+  }
+
+  /// The same inside a producer's transaction, which the caller has verified just now.
+  public void commitOffsets(
+      OffsetCommitRequest request,
+      short version,
+      @Nullable ProducerIdentity producer,
+      Consumer<OffsetCommitResponse> answer) {
     ErrorCode refusal = refusal();
     if (refusal == null) {
-      offsetCommit.commit(request, version, answer);
+      offsetCommit.commit(request, version, producer, answer);
     } else {
       answer.accept(OffsetCommit.refused(request, refusal));
     }
@@ -327,11 +329,13 @@ public final class GroupCoordinator {
 
   /// Tells the committed offsets of one group. The request has the names of its topics, whatever
   /// its version, and their ids if the caller knows them. An offset that was never committed is −1.
+  ///
+  /// @param stable whether to refuse an offset that an open transaction may change
   public void fetchOffsets(
-      OffsetFetchRequestGroup request, Consumer<OffsetFetchResponseGroup> answer) {
+      OffsetFetchRequestGroup request, boolean stable, Consumer<OffsetFetchResponseGroup> answer) {
     ErrorCode refusal = refusal();
     if (refusal == null) {
-      offsetFetch.fetch(request, answer);
+      offsetFetch.fetch(request, stable, answer);
     } else {
       answer.accept(OffsetFetch.refused(request, refusal));
     }

@@ -49,6 +49,7 @@ final class GroupDeletion {
     }
     StoredOffsets offsets = context.stored().offsets(groupId);
     offsets(offsets.removals(groupId, offsets.topics()), removed -> {});
+    offsets(List.copyOf(context.stored().pending().of(groupId)), removed -> {});
     context.submit(
         stored -> decide(stored, groupId),
         code -> {
@@ -72,6 +73,9 @@ final class GroupDeletion {
     for (String groupId : context.stored().groupIds()) {
       removals.addAll(context.stored().offsets(groupId).removals(groupId, List.of(topic)));
     }
+    context.stored().pending().all().stream()
+        .filter(key -> key.topic().equals(topic))
+        .forEach(removals::add);
     offsets(removals, removed -> {});
   }
 
@@ -95,10 +99,11 @@ final class GroupDeletion {
     }
     Predicate<String> read = groups.subscribedTopics(groupId);
     List<RemoveStored.Key> removals = new ArrayList<>();
-    StoredOffsets known = context.stored().offsets(groupId);
+
     for (OffsetDeleteRequestTopic topic : request.topics()) {
       for (var partition : topic.partitions()) {
-        boolean present = known.offset(topic.name(), partition.partitionIndex()) != null;
+        boolean present =
+            context.stored().hasOffset(groupId, topic.name(), partition.partitionIndex());
         if (present && !read.test(topic.name())) {
           removals.add(new RemoveStored.Offset(groupId, topic.name(), partition.partitionIndex()));
         }

@@ -3,12 +3,14 @@ package barnabas.coordinator;
 import barnabas.coordinator.classic.ClassicGroups;
 import barnabas.coordinator.classic.LiveGroup;
 import barnabas.coordinator.classic.LiveMember;
+import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.CommittedOffset;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.GroupIds;
+import barnabas.coordinator.state.StoredSize;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Commits offsets. Owned by the coordinator's loop.
 ///
@@ -42,8 +45,13 @@ final class OffsetCommit {
     this.classicGroups = classicGroups;
   }
 
-  void commit(OffsetCommitRequest request, short version, Consumer<OffsetCommitResponse> answer) {
-    ErrorCode refusal = refusal(request, version);
+  /// @param producer whose open transaction the offsets belong to, or null
+  void commit(
+      OffsetCommitRequest request,
+      short version,
+      @Nullable ProducerIdentity producer,
+      Consumer<OffsetCommitResponse> answer) {
+    ErrorCode refusal = refusal(request, version, producer);
     if (refusal != ErrorCode.NONE) {
       refuse(request, refusal, answer);
       return;
@@ -54,13 +62,17 @@ final class OffsetCommit {
       refuse(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE, answer);
       return;
     }
-    if (!context.memory().hasRoomToStore(growth(stored))) {
+    if (!hasRoom(stored, producer != null)) {
       refuse(request, ErrorCode.COORDINATOR_NOT_AVAILABLE, answer);
       return;
     }
     context.submit(
         new CommitOffsets(
-            request.groupId(), request.memberId(), request.generationIdOrMemberEpoch(), stored),
+            request.groupId(),
+            request.memberId(),
+            request.generationIdOrMemberEpoch(),
+            stored,
+            producer),
         outcome ->
             answer.accept(
                 outcome == ErrorCode.NONE
@@ -83,21 +95,29 @@ final class OffsetCommit {
     }
   }
 
-  private long growth(List<GroupEvent.OffsetStored> stored) {
+  private boolean hasRoom(List<GroupEvent.OffsetStored> stored, boolean pending) {
     long growth = 0;
+    long whilePending = 0;
     for (GroupEvent.OffsetStored each : stored) {
       growth += context.stored().growth(each);
+      whilePending += StoredSize.ofPending(each.groupId(), each.offset());
     }
-    return growth;
+    return context.memory().hasRoomToStore(growth)
+        && (!pending || context.memory().hasRoomForPending(whilePending));
   }
 
   /// Why the request may not commit, as far as the live group knows; NONE if it may.
-  private ErrorCode refusal(OffsetCommitRequest request, short version) {
+  private ErrorCode refusal(
+      OffsetCommitRequest request, short version, @Nullable ProducerIdentity producer) {
     int generation = request.generationIdOrMemberEpoch();
     String instanceId = request.groupInstanceId();
     LiveGroup group = classicGroups.group(request.groupId());
     if (!GroupIds.isValidOrEmpty(request.groupId())) {
       return ErrorCode.INVALID_GROUP_ID;
+    }
+    if (instanceId == null
+        && CommitOffsets.isFencedByProducerOnly(producer, request.memberId(), generation)) {
+      return ErrorCode.NONE;
     }
     ConsumerGroup consumer = context.stored().consumer(request.groupId());
     if (!consumer.isNothing()) {

@@ -27,9 +27,11 @@ final class OffsetFetch {
     this.context = context;
   }
 
-  /// Tells the offsets of one group: of the partitions asked for, or all. Nothing is pending in a
-  /// transaction here, and what is not yet committed is waited for, so every offset told is stable.
-  void fetch(OffsetFetchRequestGroup request, Consumer<OffsetFetchResponseGroup> answer) {
+  /// Tells the offsets of one group: of the partitions asked for, or all.
+  ///
+  /// @param stable whether to refuse an offset that an open transaction may change (KIP-447)
+  void fetch(
+      OffsetFetchRequestGroup request, boolean stable, Consumer<OffsetFetchResponseGroup> answer) {
     ErrorCode refusal = refusal(request);
     if (refusal != ErrorCode.NONE) {
       context.answer(answer, refused(request, refusal), code -> refused(request, code));
@@ -41,9 +43,24 @@ final class OffsetFetch {
         asked == null
             ? offsets.topics().stream().map(topic -> all(offsets, topic)).toList()
             : asked.stream().map(topic -> some(offsets, topic)).toList();
+    if (stable) {
+      topics = topics.stream().map(topic -> stable(request.groupId(), topic)).toList();
+    }
     OffsetFetchResponseGroup response =
         OffsetFetchResponseGroup.DEFAULT.withGroupId(request.groupId()).withTopics(topics);
     context.answer(answer, response, code -> refused(request, code));
+  }
+
+  private OffsetFetchResponseTopics stable(String groupId, OffsetFetchResponseTopics topic) {
+    List<OffsetFetchResponsePartitions> partitions = new ArrayList<>();
+    for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+      int index = partition.partitionIndex();
+      partitions.add(
+          context.stored().pending().contains(groupId, topic.name(), index)
+              ? response(index, null).withErrorCode(ErrorCode.UNSTABLE_OFFSET_COMMIT.code())
+              : partition);
+    }
+    return topic.withPartitions(partitions);
   }
 
   /// Whether one that speaks as a member may: in groups of the consumer protocol its epoch counts.

@@ -415,6 +415,7 @@ class ConsumerGroupTest {
             .withMemberId(memberId)
             .withMemberEpoch(epoch)
             .withTopics(null),
+        false,
         answer -> codes.add(answer.errorCode()));
     return ErrorCode.of(codes.getFirst());
   }

@@ -190,6 +190,7 @@ final class Crowd {
   private void checkOffset(String group) {
     coordinator.fetchOffsets(
         OffsetFetchRequest.OffsetFetchRequestGroup.DEFAULT.withGroupId(group).withTopics(null),
+        false,
         answer -> {
           if (answer.errorCode() != 0) {
             return;

@@ -3,6 +3,7 @@ package barnabas.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
@@ -239,12 +240,11 @@ class GroupRecordCodecTest {
   void groupsBelongToThePartitionThatKafkaSays() {
     for (int i = 0; i < ROUNDS; i++) {
       String group = text();
-      assertThat(GroupCoordinator.partitionFor(group, 50))
-          .isEqualTo(Utils.abs(group.hashCode()) % 50);
+      assertThat(Coordinator.partitionFor(group, 50)).isEqualTo(Utils.abs(group.hashCode()) % 50);
     }
     String smallest = "polygenelubricants";
     assertThat(smallest.hashCode()).isEqualTo(Integer.MIN_VALUE);
-    assertThat(GroupCoordinator.partitionFor(smallest, 50)).isZero();
+    assertThat(Coordinator.partitionFor(smallest, 50)).isZero();
   }
 
   private ByteBuffer mutated(ByteBuffer bytes) {

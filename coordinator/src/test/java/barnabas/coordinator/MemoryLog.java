@@ -1,6 +1,7 @@
 package barnabas.coordinator;
 
 import barnabas.coordinator.engine.EventLog;
+import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.GroupMemory;
@@ -27,7 +28,7 @@ final class MemoryLog implements EventLog<GroupEvent> {
   Refusal refusal;
 
   @Override
-  public AppendResult append(List<GroupEvent> events) {
+  public AppendResult append(List<GroupEvent> events, ProducerIdentity producer) {
     if (refusal != null) {
       return new AppendResult.Refused(refusal);
     }
@@ -63,6 +64,16 @@ final class MemoryLog implements EventLog<GroupEvent> {
           @Override
           public void events(List<GroupEvent> events) {
             events.forEach(machine::apply);
+          }
+
+          @Override
+          public void pending(long producerId, List<GroupEvent> events) {
+            throw new AssertionError("this log has no transactions");
+          }
+
+          @Override
+          public void marked(long producerId, boolean commits) {
+            throw new AssertionError("this log has no transactions");
           }
 
           @Override

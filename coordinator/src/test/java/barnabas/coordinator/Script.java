@@ -294,6 +294,7 @@ final class Script {
   private void fetch() {
     coordinator.fetchOffsets(
         OffsetFetchRequest.OffsetFetchRequestGroup.DEFAULT.withGroupId(GROUP).withTopics(null),
+        false,
         answer -> {
           String offsets =
               answer.topics().stream()

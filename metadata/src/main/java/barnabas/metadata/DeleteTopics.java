@@ -95,6 +95,10 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
           : Verdict.of(
               ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic.");
     }
+    if (topic.name().equals(TopicNames.TRANSACTION_STATE)) {
+      return Verdict.of(
+          ErrorCode.POLICY_VIOLATION, "Without this topic, open transactions would never end.");
+    }
     return timesNamed.getOrDefault(topic.id(), 0) == 1
         ? Verdict.NONE
         : Verdict.of(ErrorCode.INVALID_REQUEST, "The topic is in the request more than once.");

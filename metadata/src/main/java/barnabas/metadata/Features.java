@@ -17,11 +17,16 @@ public final class Features {
   /// Level 1: consumer groups of KIP-848.
   public static final String GROUP_VERSION = "group.version";
 
+  /// Level 2: each transaction raises its producer's epoch, and partitions join it implicitly
+  /// (KIP-890). Clients choose their protocol by it.
+  public static final String TRANSACTION_VERSION = "transaction.version";
+
   /// The features that are whole here, by name. A client believes what it reads of them.
   public static final List<Feature> SUPPORTED =
       List.of(
           new Feature(METADATA_VERSION, (short) 33, (short) 33),
-          new Feature(GROUP_VERSION, (short) 0, (short) 1));
+          new Feature(GROUP_VERSION, (short) 0, (short) 1),
+          new Feature(TRANSACTION_VERSION, (short) 0, (short) 2));
 
   private Features() {}
 

@@ -4,7 +4,11 @@ import barnabas.broker.BrokerSettings;
 import barnabas.broker.Control;
 import barnabas.broker.Coordinators;
 import barnabas.broker.Shard;
+import barnabas.broker.TopicCoordinators;
 import barnabas.broker.session.RequestContext;
+import barnabas.coordinator.GroupCoordinator;
+import barnabas.coordinator.transaction.ProducerIds;
+import barnabas.coordinator.transaction.TransactionCoordinator;
 import barnabas.metadata.Command;
 import barnabas.metadata.Configs;
 import barnabas.world.Disk;
@@ -38,5 +42,19 @@ public record ApiParts(
 
   BrokerSettings settings() {
     return shard.settings();
+  }
+
+  /// The way from this loop to the coordinators of groups.
+  TopicCoordinators<GroupCoordinator> groups() {
+    return coordinators.get(shard.number()).groups();
+  }
+
+  /// The way from this loop to the coordinators of transactions.
+  TopicCoordinators<TransactionCoordinator> transactions() {
+    return coordinators.get(shard.number()).transactions();
+  }
+
+  ProducerIds producerIds() {
+    return coordinators.get(shard.number()).producerIds();
   }
 }

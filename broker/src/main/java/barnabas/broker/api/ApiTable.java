@@ -67,6 +67,13 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DESCRIBE_PRODUCERS, new DescribeProducersHandler(parts));
     handlers.put(ApiKey.ELECT_LEADERS, new ElectLeadersHandler(parts));
     handlers.put(ApiKey.LIST_PARTITION_REASSIGNMENTS, new ListPartitionReassignmentsHandler());
+    handlers.put(ApiKey.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(parts));
+    handlers.put(ApiKey.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnHandler(parts));
+    handlers.put(ApiKey.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(parts));
+    handlers.put(ApiKey.END_TXN, new EndTxnHandler(parts));
+    handlers.put(ApiKey.WRITE_TXN_MARKERS, new WriteTxnMarkersHandler(parts));
+    handlers.put(ApiKey.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(parts));
+    handlers.put(ApiKey.LIST_TRANSACTIONS, new ListTransactionsHandler(parts));
   }
 
   @Override

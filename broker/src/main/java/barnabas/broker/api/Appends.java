@@ -8,6 +8,7 @@ import barnabas.replica.AppendAnswer;
 import barnabas.replica.AppendListener;
 import barnabas.replica.AppendRequest;
 import barnabas.replica.Partition;
+import barnabas.replica.Verifier;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceRequest.PartitionProduceData;
@@ -35,15 +36,23 @@ final class Appends implements AppendListener {
   private final RequestContext context;
   private final Shard shard;
   private final ProduceRequest request;
+  private final @Nullable Verifier verifier;
   private final @Nullable AppendAnswer[] answers;
   private @Nullable List<Remote> remotes;
   private int open;
   private boolean going;
 
-  Appends(RequestContext context, Shard shard, ProduceRequest request, int count) {
+  /// @param verifier null if the request names no transactional id
+  Appends(
+      RequestContext context,
+      Shard shard,
+      ProduceRequest request,
+      @Nullable Verifier verifier,
+      int count) {
     this.context = context;
     this.shard = shard;
     this.request = request;
+    this.verifier = verifier;
     this.answers = new AppendAnswer[count];
     this.open = count;
   }
@@ -61,7 +70,8 @@ final class Appends implements AppendListener {
 
   private AppendRequest wanted(int slot, ByteBuffer records, AppendListener listener) {
     boolean zstd = context.version() >= ZSTD_SINCE;
-    return new AppendRequest(records, request.acks(), request.timeoutMs(), zstd, slot, listener);
+    return new AppendRequest(
+        records, request.acks(), request.timeoutMs(), zstd, slot, listener, verifier);
   }
 
   /// Sends what is for other loops; the answer leaves once all appends are answered.

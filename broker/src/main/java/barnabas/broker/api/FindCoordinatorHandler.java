@@ -1,26 +1,27 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
+import barnabas.broker.TopicCoordinators;
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.coordinator.GroupCoordinator;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
-import barnabas.metadata.CreateTopics;
+import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
-import barnabas.metadata.TopicNames;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.FindCoordinatorResponse.Coordinator;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// FindCoordinator, key 10, versions 0 to 6: finds the coordinator of a group.
+/// FindCoordinator, key 10, versions 0 to 6: finds the coordinator of a group or a transactional
+/// id.
 ///
 /// - 1 may ask for the coordinator of transactions, and answers a message with an error.
 /// - 3 is flexible.
@@ -28,44 +29,52 @@ import java.util.function.Consumer;
 /// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
 /// - 6 may ask for share groups (KIP-932).
 ///
-/// The first request creates `__consumer_offsets` and waits until its coordinator is ready, because
-/// kafkajs fails while it is loading. Requests for a coordinator of transactions are refused with
-/// an error that clients don't retry.
+/// The first request creates `__consumer_offsets` or `__transaction_state` and waits until its
+/// coordinator is ready, because kafkajs fails while it is loading.
 final class FindCoordinatorHandler implements Handler {
   private static final int FIRST_WITH_MANY = 4;
   private static final byte GROUP = 0;
   private static final byte TRANSACTION = 1;
-  private static final int CREATE_TIMEOUT_MS = 30_000;
-  private static final int WAITING_MAX = 10_000;
+
   private static final int LOOK_AGAIN_MS = 10;
   private static final int LOOKS_MAX = 500;
 
-  private static final CreateTopics.Wanted OFFSETS_TOPIC =
-      new CreateTopics.Wanted(TopicNames.CONSUMER_OFFSETS, -1, -1, new TreeMap<>(), List.of());
-
   private final ApiParts parts;
-  private final GroupCalls groups;
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final Kind groups;
+  private final Kind transactions;
 
   FindCoordinatorHandler(ApiParts parts) {
     this.parts = parts;
-    this.groups = new GroupCalls(parts);
+    this.groups = new Kind(parts, parts.groups(), Resource::group);
+    this.transactions = new Kind(parts, parts.transactions(), Resource::transactionalId);
+  }
+
+  /// A kind of coordinator.
+  ///
+  /// @param resource what a key is to the authorizer
+  private record Kind(
+      TopicCoordinators<?> coordinators,
+      InternalTopicCreation topic,
+      Function<String, Resource> resource) {
+    Kind(ApiParts parts, TopicCoordinators<?> coordinators, Function<String, Resource> resource) {
+      this(coordinators, new InternalTopicCreation(parts, coordinators.topic()), resource);
+    }
+
+    boolean allows(RequestContext context, String key) {
+      return context.allows(Operation.DESCRIBE, resource.apply(key));
+    }
   }
 
   @Override
   public void handle(RequestContext context) {
     FindCoordinatorRequest request = FindCoordinatorRequest.read(context.body(), context.version());
-    if (request.keyType() == TRANSACTION) {
-      context.noteRefusal(InitProducerIdHandler.NO_TRANSACTIONS);
-    }
-    boolean isThere = parts.shard().image().topic(TopicNames.CONSUMER_OFFSETS) != null;
-    if (isThere || request.keyType() != GROUP || waiting.size() >= WAITING_MAX) {
+    Kind kind = kind(request.keyType());
+    if (kind == null
+        || kind.topic.exists()
+        || keys(context, request).stream().noneMatch(key -> kind.allows(context, key))) {
       context.answer(response(context, request));
-      return;
-    }
-    waiting.add(() -> context.step(() -> answerOnceOpen(context, request, LOOKS_MAX)));
-    if (waiting.size() == 1) {
-      create();
+    } else {
+      kind.topic.then(context, () -> answerOnceOpen(context, request, LOOKS_MAX));
     }
   }
 
@@ -78,27 +87,19 @@ final class FindCoordinatorHandler implements Handler {
         : single(refused(request.key(), error, message));
   }
 
-  /// Makes the topic, then answers everybody who waits: somebody else may have made it, and if
-  /// nobody did, clients ask again.
-  private void create() {
-    parts
-        .control()
-        .submit(
-            parts.shard().loop(),
-            new CreateTopics(List.of(OFFSETS_TOPIC), false),
-            CREATE_TIMEOUT_MS,
-            _ -> {
-              while (!waiting.isEmpty()) {
-                waiting.remove().run();
-              }
-            });
+  private @Nullable Kind kind(byte keyType) {
+    return switch (keyType) {
+      case GROUP -> groups;
+      case TRANSACTION -> transactions;
+      default -> null;
+    };
   }
 
   private void answerOnceOpen(
       RequestContext context, FindCoordinatorRequest request, int looksLeft) {
     Answers.<String, Boolean>all(
         keys(context, request),
-        (key, open) -> isOpen(context, key, open),
+        (key, open) -> isOpen(context, request.keyType(), key, open),
         open -> {
           if (looksLeft == 0 || !open.contains(false)) {
             context.answer(response(context, request));
@@ -109,14 +110,18 @@ final class FindCoordinatorHandler implements Handler {
         });
   }
 
-  /// Says whether the coordinator of a group takes requests; that of another broker is taken to.
-  private void isOpen(RequestContext context, String key, Consumer<Boolean> answer) {
-    if (coordinator(context, GROUP, key).nodeId() != parts.brokerId()) {
+  /// Says whether the coordinator of a key takes requests; that of another broker is taken to.
+  private void isOpen(RequestContext context, byte keyType, String key, Consumer<Boolean> answer) {
+    Kind kind = kind(keyType);
+    if (kind == null || coordinator(context, keyType, key).nodeId() != parts.brokerId()) {
       answer.accept(true);
       return;
     }
-    groups.ask(
-        context, key, (coordinator, open) -> open.accept(coordinator.isOpen()), _ -> false, answer);
+    kind.coordinators.<Boolean>ask(
+        key,
+        (coordinator, open) -> open.accept(coordinator.isOpen()),
+        _ -> false,
+        open -> context.step(() -> answer.accept(open)));
   }
 
   private static List<String> keys(RequestContext context, FindCoordinatorRequest request) {
@@ -147,23 +152,20 @@ final class FindCoordinatorHandler implements Handler {
   }
 
   private Coordinator coordinator(RequestContext context, byte keyType, String key) {
-    if (keyType == TRANSACTION) {
-      return refused(
-          key,
-          ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-          InitProducerIdHandler.NO_TRANSACTIONS);
-    }
-    if (keyType != GROUP) {
+    Kind kind = kind(keyType);
+    if (kind == null) {
       return refused(
           key, ErrorCode.INVALID_REQUEST, "There are no coordinators of type " + keyType + ".");
     }
+    if (!kind.allows(context, key)) {
+      return refused(key, kind.resource.apply(key).denied(), Resource.DENIED);
+    }
     ClusterImage image = parts.shard().image();
-    Topic topic = image.topic(TopicNames.CONSUMER_OFFSETS);
-    if (topic == null || topic.partitions().isEmpty()) {
+    PartitionId id = kind.coordinators.partitionOf(key);
+    PartitionState partition = id == null ? null : image.partition(id);
+    if (partition == null) {
       return unavailable(key);
     }
-    int index = GroupCoordinator.partitionFor(key, topic.partitions().size());
-    PartitionState partition = topic.partitions().get(index);
     Broker leader = image.brokers().get(partition.leader());
     Broker.Endpoint endpoint =
         leader == null ? null : leader.endpoint(context.session().listener());
@@ -178,7 +180,7 @@ final class FindCoordinatorHandler implements Handler {
 
   private static Coordinator unavailable(String key) {
     return refused(
-        key, ErrorCode.COORDINATOR_NOT_AVAILABLE, "The group's partition has no leader now.");
+        key, ErrorCode.COORDINATOR_NOT_AVAILABLE, "The coordinator's partition has no leader now.");
   }
 
   private static Coordinator refused(String key, ErrorCode error, String message) {

@@ -1,12 +1,8 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
-import barnabas.broker.Coordinators;
-import barnabas.broker.Shard;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.GroupCoordinator;
-import barnabas.metadata.Topic;
-import barnabas.metadata.TopicNames;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import java.util.LinkedHashSet;
@@ -37,25 +33,19 @@ final class GroupCalls {
       BiConsumer<GroupCoordinator, Consumer<A>> question,
       Function<ErrorCode, A> refused,
       Consumer<A> answer) {
-    Shard asking = parts.shard();
-    Topic topic = asking.image().topic(TopicNames.CONSUMER_OFFSETS);
-    if (topic == null || topic.partitions().isEmpty()) {
-      answer.accept(refused.apply(ErrorCode.NOT_COORDINATOR));
-      return;
-    }
-    int partition = GroupCoordinator.partitionFor(groupId, topic.partitions().size());
-    Shard owner = asking.owner(topic.id(), partition);
-    Coordinators there = parts.coordinators().get(owner.number());
-    Consumer<A> back = given -> owner.tell(asking, () -> context.step(() -> answer.accept(given)));
     boolean mayTakeLong = context.key() == ApiKey.JOIN_GROUP || context.key() == ApiKey.SYNC_GROUP;
-    asking.tell(
-        owner,
-        () -> {
-          there.ask(partition, question, refused, back);
-          if (mayTakeLong) {
-            owner.tell(asking, context::releaseBytes);
-          }
-        });
+    parts
+        .groups()
+        .<A>ask(
+            groupId,
+            (coordinator, answered) -> {
+              question.accept(coordinator, answered);
+              if (mayTakeLong) {
+                parts.shard().loop().post(context::releaseBytes);
+              }
+            },
+            refused,
+            given -> context.step(() -> answer.accept(given)));
   }
 
   /// Asks the coordinators of several groups, each group once.

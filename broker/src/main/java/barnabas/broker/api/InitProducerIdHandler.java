@@ -1,117 +1,86 @@
 package barnabas.broker.api;
 
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.Broker;
-import barnabas.metadata.TakeProducerIds;
+import barnabas.broker.session.Resource;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.coordinator.transaction.ProducerAnswer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.InitProducerIdRequest;
 import barnabas.wire.InitProducerIdResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
-import java.util.ArrayDeque;
+import java.util.List;
 
-/// InitProducerId, key 22, versions 0 to 5: gives an id to an idempotent producer.
+/// InitProducerId, key 22, versions 0 to 5: gives a producer its id and epoch.
 ///
 /// - 2 is flexible.
 /// - 3 brings the id and epoch that the producer had (KIP-360).
 /// - 4 may answer PRODUCER_FENCED.
 /// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
 ///
-/// There are no transactions yet. A transactional id is refused with an error that clients don't
-/// retry.
+/// An open transaction of the same transactional id is aborted within the request.
 final class InitProducerIdHandler implements Handler {
-  /// What is said to whoever wants a transaction, here and in the other APIs that begin one.
-  static final String NO_TRANSACTIONS = "Transactions are not supported yet.";
-
-  private static final int WAITING_MAX = 10_000;
-  private static final int TIMEOUT_MS = 10_000;
+  private static final int FENCED_SINCE = 4;
 
   private final ApiParts parts;
-  private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
-  private boolean asking;
-  private long nextId;
-  private int left;
+  private final TransactionCalls transactions;
 
   InitProducerIdHandler(ApiParts parts) {
     this.parts = parts;
+    this.transactions = new TransactionCalls(parts);
   }
 
   @Override
   public void handle(RequestContext context) {
     InitProducerIdRequest request = InitProducerIdRequest.read(context.body(), context.version());
-    if (request.transactionalId() != null) {
-      refuseTransactions(context, request.transactionalId());
-    } else if ((request.producerId() < 0) != (request.producerEpoch() < 0)) {
-      refuse(context, ErrorCode.INVALID_REQUEST);
-    } else if (left > 0 && waiting.isEmpty()) {
-      give(context);
-    } else if (waiting.size() >= WAITING_MAX) {
-      refuse(context, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    String id = request.transactionalId();
+    ErrorCode refusal = refusal(context, request);
+    if (refusal != ErrorCode.NONE) {
+      context.answer(response(refusal, ProducerIdentity.NONE));
+    } else if (id == null) {
+      parts.producerIds().take(given -> context.step(() -> answer(context, given)));
     } else {
-      waiting.addLast(context);
-      takeBlock();
+      ProducerIdentity claimed =
+          request.producerId() < 0
+              ? ProducerIdentity.NONE
+              : new ProducerIdentity(request.producerId(), request.producerEpoch());
+      transactions.<ProducerAnswer>ask(
+          context,
+          id,
+          (coordinator, answer) ->
+              coordinator.initProducer(id, claimed, request.transactionTimeoutMs(), answer),
+          ProducerAnswer::refused,
+          given -> answer(context, given));
     }
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
-    return failure(error);
+    return response(error, ProducerIdentity.NONE);
   }
 
-  private void takeBlock() {
-    if (asking) {
-      return;
+  private static ErrorCode refusal(RequestContext context, InitProducerIdRequest request) {
+    String id = request.transactionalId();
+    if (id != null && !context.allows(Operation.WRITE, Resource.transactionalId(id))) {
+      return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
-    asking = true;
-    Broker self = parts.shard().image().brokers().get(parts.brokerId());
-    parts
-        .control()
-        .submit(
-            parts.shard().loop(),
-            new TakeProducerIds(parts.brokerId(), self == null ? -1 : self.epoch()),
-            TIMEOUT_MS,
-            this::tookBlock);
-  }
-
-  private void tookBlock(TakeProducerIds.Answer answer) {
-    asking = false;
-    if (answer.refusal().refused()) {
-      while (!waiting.isEmpty()) {
-        RequestContext context = waiting.removeFirst();
-        context.step(() -> refuse(context, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
-      }
-      return;
+    if (id == null
+        && !context.allows(Operation.IDEMPOTENT_WRITE, Resource.CLUSTER)
+        && !context.allows(Operation.WRITE, Resource.ANY_TOPIC)) {
+      return ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     }
-    nextId = answer.firstId();
-    left = answer.count();
-    while (left > 0 && !waiting.isEmpty()) {
-      RequestContext context = waiting.removeFirst();
-      context.step(() -> give(context));
-    }
-    if (!waiting.isEmpty()) {
-      takeBlock();
-    }
+    return (request.producerId() < 0) == (request.producerEpoch() < 0)
+        ? ErrorCode.NONE
+        : ErrorCode.INVALID_REQUEST;
   }
 
-  private void give(RequestContext context) {
-    left--;
-    context.answer(InitProducerIdResponse.DEFAULT.withProducerId(nextId++));
+  private static void answer(RequestContext context, ProducerAnswer given) {
+    context.answer(
+        response(TransactionCalls.told(context, given.error(), FENCED_SINCE), given.producer()));
   }
 
-  private static void refuseTransactions(RequestContext context, String transactionalId) {
-    if (transactionalId.isEmpty()) {
-      refuse(context, ErrorCode.INVALID_REQUEST);
-      return;
-    }
-    context.noteRefusal(NO_TRANSACTIONS);
-    refuse(context, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-  }
-
-  private static void refuse(RequestContext context, ErrorCode error) {
-    context.answer(failure(error));
-  }
-
-  private static InitProducerIdResponse failure(ErrorCode error) {
-    return InitProducerIdResponse.DEFAULT.withErrorCode(error.code()).withProducerEpoch((short) -1);
+  private static InitProducerIdResponse response(ErrorCode error, ProducerIdentity producer) {
+    return new InitProducerIdResponse(0, error.code(), producer.id(), producer.epoch(), List.of());
   }
 }

@@ -1,9 +1,8 @@
 package barnabas.broker.api;
 
-import barnabas.broker.Answers;
-import barnabas.broker.Coordinators;
-import barnabas.broker.Shard;
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsRequest;
 import barnabas.wire.ListGroupsResponse;
@@ -12,7 +11,6 @@ import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// ListGroups, key 16, versions 0 to 5: lists groups.
 ///
@@ -30,10 +28,12 @@ final class ListGroupsHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     ListGroupsRequest request = ListGroupsRequest.read(context.body(), context.version());
-    Answers.<Shard, List<ListGroupsResponse>>all(
-        parts.shard().shards(),
-        (shard, answer) -> list(shard, request, answer),
-        answers -> context.step(() -> context.answer(merged(answers))));
+    parts
+        .groups()
+        .<ListGroupsResponse>askAll(
+            (coordinator, answer) -> coordinator.listGroups(request, answer),
+            error -> ListGroupsResponse.DEFAULT.withErrorCode(error.code()),
+            answers -> context.step(() -> context.answer(merged(context, answers))));
   }
 
   @Override
@@ -41,25 +41,19 @@ final class ListGroupsHandler implements Handler {
     return ListGroupsResponse.DEFAULT.withErrorCode(error.code());
   }
 
-  private void list(
-      Shard owner, ListGroupsRequest request, Consumer<List<ListGroupsResponse>> answer) {
-    Shard asking = parts.shard();
-    Coordinators there = parts.coordinators().get(owner.number());
-    asking.tell(
-        owner,
-        () -> there.list(request, listed -> owner.tell(asking, () -> answer.accept(listed))));
-  }
-
-  /// The groups of all coordinators; the first error of one is the whole answer's.
-  private static ListGroupsResponse merged(List<List<ListGroupsResponse>> answers) {
+  /// The groups that the client may see; the first error of a coordinator is the whole answer's.
+  private static ListGroupsResponse merged(
+      RequestContext context, List<ListGroupsResponse> answers) {
     List<ListedGroup> groups = new ArrayList<>();
-    for (List<ListGroupsResponse> ofLoop : answers) {
-      for (ListGroupsResponse answer : ofLoop) {
-        if (answer.errorCode() != ErrorCode.NONE.code()) {
-          return answer;
-        }
-        groups.addAll(answer.groups());
+    for (ListGroupsResponse answer : answers) {
+      if (answer.errorCode() != ErrorCode.NONE.code()) {
+        return answer;
       }
+      groups.addAll(answer.groups());
+    }
+    if (!context.allows(Operation.DESCRIBE, Resource.CLUSTER)) {
+      groups.removeIf(
+          group -> !context.allows(Operation.DESCRIBE, Resource.group(group.groupId())));
     }
     return ListGroupsResponse.DEFAULT.withGroups(groups);
   }

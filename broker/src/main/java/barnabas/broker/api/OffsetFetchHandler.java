@@ -1,7 +1,9 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetFetchRequest;
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
 /// - 3 answers the throttle time.
 /// - 5 answers the leader epoch of the record read last (KIP-320).
 /// - 6 is flexible.
-/// - 7 may ask for stable offsets only (KIP-447); here every offset that is told is stable.
+/// - 7 may ask for stable offsets only (KIP-447).
 /// - 8 asks for many groups at once (KIP-709).
 /// - 9 says who asks, which only the newer group protocol checks (KIP-848).
 /// - 10 names topics by their ids alone (KIP-848).
@@ -54,7 +56,7 @@ final class OffsetFetchHandler implements Handler {
             : List.of(single(request));
     Answers.<OffsetFetchRequestGroup, OffsetFetchResponseGroup>all(
         asked,
-        (group, answer) -> fetch(context, group, answer),
+        (group, answer) -> fetch(context, group, request.requireStable(), answer),
         answers ->
             context.answer(
                 version >= FIRST_WITH_GROUPS
@@ -74,7 +76,12 @@ final class OffsetFetchHandler implements Handler {
   private void fetch(
       RequestContext context,
       OffsetFetchRequestGroup group,
+      boolean stable,
       Consumer<OffsetFetchResponseGroup> answer) {
+    if (!context.allows(Operation.DESCRIBE, Resource.group(group.groupId()))) {
+      answer.accept(refused(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
+      return;
+    }
     boolean byId = context.version() >= FIRST_WITH_IDS;
     List<OffsetFetchRequestTopics> topics = group.topics();
     OffsetFetchRequestGroup named =
@@ -84,9 +91,27 @@ final class OffsetFetchHandler implements Handler {
     groups.<OffsetFetchResponseGroup>ask(
         context,
         group.groupId(),
-        (coordinator, answered) -> coordinator.fetchOffsets(named, answered),
+        (coordinator, answered) -> coordinator.fetchOffsets(named, stable, answered),
         error -> refused(group, error),
-        given -> answer.accept(byId ? identified(given, topics != null) : given));
+        given -> {
+          OffsetFetchResponseGroup visible = visible(context, given, topics != null);
+          answer.accept(byId ? identified(visible, topics != null) : visible);
+        });
+  }
+
+  /// A topic that the client may not see is an error if it was asked for, and left out where all
+  /// were.
+  private static OffsetFetchResponseGroup visible(
+      RequestContext context, OffsetFetchResponseGroup given, boolean named) {
+    List<OffsetFetchResponseTopics> topics = new ArrayList<>();
+    for (OffsetFetchResponseTopics topic : given.topics()) {
+      if (context.allows(Operation.DESCRIBE, Resource.topic(topic.name()))) {
+        topics.add(topic);
+      } else if (named) {
+        topics.add(withError(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+      }
+    }
+    return given.withTopics(topics);
   }
 
   /// The topic with its name and id, as far as they are known here.
@@ -112,20 +137,25 @@ final class OffsetFetchHandler implements Handler {
       if (known != null && !other) {
         topics.add(topic.withTopicId(known.id()));
       } else if (named) {
-        topics.add(
-            topic.withPartitions(
-                topic.partitions().stream().map(OffsetFetchHandler::unknown).toList()));
+        topics.add(withError(topic, ErrorCode.UNKNOWN_TOPIC_ID));
       }
     }
     return given.withTopics(topics);
   }
 
-  private static OffsetFetchResponsePartitions unknown(OffsetFetchResponsePartitions partition) {
+  private static OffsetFetchResponseTopics withError(
+      OffsetFetchResponseTopics topic, ErrorCode error) {
+    return topic.withPartitions(
+        topic.partitions().stream().map(each -> withError(each, error)).toList());
+  }
+
+  private static OffsetFetchResponsePartitions withError(
+      OffsetFetchResponsePartitions partition, ErrorCode error) {
     return OffsetFetchResponsePartitions.DEFAULT
         .withPartitionIndex(partition.partitionIndex())
         .withCommittedOffset(NOTHING_COMMITTED)
         .withMetadata("")
-        .withErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
+        .withErrorCode(error.code());
   }
 
   /// The one group that is asked for before version 8.

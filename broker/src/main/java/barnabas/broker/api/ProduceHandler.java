@@ -1,12 +1,15 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Shard;
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Topic;
 import barnabas.record.RecordBatch;
 import barnabas.replica.AppendAnswer;
 import barnabas.replica.AppendRequest;
+import barnabas.replica.Verifier;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
@@ -38,11 +41,15 @@ import org.jspecify.annotations.Nullable;
 /// Versions 0 to 2 are advertised but refused: librdkafka reads them to decide which codecs it may
 /// use (KAFKA-18659).
 final class ProduceHandler implements Handler {
+  private static final short ABORTABLE_SINCE = 11;
+  private static final short JOINS_SINCE = 12;
   private static final short TOPIC_IDS_SINCE = 13;
 
+  private final ApiParts parts;
   private final Shard shard;
 
   ProduceHandler(ApiParts parts) {
+    this.parts = parts;
     this.shard = parts.shard();
   }
 
@@ -50,17 +57,16 @@ final class ProduceHandler implements Handler {
   public void handle(RequestContext context) {
     ProduceRequest request =
         NamedTwice.resolve(ProduceRequest.read(context.body(), context.version()));
-    ErrorCode refusal = refusal(request);
-    if (refusal == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) {
-      context.noteRefusal(InitProducerIdHandler.NO_TRANSACTIONS);
-    }
-    Appends appends = new Appends(context, shard, request, count(request));
+    ErrorCode refusal = refusal(context, request);
+    Appends appends =
+        new Appends(context, shard, request, verifier(request, context.version()), count(request));
     int slot = 0;
     for (TopicProduceData topic : request.topicData()) {
       Topic known = refusal == ErrorCode.NONE ? topic(topic, context.version()) : null;
+      ErrorCode ofTopic = refusal == ErrorCode.NONE ? denial(context, topic, known) : refusal;
       for (PartitionProduceData partition : topic.partitionData()) {
         ErrorCode error =
-            refusal != ErrorCode.NONE ? refusal : check(known, partition, context.version());
+            ofTopic != ErrorCode.NONE ? ofTopic : check(known, partition, context.version());
         if (error != ErrorCode.NONE || known == null) {
           appends.appended(slot, AppendAnswer.refused(error, null));
         } else {
@@ -96,11 +102,38 @@ final class ProduceHandler implements Handler {
     return version >= TOPIC_IDS_SINCE ? image.topic(topic.topicId()) : image.topic(topic.name());
   }
 
-  /// What is wrong with the request as a whole. There are no transactions yet; this error ends the
-  /// attempt of every client at once. It is also Kafka's for a batch of a transaction in a request
-  /// that names none (CVE-2018-17196).
-  private static ErrorCode refusal(ProduceRequest request) {
-    if (request.transactionalId() != null || hasTransactionalBatch(request)) {
+  private @Nullable Verifier verifier(ProduceRequest request, short version) {
+    String id = request.transactionalId();
+    return id == null
+        ? null
+        : new RequestVerifier(
+            parts,
+            id,
+            version >= JOINS_SINCE,
+            version >= ABORTABLE_SINCE,
+            ErrorCode.NOT_ENOUGH_REPLICAS);
+  }
+
+  /// An unknown id has no name that rights could be asked for.
+  private static ErrorCode denial(
+      RequestContext context, TopicProduceData topic, @Nullable Topic known) {
+    if (known == null && context.version() >= TOPIC_IDS_SINCE) {
+      return ErrorCode.NONE;
+    }
+    return context.allows(
+            Operation.WRITE, Resource.topic(known == null ? topic.name() : known.name()))
+        ? ErrorCode.NONE
+        : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  }
+
+  /// What is wrong with the request as a whole. A batch of a transaction needs a transactional id
+  /// that the client may use (CVE-2018-17196).
+  private static ErrorCode refusal(RequestContext context, ProduceRequest request) {
+    String id = request.transactionalId();
+    if (hasTransactionalBatch(request)
+        && (id == null || !context.allows(Operation.WRITE, Resource.transactionalId(id)))) {
+      context.noteRefusal(
+          "a batch of a transaction comes without a transactional id that it may use");
       return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
     return request.acks() < -1 || request.acks() > 1

@@ -67,6 +67,20 @@ public final class Engine<M extends Machine<E>, E> {
           }
 
           @Override
+          public void pending(long producerId, List<E> events) {
+            if (term == began) {
+              events.forEach(event -> machine.applyPending(producerId, event));
+            }
+          }
+
+          @Override
+          public void marked(long producerId, boolean committed) {
+            if (term == began) {
+              machine.marked(producerId, committed);
+            }
+          }
+
+          @Override
           public void done(long nextOffset) {
             if (term == began) {
               appendedOffset = nextOffset;
@@ -110,7 +124,7 @@ public final class Engine<M extends Machine<E>, E> {
     long began = term;
     Decision<E, A> decision = command.decide(machine);
     if (!decision.events().isEmpty()) {
-      Refusal refusal = append(decision.events());
+      Refusal refusal = append(decision.events(), decision.producer());
       if (refusal != null) {
         callback.refused(refusal);
         return null;
@@ -135,6 +149,20 @@ public final class Engine<M extends Machine<E>, E> {
     }
   }
 
+  /// Says that the log's owner has appended a producer's marker. Answers wait for it as for an
+  /// event. A load that is under way finds it in the log.
+  public void marked(long producerId, boolean committed, long endOffset) {
+    if (closed == null) {
+      appendedOffset = Math.max(appendedOffset, endOffset);
+      machine.marked(producerId, committed);
+    }
+  }
+
+  /// The offset behind all that the newest state depends on.
+  public long endOffset() {
+    return appendedOffset;
+  }
+
   /// Says that what was appended may be lost, or that this log is led elsewhere: every held answer
   /// is refused, the state is dropped, and commands are refused until it is loaded again.
   public void lost(Refusal refusal) {
@@ -154,9 +182,9 @@ public final class Engine<M extends Machine<E>, E> {
     return held.size();
   }
 
-  private @Nullable Refusal append(List<E> events) {
+  private @Nullable Refusal append(List<E> events, @Nullable ProducerIdentity producer) {
     long before = term;
-    return switch (log.append(events)) {
+    return switch (log.append(events, producer)) {
       case AppendResult.Refused(Refusal refusal) -> refusal;
       case AppendResult.Appended(long _, long endOffset) -> {
         if (term != before) {
@@ -167,7 +195,10 @@ public final class Engine<M extends Machine<E>, E> {
               "appended up to " + endOffset + " after " + appendedOffset);
         }
         appendedOffset = endOffset;
-        events.forEach(machine::apply);
+        events.forEach(
+            producer == null
+                ? machine::apply
+                : event -> machine.applyPending(producer.id(), event));
         yield null;
       }
     };

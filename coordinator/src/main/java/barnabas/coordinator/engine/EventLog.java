@@ -3,6 +3,7 @@ package barnabas.coordinator.engine;
 import barnabas.log.AppendResult;
 import barnabas.wire.Refusal;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The log under an [Engine]. Owned by the engine's loop.
 public interface EventLog<E> {
@@ -10,10 +11,11 @@ public interface EventLog<E> {
   /// Appends events as one atomic batch: after a crash all of them are there or none.
   ///
   /// @param events at least one
-  AppendResult append(List<E> events);
+  /// @param producer whose open transaction they belong to, or null
+  AppendResult append(List<E> events, @Nullable ProducerIdentity producer);
 
-  /// Reads the log from its start into `replay`, up to where it ends now. Waits until all of that
-  /// is committed.
+  /// Reads the log from its start into `replay`, up to its end. Waits until all of that is
+  /// committed.
   void replay(Replay<E> replay);
 
   /// Who hears a replay. Called on the engine's loop, possibly before [#replay] returns.
@@ -21,6 +23,12 @@ public interface EventLog<E> {
 
     /// The next events, in order.
     void events(List<E> events);
+
+    /// The next events, which belong to a producer's transaction.
+    void pending(long producerId, List<E> events);
+
+    /// The marker that ends a producer's transaction.
+    void marked(long producerId, boolean committed);
 
     /// All of them were given. Called once, last.
     ///

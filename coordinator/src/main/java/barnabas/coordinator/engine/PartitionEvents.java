@@ -3,6 +3,7 @@ package barnabas.coordinator.engine;
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.record.BatchBuilder;
+import barnabas.record.ControlMarker;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A partition as the log of a state machine: each list of events is one batch. Owned by the
 /// partition's loop.
@@ -43,9 +45,12 @@ public final class PartitionEvents<E> implements EventLog<E> {
   }
 
   @Override
-  public AppendResult append(List<E> events) {
+  public AppendResult append(List<E> events, @Nullable ProducerIdentity producer) {
     long nowMs = loop.wallMs();
     BatchBuilder builder = new BatchBuilder();
+    if (producer != null) {
+      builder.producer(producer.id(), producer.epoch(), RecordBatch.NONE).transactional();
+    }
     for (E event : events) {
       RecordCodec.KeyValue record = codec.encode(event);
       builder.append(nowMs, record.key(), record.value());
@@ -59,29 +64,32 @@ public final class PartitionEvents<E> implements EventLog<E> {
         EARLIEST,
         -1,
         earliest -> {
-          PartitionLog log = partition.log();
-          if (earliest.error() == ErrorCode.NONE && log != null) {
-            replayFrom(earliest.offset(), log.endOffset(), replay);
+          if (earliest.error() == ErrorCode.NONE) {
+            replayFrom(earliest.offset(), replay);
           } else {
             replay.failed(notLed(earliest.error()));
           }
         });
   }
 
-  private void replayFrom(long offset, long end, Replay<E> replay) {
-    if (offset >= end) {
-      replay.done(end);
+  /// Markers move the log's end while it is being read.
+  private void replayFrom(long offset, Replay<E> replay) {
+    PartitionLog log = partition.log();
+    if (log == null) {
+      replay.failed(notLed(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+    } else if (offset >= log.endOffset()) {
+      replay.done(log.endOffset());
     } else if (offset < partition.highWatermark()) {
-      read(offset, end, replay);
+      read(offset, replay);
     } else {
-      awaitCommit(offset, end, replay);
+      awaitCommit(offset, replay);
     }
   }
 
   /// What was appended before the replay began belongs to the state, but may not be committed yet.
-  private void awaitCommit(long offset, long end, Replay<E> replay) {
+  private void awaitCommit(long offset, Replay<E> replay) {
     long committed = partition.highWatermark();
-    boolean waits = partition.watch(committed, () -> replayFrom(offset, end, replay)) != null;
+    boolean waits = partition.watch(committed, () -> replayFrom(offset, replay)) != null;
     if (!waits) {
       replay.failed(notLed(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
@@ -91,7 +99,7 @@ public final class PartitionEvents<E> implements EventLog<E> {
     return new Refusal(code, "the partition is not led here");
   }
 
-  private void read(long offset, long end, Replay<E> replay) {
+  private void read(long offset, Replay<E> replay) {
     partition.read(
         new ReadRequest(offset, -1, -1, READ_BYTES_MAX),
         answer -> {
@@ -105,19 +113,16 @@ public final class PartitionEvents<E> implements EventLog<E> {
               partition.id(),
               answer.records(),
               Outcome.of(
-                  bytes -> replayBytes(bytes, offset, end, replay),
+                  bytes -> replayBytes(bytes, offset, replay),
                   cause -> replay.failed(storage(cause))));
         });
   }
 
-  private void replayBytes(ByteBuffer bytes, long from, long end, Replay<E> replay) {
+  private void replayBytes(ByteBuffer bytes, long from, Replay<E> replay) {
     long next = from;
     try {
       for (RecordBatch batch : RecordBatches.in(bytes)) {
-        List<E> events = batch.isControl() ? List.of() : events(batch, from);
-        if (!events.isEmpty()) {
-          replay.events(events);
-        }
+        replayBatch(batch, from, replay);
         next = batch.nextOffset();
       }
     } catch (MalformedBatchException
@@ -132,7 +137,20 @@ public final class PartitionEvents<E> implements EventLog<E> {
     if (next == from) {
       replay.failed(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "no whole batch at " + from));
     } else {
-      replayFrom(next, end, replay);
+      replayFrom(next, replay);
+    }
+  }
+
+  private void replayBatch(RecordBatch batch, long from, Replay<E> replay) {
+    if (batch.isControl()) {
+      for (Record record : batch.records(DECOMPRESSED_BYTES_MAX)) {
+        ControlMarker.of(record)
+            .ifPresent(marker -> replay.marked(batch.producerId(), marker.committed()));
+      }
+    } else if (batch.isTransactional()) {
+      replay.pending(batch.producerId(), events(batch, from));
+    } else {
+      replay.events(events(batch, from));
     }
   }
 

@@ -2,6 +2,7 @@ package barnabas.coordinator.membership;
 
 import barnabas.coordinator.assignment.TopicCatalogue;
 import barnabas.coordinator.engine.Callback;
+import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.engine.Engine;
 import barnabas.coordinator.state.GroupCommand;
@@ -9,7 +10,6 @@ import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.coordinator.state.StoredGroups;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Refusal;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ public record CoordinatorContext(
   public <A> @Nullable A submit(
       GroupCommand<A> command, Consumer<? super A> answered, Consumer<ErrorCode> refused) {
     return engine.submit(
-        command, Callback.of(answered, refusal -> refused.accept(forGroups(refusal))));
+        command, Callback.of(answered, refusal -> refused.accept(Coordinator.errorOf(refusal))));
   }
 
   /// Answers from the newest state, once that is committed.
@@ -54,23 +54,7 @@ public record CoordinatorContext(
       Consumer<? super T> answer, T response, Function<ErrorCode, ? extends T> refused) {
     engine.submit(
         _ -> Decision.answer(response),
-        Callback.<T>of(answer, refusal -> answer.accept(refused.apply(forGroups(refusal)))));
-  }
-
-  /// The error code by which group clients hear of a refusal by the log.
-  public static ErrorCode forGroups(Refusal refusal) {
-    return switch (refusal.code()) {
-      case COORDINATOR_LOAD_IN_PROGRESS,
-          COORDINATOR_NOT_AVAILABLE,
-          NOT_COORDINATOR,
-          UNKNOWN_SERVER_ERROR ->
-          refusal.code();
-      case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, FENCED_LEADER_EPOCH ->
-          ErrorCode.NOT_COORDINATOR;
-      case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
-      // Everything else that a log may say passes: the client looks for its coordinator and
-      // retries.
-      default -> ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    };
+        Callback.<T>of(
+            answer, refusal -> answer.accept(refused.apply(Coordinator.errorOf(refusal)))));
   }
 }

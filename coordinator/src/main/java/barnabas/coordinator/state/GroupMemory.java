@@ -34,6 +34,12 @@ public final class GroupMemory {
     return stored.hasRoom(more);
   }
 
+  /// Whether there is room for offsets of an open transaction. They may exceed the limit by an
+  /// eighth, so that groups which exist go on when it is reached.
+  public boolean hasRoomForPending(long more) {
+    return stored.bytes + more - stored.bytesMax / 8 <= stored.bytesMax || stored.hasRoom(more);
+  }
+
   /// Counts stored bytes; negative if they are freed.
   void store(long more) {
     stored.bytes += more;

@@ -29,7 +29,7 @@ public record RemoveStored(List<Key> keys) implements GroupCommand<Integer> {
     for (Key key : keys) {
       switch (key) {
         case Offset(String groupId, String topic, int partition) -> {
-          if (groups.offsets(groupId).offset(topic, partition) != null) {
+          if (groups.hasOffset(groupId, topic, partition)) {
             events.add(new GroupEvent.OffsetRemoved(groupId, topic, partition));
           }
         }

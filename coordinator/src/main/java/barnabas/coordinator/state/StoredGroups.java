@@ -19,6 +19,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
 
   private final Map<String, ClassicGroup> groups = new HashMap<>();
   private final Map<String, StoredOffsets> offsets = new HashMap<>();
+  private final PendingOffsets pending = new PendingOffsets(this::count);
   private final StoredConsumerGroups consumers;
   private final GroupMemory memory;
   private long storedBytes;
@@ -57,10 +58,8 @@ public final class StoredGroups implements Machine<GroupEvent> {
         }
       }
       case GroupEvent.OffsetStored stored -> {
-        count(growth(stored));
-        offsets
-            .computeIfAbsent(stored.groupId(), id -> new StoredOffsets())
-            .put(stored.topic(), stored.partition(), stored.offset());
+        pending.supersede(stored.groupId(), stored.topic(), stored.partition());
+        store(stored);
       }
       case GroupEvent.OffsetRemoved removed -> remove(removed);
       case GroupEvent.ConsumerChanged changed ->
@@ -68,7 +67,30 @@ public final class StoredGroups implements Machine<GroupEvent> {
     }
   }
 
+  @Override
+  public void applyPending(long producerId, GroupEvent event) {
+    if (!(event instanceof GroupEvent.OffsetStored stored)) {
+      throw new IllegalStateException("only offsets belong to transactions, not " + event);
+    }
+    pending.add(producerId, stored);
+  }
+
+  @Override
+  public void marked(long producerId, boolean committed) {
+    for (GroupEvent.OffsetStored stored : pending.end(producerId, committed)) {
+      store(stored);
+    }
+  }
+
+  private void store(GroupEvent.OffsetStored stored) {
+    count(growth(stored));
+    offsets
+        .computeIfAbsent(stored.groupId(), id -> new StoredOffsets())
+        .put(stored.topic(), stored.partition(), stored.offset());
+  }
+
   private void remove(GroupEvent.OffsetRemoved removed) {
+    pending.supersede(removed.groupId(), removed.topic(), removed.partition());
     StoredOffsets of = offsets.get(removed.groupId());
     CommittedOffset gone = of == null ? null : of.offset(removed.topic(), removed.partition());
     if (of == null || gone == null) {
@@ -100,6 +122,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
   public void reset() {
     groups.clear();
     offsets.clear();
+    pending.clear();
     consumers.clear();
     count(-storedBytes);
   }
@@ -122,6 +145,17 @@ public final class StoredGroups implements Machine<GroupEvent> {
   /// The offsets of a group, empty if there are none.
   public StoredOffsets offsets(String groupId) {
     return offsets.getOrDefault(groupId, NO_OFFSETS);
+  }
+
+  /// The offsets of open transactions.
+  public PendingOffsets pending() {
+    return pending;
+  }
+
+  /// Whether a group has an offset for a partition, pending or not.
+  public boolean hasOffset(String groupId, String topic, int partition) {
+    return offsets(groupId).offset(topic, partition) != null
+        || pending.contains(groupId, topic, partition);
   }
 
   /// Whether a group has members, of whatever protocol.

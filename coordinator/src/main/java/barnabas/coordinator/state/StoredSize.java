@@ -15,4 +15,9 @@ public final class StoredSize {
   static long of(CommittedOffset offset) {
     return OFFSET_BYTES + (long) BYTES_PER_CHAR * offset.metadata().length();
   }
+
+  /// Enough for the offset once it counts, also if it is its group's first.
+  public static long ofPending(String groupId, CommittedOffset offset) {
+    return ofGroup(groupId) + of(offset);
+  }
 }

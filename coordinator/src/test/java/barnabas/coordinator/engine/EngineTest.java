@@ -229,7 +229,7 @@ class EngineTest {
     private Runnable whileAppending = () -> {};
 
     @Override
-    public AppendResult append(List<Ledger.Put> events) {
+    public AppendResult append(List<Ledger.Put> events, ProducerIdentity producer) {
       whileAppending.run();
       next += events.size();
       return new AppendResult.Appended(next - events.size(), next);

@@ -33,6 +33,7 @@ final class Rooms {
           "barnabas.coordinator.classic",
           "barnabas.coordinator.consumer",
           "barnabas.coordinator",
+          "barnabas.coordinator.transaction",
           "barnabas.broker",
           "barnabas.client",
           "barnabas.sim",

@@ -1,0 +1,135 @@
+package barnabas.broker;
+
+import barnabas.record.BatchBuilder;
+import barnabas.sim.ports.SimNode;
+import barnabas.wire.AddOffsetsToTxnRequest;
+import barnabas.wire.AddOffsetsToTxnResponse;
+import barnabas.wire.AddPartitionsToTxnRequest;
+import barnabas.wire.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
+import barnabas.wire.AddPartitionsToTxnResponse;
+import barnabas.wire.ApiKey;
+import barnabas.wire.EndTxnRequest;
+import barnabas.wire.EndTxnResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FindCoordinatorRequest;
+import barnabas.wire.FindCoordinatorResponse;
+import barnabas.wire.InitProducerIdRequest;
+import barnabas.wire.InitProducerIdResponse;
+import barnabas.wire.ProduceRequest;
+import barnabas.wire.ProduceResponse;
+import barnabas.wire.TxnOffsetCommitRequest;
+import barnabas.wire.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
+import barnabas.wire.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import barnabas.wire.TxnOffsetCommitResponse;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// A transactional producer that sends single requests, for the topic `flights` and the group `g`.
+final class TransactionalCaller {
+  final String id;
+  Caller caller;
+  long producerId = -1;
+  short epoch = -1;
+  int timeoutMs = 60_000;
+  private final boolean raisesEpoch;
+
+  /// @param raisesEpoch whether it speaks transaction.version 2
+  TransactionalCaller(OneNode node, String id, boolean raisesEpoch) {
+    this.id = id;
+    this.raisesEpoch = raisesEpoch;
+    caller = node.caller();
+    find(0, "g");
+    find(1, id);
+  }
+
+  private void find(int keyType, String key) {
+    caller.call(
+        FindCoordinatorRequest.DEFAULT.withKeyType((byte) keyType).withKey(key),
+        3,
+        FindCoordinatorResponse.class);
+  }
+
+  ErrorCode init() {
+    var answer =
+        caller.call(
+            new InitProducerIdRequest(id, timeoutMs, producerId, epoch, List.of()),
+            InitProducerIdResponse.class);
+    return adopt(answer.errorCode(), answer.producerId(), answer.producerEpoch());
+  }
+
+  /// Writes a record, after adding its partition if the protocol needs that.
+  ErrorCode send(int partition, int sequence) {
+    if (!raisesEpoch) {
+      caller.call(
+          new AddPartitionsToTxnRequest(
+              List.of(),
+              id,
+              producerId,
+              epoch,
+              List.of(new AddPartitionsToTxnTopic("flights", List.of(partition), List.of())),
+              List.of()),
+          3,
+          AddPartitionsToTxnResponse.class);
+    }
+    return produce(request(partition, sequence));
+  }
+
+  ProduceRequest request(int partition, int sequence) {
+    BatchBuilder batch =
+        new BatchBuilder()
+            .producer(producerId, epoch, sequence)
+            .transactional()
+            .append(SimNode.WALL_START_MS, null, ByteBuffer.allocate(1));
+    return OneNode.produce("flights", partition, batch.build().bytes()).withTransactionalId(id);
+  }
+
+  ErrorCode produce(ProduceRequest request) {
+    return ErrorCode.of(
+        OneNode.only(caller.call(request, raisesEpoch ? 12 : 9, ProduceResponse.class))
+            .errorCode());
+  }
+
+  ErrorCode commitOffset(long offset) {
+    return commitOffset(offset, "", -1);
+  }
+
+  ErrorCode commitOffset(long offset, String member, int generation) {
+    if (!raisesEpoch) {
+      caller.call(
+          new AddOffsetsToTxnRequest(id, producerId, epoch, "g", List.of()),
+          AddOffsetsToTxnResponse.class);
+    }
+    var topic =
+        TxnOffsetCommitRequestTopic.DEFAULT
+            .withName("flights")
+            .withPartitions(
+                List.of(TxnOffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset)));
+    var answer =
+        caller.call(
+            new TxnOffsetCommitRequest(
+                id, "g", producerId, epoch, generation, member, null, List.of(topic), List.of()),
+            raisesEpoch ? 5 : 3,
+            TxnOffsetCommitResponse.class);
+    return ErrorCode.of(answer.topics().getFirst().partitions().getFirst().errorCode());
+  }
+
+  /// Sends EndTxn; its correlation id is the result.
+  int beginEnd(boolean committed) {
+    return caller.send(
+        new EndTxnRequest(id, producerId, epoch, committed, List.of()), raisesEpoch ? 5 : 3);
+  }
+
+  ErrorCode end(boolean committed) {
+    var answer =
+        (EndTxnResponse) caller.await(ApiKey.END_TXN, raisesEpoch ? 5 : 3, beginEnd(committed));
+    return adopt(answer.errorCode(), answer.producerId(), answer.producerEpoch());
+  }
+
+  private ErrorCode adopt(short error, long givenId, short givenEpoch) {
+    if (givenId >= 0) {
+      producerId = givenId;
+      epoch = givenEpoch;
+    }
+    return ErrorCode.of(error);
+  }
+}

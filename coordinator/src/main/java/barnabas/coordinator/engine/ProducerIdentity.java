@@ -1,0 +1,12 @@
+package barnabas.coordinator.engine;
+
+/// A producer id with its epoch.
+public record ProducerIdentity(long id, short epoch) {
+  /// What a producer has that has just started.
+  public static final ProducerIdentity NONE = new ProducerIdentity(-1, (short) -1);
+
+  @Override
+  public String toString() {
+    return "producer " + id + " with epoch " + epoch;
+  }
+}

@@ -1,0 +1,73 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.Decision;
+import barnabas.coordinator.engine.MachineCommand;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+
+/// Decides the outcome of a transaction as its producer asks. A repeated request gets the same
+/// answer.
+///
+/// @param raisesEpoch whether the client speaks transaction.version 2
+/// @param spareId an unused producer id, needed if the epochs are exhausted
+record EndTransaction(
+    String transactionalId,
+    ProducerIdentity claimed,
+    boolean committed,
+    boolean raisesEpoch,
+    long spareId,
+    long nowMs)
+    implements MachineCommand<StoredTransactions, TransactionEvent, ProducerAnswer> {
+  @Override
+  public Decision<TransactionEvent, ProducerAnswer> decide(StoredTransactions stored) {
+    Transaction known = stored.find(transactionalId);
+    if (known == null) {
+      return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    }
+    if (known.wasRaisedFrom(claimed)) {
+      return withPreviousEpoch(known);
+    }
+    ErrorCode fencing = known.fencing(claimed);
+    if (fencing != ErrorCode.NONE) {
+      return refuse(fencing);
+    }
+    if (known.state() == TransactionState.ONGOING) {
+      return prepare(known);
+    }
+    if (!raisesEpoch) {
+      return repeat(known);
+    }
+    if (known.state().isPrepared()) {
+      return refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
+    }
+    // The first batch may still be on its way: an abort fences it.
+    return committed ? refuse(ErrorCode.INVALID_TXN_STATE) : prepare(known);
+  }
+
+  /// The client has missed the answer, or its transaction has timed out. Only an answer of
+  /// transaction.version 2 can tell it the epoch to go on with after an abort.
+  private Decision<TransactionEvent, ProducerAnswer> withPreviousEpoch(Transaction known) {
+    boolean mayRepeat =
+        known.state().isDecided(true)
+            || (known.state().isDecided(false) && raisesEpoch && !committed);
+    return mayRepeat ? repeat(known) : refuse(ErrorCode.PRODUCER_FENCED);
+  }
+
+  private Decision<TransactionEvent, ProducerAnswer> repeat(Transaction known) {
+    return known.state().isDecided(committed)
+        ? Decision.answer(ProducerAnswer.of(known.successor()))
+        : refuse(ErrorCode.INVALID_TXN_STATE);
+  }
+
+  private Decision<TransactionEvent, ProducerAnswer> prepare(Transaction known) {
+    Transaction prepared = known.prepared(committed, raisesEpoch, nowMs);
+    Transaction next = raisesEpoch ? prepared.withRaisedEpoch(claimed, spareId) : prepared;
+    return Decision.of(
+        List.of(new TransactionEvent(transactionalId, next)), ProducerAnswer.of(next.successor()));
+  }
+
+  private static Decision<TransactionEvent, ProducerAnswer> refuse(ErrorCode error) {
+    return Decision.answer(ProducerAnswer.refused(error));
+  }
+}

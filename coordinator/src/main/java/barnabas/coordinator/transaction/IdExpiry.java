@@ -1,0 +1,88 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.membership.Timers;
+import barnabas.log.TrustedClock;
+import barnabas.world.Loop;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes transactional ids that have no open transaction and were not used for long. Owned by the
+/// coordinator's loop.
+final class IdExpiry {
+  private static final Logger LOG = LoggerFactory.getLogger(IdExpiry.class);
+
+  /// How long an id stays at least when memory is short. Flink makes one for each checkpoint.
+  private static final long KEPT_MS_MIN = 3_600_000;
+
+  /// Removals in one batch: fits the smallest segment, even with the longest ids.
+  private static final int BATCH_MAX = 30;
+
+  private final TransactionContext context;
+  private final TransactionSettings settings;
+  private final TrustedClock clock;
+  private Loop.@Nullable Timer timer;
+
+  IdExpiry(TransactionContext context, TransactionSettings settings, TrustedClock clock) {
+    this.context = context;
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  /// Starts the checks.
+  void begin() {
+    timer = context.loop().after(settings.expiryCheckMs(), () -> check(0));
+  }
+
+  /// Stops the checks.
+  void end() {
+    Timers.cancel(timer);
+  }
+
+  /// Removes some of the longest unused ids before their time.
+  void makeRoom() {
+    int removed =
+        remove(all().takeWhile(unusedFor(Math.min(KEPT_MS_MIN, settings.idExpirationMs()))));
+    if (removed > 0) {
+      LOG.info(
+          "{}: {} transactional ids expire early to make room for new ones",
+          context.name(),
+          removed);
+    }
+  }
+
+  /// One batch a turn.
+  private void check(int removedBefore) {
+    begin();
+    int removed = remove(all().filter(unusedFor(settings.idExpirationMs())));
+    if (removed > 0) {
+      end();
+      timer = context.loop().after(1, () -> check(removedBefore + removed));
+    } else if (removedBefore > 0) {
+      LOG.info("{}: {} transactional ids have expired", context.name(), removedBefore);
+    }
+  }
+
+  private Stream<Map.Entry<String, Transaction>> all() {
+    return context.stored().all().entrySet().stream();
+  }
+
+  private Predicate<Map.Entry<String, Transaction>> unusedFor(long unusedMs) {
+    long nowMs = clock.wallMs(context.loop().wallMs(), context.loop().nanos());
+    return each -> nowMs - each.getValue().updatedMs() >= unusedMs;
+  }
+
+  private int remove(Stream<Map.Entry<String, Transaction>> unused) {
+    List<TransactionEvent> removals =
+        unused
+            .filter(each -> !each.getValue().state().isOpen())
+            .limit(BATCH_MAX)
+            .map(each -> new TransactionEvent(each.getKey(), null))
+            .toList();
+    return !removals.isEmpty() && context.store(removals) ? removals.size() : 0;
+  }
+}

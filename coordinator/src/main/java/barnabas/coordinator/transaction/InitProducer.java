@@ -1,0 +1,68 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.Decision;
+import barnabas.coordinator.engine.MachineCommand;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+
+/// Gives a producer the next epoch of its transactional id, and so fences all before it. An ongoing
+/// transaction is aborted first: the answer is then CONCURRENT_TRANSACTIONS.
+///
+/// @param claimed what the producer has had so far (KIP-360); NONE if it has just started
+/// @param spareId an unused producer id, needed for a new or exhausted transactional id
+record InitProducer(
+    String transactionalId, ProducerIdentity claimed, int timeoutMs, long spareId, long nowMs)
+    implements MachineCommand<StoredTransactions, TransactionEvent, ProducerAnswer> {
+  private static final ProducerAnswer LATER =
+      ProducerAnswer.refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+
+  @Override
+  public Decision<TransactionEvent, ProducerAnswer> decide(StoredTransactions stored) {
+    Transaction known = stored.find(transactionalId);
+    if (known == null) {
+      return stored.hasRoomForId()
+          ? give(fresh())
+          : Decision.answer(ProducerAnswer.refused(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    }
+    if (isZombie(known)) {
+      return Decision.answer(ProducerAnswer.refused(ErrorCode.PRODUCER_FENCED));
+    }
+    return switch (known.state()) {
+      case ONGOING -> store(known.fenced(claimed, spareId, nowMs), LATER);
+      case PREPARE_COMMIT, PREPARE_ABORT -> Decision.answer(LATER);
+      case EMPTY ->
+          known.wasRaisedFrom(claimed)
+              ? Decision.answer(ProducerAnswer.of(known.producer()))
+              : give(next(known));
+      case COMPLETE_COMMIT, COMPLETE_ABORT -> give(next(known));
+    };
+  }
+
+  private boolean isZombie(Transaction known) {
+    return claimed.id() >= 0
+        && known.fencing(claimed) != ErrorCode.NONE
+        && !known.wasRaisedFrom(claimed);
+  }
+
+  private ProducerIdentity next(Transaction known) {
+    return known.isExhausted() ? fresh() : known.raised();
+  }
+
+  private ProducerIdentity fresh() {
+    if (spareId == Transaction.NO_ID) {
+      throw new IllegalStateException("no producer id for " + this);
+    }
+    return new ProducerIdentity(spareId, (short) 0);
+  }
+
+  private Decision<TransactionEvent, ProducerAnswer> give(ProducerIdentity producer) {
+    return store(
+        Transaction.empty(producer, claimed, timeoutMs, nowMs), ProducerAnswer.of(producer));
+  }
+
+  private Decision<TransactionEvent, ProducerAnswer> store(
+      Transaction next, ProducerAnswer answer) {
+    return Decision.of(List.of(new TransactionEvent(transactionalId, next)), answer);
+  }
+}

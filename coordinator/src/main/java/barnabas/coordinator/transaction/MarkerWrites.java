@@ -1,0 +1,236 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.Decision;
+import barnabas.coordinator.membership.Timers;
+import barnabas.replica.Marker;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings the outcome of each prepared transaction to its partitions, then completes it. Owned by
+/// the coordinator's loop.
+///
+/// Markers leave once the outcome is committed, and are repeated until each partition has answered.
+/// The record that completes a transaction waits a moment, so that it shares a sync with the
+/// producer's next one.
+final class MarkerWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(MarkerWrites.class);
+
+  /// How long a request waits for markers at most.
+  private static final long WAIT_MS = 500;
+
+  /// How many requests wait for one transaction at most.
+  private static final int WAITING_MAX = 64;
+
+  private static final long REPEAT_MS = 1_000;
+  private static final long REPEAT_MS_MAX = 8_000;
+  private static final long COMPLETE_MS = 20;
+
+  private final TransactionContext context;
+  private final TransactionLink link;
+  private final IntSupplier coordinatorEpoch;
+  private final Map<String, Write> writes = new LinkedHashMap<>();
+  private long committed;
+  private long aborted;
+
+  MarkerWrites(TransactionContext context, TransactionLink link, IntSupplier coordinatorEpoch) {
+    this.context = context;
+    this.link = link;
+    this.coordinatorEpoch = coordinatorEpoch;
+  }
+
+  /// Writes the markers of a prepared transaction, unless that is under way.
+  void begin(String transactionalId, Transaction prepared) {
+    if (!writes.containsKey(transactionalId)) {
+      Write write = new Write(transactionalId, prepared);
+      writes.put(transactionalId, write);
+      write.attempt(REPEAT_MS);
+    }
+  }
+
+  /// Runs a task once no marker of this id is under way, or when that takes too long.
+  void afterMarkers(String transactionalId, Runnable task) {
+    Write write = writes.get(transactionalId);
+    if (write == null || write.done || write.waiting.size() >= WAITING_MAX) {
+      task.run();
+    } else {
+      write.await(task);
+    }
+  }
+
+  /// Completes a transaction now, if all its markers are written.
+  void complete(String transactionalId) {
+    Write write = writes.get(transactionalId);
+    if (write != null && write.done) {
+      write.complete();
+    }
+  }
+
+  /// The ids whose transactions are prepared.
+  List<String> ids() {
+    return List.copyOf(writes.keySet());
+  }
+
+  /// The partitions of a transaction that have no marker yet.
+  Collection<PartitionName> unmarked(String transactionalId, Transaction transaction) {
+    Write write = writes.get(transactionalId);
+    return write == null ? transaction.partitions() : write.unmarked;
+  }
+
+  long committedCount() {
+    return committed;
+  }
+
+  long abortedCount() {
+    return aborted;
+  }
+
+  /// Gives everything up, because the state is lost. Whoever waits goes on.
+  void drop() {
+    List<Write> dropped = List.copyOf(writes.values());
+    writes.clear();
+    for (Write write : dropped) {
+      Timers.cancel(write.timer);
+      write.release();
+    }
+  }
+
+  /// Whether a partition needs no marker any more: it has one, has gone on to a later transaction,
+  /// or is deleted.
+  private static boolean isFinal(ErrorCode answer) {
+    return answer == ErrorCode.NONE
+        || answer == ErrorCode.INVALID_PRODUCER_EPOCH
+        || answer == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  }
+
+  /// The markers of one transaction.
+  private final class Write {
+    private final String id;
+    private final Transaction prepared;
+    private final SortedSet<PartitionName> unmarked;
+    private final List<Runnable> waiting = new ArrayList<>();
+    private Loop.@Nullable Timer timer;
+    private Loop.@Nullable Timer waitTimer;
+    private ErrorCode lastError = ErrorCode.REQUEST_TIMED_OUT;
+    private boolean warned;
+    private boolean done;
+
+    Write(String id, Transaction prepared) {
+      this.id = id;
+      this.prepared = prepared;
+      this.unmarked = new TreeSet<>(prepared.partitions());
+    }
+
+    /// Sends the missing markers once the outcome is committed.
+    void attempt(long repeatMs) {
+      if (repeatMs == REPEAT_MS_MAX && !warned) {
+        warned = true;
+        LOG.warn(
+            "{}: {} markers of its transaction are not written yet, and are tried again: {} in {}",
+            context.nameOf(id),
+            unmarked.size(),
+            lastError,
+            unmarked.stream().limit(5).toList());
+      }
+      long decidedAt = context.engine().endOffset();
+      context.submit(
+          _ -> Decision.answer(ErrorCode.NONE),
+          error -> error,
+          error -> {
+            if (isUnderWay()) {
+              schedule(repeatMs, () -> attempt(Math.min(2 * repeatMs, REPEAT_MS_MAX)));
+              if (error == ErrorCode.NONE) {
+                send(decidedAt);
+              }
+            }
+          });
+    }
+
+    private void send(long decidedAt) {
+      Marker marker =
+          new Marker(
+              prepared.producer().id(),
+              prepared.producer().epoch(),
+              prepared.state().isDecided(true),
+              coordinatorEpoch.getAsInt(),
+              prepared.raisesEpoch(),
+              decidedAt);
+      for (PartitionName partition : List.copyOf(unmarked)) {
+        link.mark(partition, marker, answer -> answered(partition, answer));
+      }
+      finishIfMarked();
+    }
+
+    private void answered(PartitionName partition, ErrorCode answer) {
+      if (isFinal(answer)) {
+        unmarked.remove(partition);
+        finishIfMarked();
+      } else {
+        lastError = answer;
+      }
+    }
+
+    private boolean isUnderWay() {
+      return !done && writes.get(id) == this;
+    }
+
+    private void finishIfMarked() {
+      if (!unmarked.isEmpty() || !isUnderWay()) {
+        return;
+      }
+      done = true;
+      if (prepared.state().isDecided(true)) {
+        committed++;
+      } else {
+        aborted++;
+      }
+      if (warned) {
+        LOG.info("{}: all markers of its transaction are written", context.nameOf(id));
+      }
+      schedule(COMPLETE_MS, this::complete);
+      release();
+    }
+
+    void complete() {
+      if (!prepared.equals(context.stored().find(id))) {
+        throw new IllegalStateException(prepared + " has changed before it was complete");
+      }
+      if (context.store(
+          List.of(new TransactionEvent(id, prepared.completed(context.loop().wallMs()))))) {
+        Timers.cancel(timer);
+        writes.remove(id);
+      } else if (writes.get(id) == this) {
+        schedule(REPEAT_MS, this::complete);
+      }
+    }
+
+    private void schedule(long delayMs, Runnable task) {
+      Timers.cancel(timer);
+      timer = context.loop().after(delayMs, task);
+    }
+
+    void await(Runnable task) {
+      if (waiting.isEmpty()) {
+        waitTimer = context.loop().after(WAIT_MS, this::release);
+      }
+      waiting.add(task);
+    }
+
+    /// At the end of the turn, so that no request is decided inside another partition's append.
+    void release() {
+      Timers.cancel(waitTimer);
+      waiting.forEach(context.loop()::atTurnEnd);
+      waiting.clear();
+    }
+  }
+}

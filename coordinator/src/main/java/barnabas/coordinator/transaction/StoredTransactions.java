@@ -1,0 +1,92 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.Machine;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// The transactional ids of one `__transaction_state` partition. Owned by the coordinator's engine:
+/// it changes by events only.
+final class StoredTransactions implements Machine<TransactionEvent> {
+  /// The map's entry, the string, a [Transaction] and its two identities.
+  private static final int ID_BYTES = 208;
+
+  /// A timer, or the markers under way.
+  private static final int OPEN_BYTES = 200;
+
+  private static final int PARTITION_BYTES = 70;
+
+  /// The longest unchanged first.
+  private final SequencedMap<String, Transaction> transactions = new LinkedHashMap<>();
+
+  private final TransactionMemory memory;
+  private long storedBytes;
+
+  StoredTransactions(TransactionMemory memory) {
+    this.memory = memory;
+  }
+
+  @Nullable Transaction find(String transactionalId) {
+    return transactions.get(transactionalId);
+  }
+
+  /// All ids, the longest unchanged first. A view.
+  Map<String, Transaction> all() {
+    return Collections.unmodifiableMap(transactions);
+  }
+
+  boolean hasRoomForId() {
+    return memory.hasRoomForId();
+  }
+
+  boolean hasRoomForPartitions() {
+    return memory.hasRoomForPartitions();
+  }
+
+  @Override
+  public void apply(TransactionEvent event) {
+    String id = event.transactionalId();
+    Transaction next = event.transaction();
+    Transaction before = next == null ? transactions.remove(id) : transactions.putLast(id, next);
+    count(size(id, next) - size(id, before));
+    if (before != null
+        && next != null
+        && before.producer().id() == next.producer().id()
+        && before.producer().epoch() > next.producer().epoch()) {
+      throw new IllegalStateException("the epoch goes back from " + before + " to " + next);
+    }
+  }
+
+  @Override
+  public void reset() {
+    transactions.clear();
+    count(-storedBytes);
+  }
+
+  private void count(long more) {
+    storedBytes += more;
+    memory.take(more);
+  }
+
+  private static long size(String id, @Nullable Transaction transaction) {
+    if (transaction == null) {
+      return 0;
+    }
+    return ID_BYTES
+        + textBytes(id)
+        + (transaction.state().isOpen() ? OPEN_BYTES : 0)
+        + (long) PARTITION_BYTES * transaction.partitions().size();
+  }
+
+  /// The JVM keeps Latin-1 in one byte a character.
+  private static long textBytes(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xff) {
+        return 2L * text.length();
+      }
+    }
+    return text.length();
+  }
+}

@@ -1,0 +1,156 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.wire.ErrorCode;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// What is stored of a transactional id: its producer and its last transaction.
+///
+/// @param producer who may write; while the transaction is prepared, what its markers carry
+/// @param previous what the same client had before its epoch was raised, so that it may repeat its
+///   request or recover from a timeout; NONE if another client has fenced it, and once the next
+///   transaction begins
+/// @param nextProducerId takes over after the markers, if they use the last epoch; else -1
+/// @param partitions in order; none unless the state is open
+/// @param startMs when the transaction began, -1 if none has
+/// @param raisesEpoch whether the client speaks transaction.version 2
+record Transaction(
+    ProducerIdentity producer,
+    ProducerIdentity previous,
+    long nextProducerId,
+    int timeoutMs,
+    TransactionState state,
+    List<PartitionName> partitions,
+    long startMs,
+    long updatedMs,
+    boolean raisesEpoch) {
+  /// The last epoch that a client gets. One more is left for the markers that fence it.
+  static final short CLIENT_EPOCH_MAX = Short.MAX_VALUE - 1;
+
+  static final long NO_ID = -1;
+
+  /// A producer that has just got its identity.
+  static Transaction empty(
+      ProducerIdentity producer, ProducerIdentity previous, int timeoutMs, long nowMs) {
+    return new Transaction(
+        producer, previous, NO_ID, timeoutMs, TransactionState.EMPTY, List.of(), -1, nowMs, false);
+  }
+
+  /// Whether raising the epoch takes a new producer id.
+  boolean isExhausted() {
+    return producer.epoch() >= CLIENT_EPOCH_MAX;
+  }
+
+  /// The producer with its next epoch.
+  ProducerIdentity raised() {
+    require(producer.epoch() <= CLIENT_EPOCH_MAX);
+    return new ProducerIdentity(producer.id(), (short) (producer.epoch() + 1));
+  }
+
+  /// Who may write the next transaction.
+  ProducerIdentity successor() {
+    return nextProducerId == NO_ID ? producer : new ProducerIdentity(nextProducerId, (short) 0);
+  }
+
+  /// Whether this is what the client had before its epoch was raised.
+  boolean wasRaisedFrom(ProducerIdentity claimed) {
+    return claimed.id() >= 0 && claimed.equals(previous);
+  }
+
+  /// Why a client may not act for this id; NONE if it may.
+  ErrorCode fencing(ProducerIdentity claimed) {
+    if (claimed.equals(successor())) {
+      return ErrorCode.NONE;
+    }
+    return claimed.id() == producer.id() || wasRaisedFrom(claimed)
+        ? ErrorCode.PRODUCER_FENCED
+        : ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+  }
+
+  /// Whether it is ongoing and has all these partitions.
+  boolean includes(List<PartitionName> wanted) {
+    for (PartitionName partition : wanted) {
+      if (Collections.binarySearch(partitions, partition) < 0) {
+        return false;
+      }
+    }
+    return state == TransactionState.ONGOING;
+  }
+
+  /// With more partitions. Begins a transaction if none is ongoing.
+  Transaction with(List<PartitionName> added, boolean raising, long nowMs) {
+    require(!state.isPrepared());
+    SortedSet<PartitionName> all = new TreeSet<>(partitions);
+    all.addAll(added);
+    long beganMs = state == TransactionState.ONGOING ? startMs : nowMs;
+    return new Transaction(
+        producer,
+        ProducerIdentity.NONE,
+        NO_ID,
+        timeoutMs,
+        TransactionState.ONGOING,
+        List.copyOf(all),
+        beganMs,
+        nowMs,
+        raising);
+  }
+
+  /// With its outcome decided.
+  Transaction prepared(boolean committed, boolean raising, long nowMs) {
+    require(!state.isPrepared());
+    TransactionState decided =
+        committed ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT;
+    long beganMs = state == TransactionState.ONGOING ? startMs : nowMs;
+    return new Transaction(
+        producer,
+        ProducerIdentity.NONE,
+        NO_ID,
+        timeoutMs,
+        decided,
+        partitions,
+        beganMs,
+        nowMs,
+        raising);
+  }
+
+  /// With the next epoch, so that the markers shut out all that was sent with this one.
+  ///
+  /// @param client who may go on with the new epoch, or NONE
+  /// @param spareId an unused producer id, needed if the epochs are exhausted
+  Transaction withRaisedEpoch(ProducerIdentity client, long spareId) {
+    require(state.isPrepared() && (spareId != NO_ID || !isExhausted()));
+    return new Transaction(
+        raised(),
+        client,
+        isExhausted() ? spareId : NO_ID,
+        timeoutMs,
+        state,
+        partitions,
+        startMs,
+        updatedMs,
+        raisesEpoch);
+  }
+
+  /// Aborted by the coordinator. The parameters are those of [#withRaisedEpoch].
+  Transaction fenced(ProducerIdentity client, long spareId, long nowMs) {
+    return prepared(false, raisesEpoch, nowMs).withRaisedEpoch(client, spareId);
+  }
+
+  /// With all markers written.
+  Transaction completed(long nowMs) {
+    require(state.isPrepared());
+    TransactionState complete =
+        state.isDecided(true) ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT;
+    return new Transaction(
+        successor(), previous, NO_ID, timeoutMs, complete, List.of(), startMs, nowMs, raisesEpoch);
+  }
+
+  private void require(boolean holds) {
+    if (!holds) {
+      throw new IllegalStateException("no such step from " + this);
+    }
+  }
+}

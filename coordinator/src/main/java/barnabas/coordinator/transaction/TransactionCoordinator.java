@@ -1,0 +1,372 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.Coordinator;
+import barnabas.coordinator.engine.Engine;
+import barnabas.coordinator.engine.EventLog;
+import barnabas.coordinator.engine.MachineCommand;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.coordinator.membership.Timers;
+import barnabas.log.TrustedClock;
+import barnabas.replica.Verified;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The coordinator of the transactional ids of one `__transaction_state` partition. Owned by that
+/// partition's loop; every method is called there.
+///
+/// Every answer comes once, on the loop, possibly before the call returns. A request that meets
+/// markers under way waits for them, which is quicker than the client's retry. Who may do what, and
+/// whether partitions exist, is for the caller to know.
+public final class TransactionCoordinator implements Coordinator {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
+
+  /// Answers that wait to be committed, at most; what is asked beyond is refused.
+  private static final int HELD_MAX = 100_000;
+
+  private static final long ABORT_AGAIN_MS = 1_000;
+
+  private final Loop loop;
+  private final Shared shared;
+  private final Engine<StoredTransactions, TransactionEvent> engine;
+  private final TransactionContext context;
+  private final MarkerWrites markers;
+  private final IdExpiry expiry;
+  private final TransactionDescriptions descriptions;
+
+  /// One for each ongoing transaction.
+  private final Map<String, Loop.Timer> timeouts = new LinkedHashMap<>();
+
+  private long timedOut;
+
+  /// What all coordinators of a loop share.
+  public record Shared(
+      TransactionSettings settings,
+      TransactionMemory memory,
+      TrustedClock clock,
+      ProducerIds producerIds,
+      TransactionLink link) {}
+
+  /// @param name names it in logs
+  /// @param coordinatorEpoch the leader epoch of its partition
+  public TransactionCoordinator(
+      String name,
+      Loop loop,
+      Shared shared,
+      IntSupplier coordinatorEpoch,
+      EventLog<TransactionEvent> log) {
+    this.loop = loop;
+    this.shared = shared;
+    engine = new Engine<>(new StoredTransactions(shared.memory()), log, HELD_MAX);
+    context = new TransactionContext(name, loop, engine);
+    markers = new MarkerWrites(context, shared.link(), coordinatorEpoch);
+    expiry = new IdExpiry(context, shared.settings(), shared.clock());
+    descriptions = new TransactionDescriptions(context, markers);
+  }
+
+  @Override
+  public void load(Consumer<@Nullable Refusal> loaded) {
+    lost(new Refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the state is being loaded"));
+    engine.load(
+        refusal -> {
+          if (refusal == null) {
+            resume();
+          } else {
+            LOG.warn("{}: can't load its transactions: {}", context.name(), refusal.reason());
+          }
+          loaded.accept(refusal);
+        });
+  }
+
+  /// Goes on with the transactions that were open.
+  private void resume() {
+    expiry.begin();
+    Map<String, Transaction> all = context.stored().all();
+    List<String> open =
+        all.entrySet().stream()
+            .filter(each -> each.getValue().state().isOpen())
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!all.isEmpty()) {
+      LOG.info(
+          "{}: loaded {} transactional ids, {} of them with an open transaction",
+          context.name(),
+          all.size(),
+          open.size());
+    }
+    for (String id : open) {
+      follow(id);
+    }
+  }
+
+  @Override
+  public boolean isOpen() {
+    loop.requireCurrent();
+    return engine.isOpen();
+  }
+
+  @Override
+  public void committed(long offset) {
+    loop.requireCurrent();
+    engine.committed(offset);
+  }
+
+  @Override
+  public void marked(long producerId, boolean committed, long endOffset) {
+    loop.requireCurrent();
+    engine.marked(producerId, committed, endOffset);
+  }
+
+  @Override
+  public void lost(Refusal refusal) {
+    loop.requireCurrent();
+    expiry.end();
+    timeouts.values().forEach(Loop.Timer::cancel);
+    timeouts.clear();
+    markers.drop();
+    engine.lost(refusal);
+  }
+
+  /// Gives a producer its identity, and fences all before it. Their open transaction is aborted.
+  ///
+  /// @param claimed what the producer has had so far; NONE if it has just started
+  public void initProducer(
+      String id, ProducerIdentity claimed, int timeoutMs, Consumer<ProducerAnswer> answer) {
+    if (timeoutMs <= 0 || timeoutMs > shared.settings().timeoutMaxMs()) {
+      answer.accept(ProducerAnswer.refused(ErrorCode.INVALID_TRANSACTION_TIMEOUT));
+      return;
+    }
+    if (isOpen() && find(id) == null && !context.stored().hasRoomForId()) {
+      expiry.makeRoom();
+    }
+    Transaction before = find(id);
+    init(
+        id,
+        claimed,
+        timeoutMs,
+        first -> {
+          if (before != null
+              && before.state() == TransactionState.ONGOING
+              && first.error() == ErrorCode.CONCURRENT_TRANSACTIONS) {
+            LOG.info(
+                "{}: a producer starts with it, so the open transaction of {} is aborted",
+                context.nameOf(id),
+                before.producer());
+            loop.atTurnEnd(() -> init(id, claimed, timeoutMs, answer));
+          } else {
+            answer.accept(first);
+          }
+        });
+  }
+
+  private void init(
+      String id, ProducerIdentity claimed, int timeoutMs, Consumer<ProducerAnswer> answer) {
+    afterCompletion(
+        id,
+        () ->
+            submitWithSpareId(
+                id,
+                isExhausted(id)
+                    || (isOpen() && find(id) == null && context.stored().hasRoomForId()),
+                spareId -> new InitProducer(id, claimed, timeoutMs, spareId, loop.wallMs()),
+                answer));
+  }
+
+  /// Confirms that partitions belong to a transaction, or adds them.
+  public void verify(Verification wanted, Consumer<Verified> answer) {
+    String id = wanted.transactionalId();
+    afterCompletion(
+        id,
+        () -> {
+          // Not before the offset that earlier markers carry, and before that of this
+          // transaction's.
+          long at = engine.endOffset();
+          submit(
+              id,
+              new AddPartitions(wanted, loop.wallMs()),
+              error -> error,
+              error ->
+                  answer.accept(error == ErrorCode.NONE ? new Verified(null, at) : refused(error)));
+        });
+  }
+
+  /// The answer to a verification that fails.
+  public static Verified refused(ErrorCode error) {
+    String reason =
+        switch (error) {
+          case PRODUCER_FENCED ->
+              "the transaction has ended or timed out, or a newer producer has its id";
+          case INVALID_PRODUCER_ID_MAPPING ->
+              "the transactional id has expired, or is another producer's";
+          case TRANSACTION_ABORTABLE -> "the partition was not added to the transaction";
+          default -> "the transaction can't be verified now: " + error;
+        };
+    return new Verified(new Refusal(error, reason), -1);
+  }
+
+  /// Commits or aborts a transaction. The answer waits for the markers too, so that the producer
+  /// can read what it has committed.
+  ///
+  /// @param raisesEpoch whether the client speaks transaction.version 2
+  public void end(
+      String id,
+      ProducerIdentity claimed,
+      boolean committed,
+      boolean raisesEpoch,
+      Consumer<ProducerAnswer> answer) {
+    afterCompletion(
+        id,
+        () ->
+            submitWithSpareId(
+                id,
+                raisesEpoch && isExhausted(id),
+                spareId ->
+                    new EndTransaction(id, claimed, committed, raisesEpoch, spareId, loop.wallMs()),
+                decided -> markers.afterMarkers(id, () -> answer.accept(decided))));
+  }
+
+  /// Answers administrators.
+  public TransactionDescriptions descriptions() {
+    loop.requireCurrent();
+    return descriptions;
+  }
+
+  /// How the transactions stand, committed or not.
+  public TransactionSurvey survey() {
+    List<String> ids = new ArrayList<>(timeouts.keySet());
+    ids.addAll(markers.ids());
+    List<TransactionSurvey.Open> open = new ArrayList<>();
+    for (String id : ids) {
+      Transaction known = Objects.requireNonNull(find(id));
+      open.add(
+          new TransactionSurvey.Open(
+              id,
+              known.producer().id(),
+              known.state().kafkaName,
+              known.startMs(),
+              known.timeoutMs()));
+    }
+    return new TransactionSurvey(
+        context.stored().all().size(),
+        markers.committedCount(),
+        markers.abortedCount(),
+        timedOut,
+        open);
+  }
+
+  /// What is known of an id; nothing while the state is being loaded.
+  private @Nullable Transaction find(String id) {
+    return isOpen() ? context.stored().find(id) : null;
+  }
+
+  private boolean isExhausted(String id) {
+    Transaction known = find(id);
+    return known != null && known.isExhausted();
+  }
+
+  /// Runs a task once the id's last transaction is complete, or when that takes too long.
+  private void afterCompletion(String id, Runnable task) {
+    loop.requireCurrent();
+    markers.afterMarkers(
+        id,
+        () -> {
+          markers.complete(id);
+          task.run();
+        });
+  }
+
+  /// Submits a command that may hand out a new producer id.
+  ///
+  /// @param needed whether it would on the state as it is now
+  private void submitWithSpareId(
+      String id,
+      boolean needed,
+      LongFunction<MachineCommand<StoredTransactions, TransactionEvent, ProducerAnswer>> command,
+      Consumer<ProducerAnswer> answer) {
+    if (!needed) {
+      submit(id, command.apply(Transaction.NO_ID), ProducerAnswer::refused, answer);
+      return;
+    }
+    shared
+        .producerIds()
+        .take(
+            spare -> {
+              if (spare.error() == ErrorCode.NONE) {
+                loop.atTurnEnd(
+                    () ->
+                        submit(
+                            id,
+                            command.apply(spare.producer().id()),
+                            ProducerAnswer::refused,
+                            answer));
+              } else {
+                answer.accept(spare);
+              }
+            });
+  }
+
+  /// The answer may come inside the call or after it: timers and markers follow in both cases.
+  private <A> void submit(
+      String id,
+      MachineCommand<StoredTransactions, TransactionEvent, A> command,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    context.submit(
+        command,
+        refused,
+        given -> {
+          follow(id);
+          answer.accept(given);
+        });
+    follow(id);
+  }
+
+  /// Sees to it that an ongoing transaction has a timer, and that a prepared one gets its markers.
+  private void follow(String id) {
+    Transaction known = find(id);
+    if (known != null && known.state().isPrepared()) {
+      Timers.cancel(timeouts.remove(id));
+      markers.begin(id, known);
+    } else if (known != null
+        && known.state() == TransactionState.ONGOING
+        && !timeouts.containsKey(id)) {
+      long leftMs = known.startMs() + known.timeoutMs() - loop.wallMs();
+      abortAfter(Math.clamp(leftMs, 0, known.timeoutMs()), id, known);
+    }
+  }
+
+  private void abortAfter(long delayMs, String id, Transaction begun) {
+    timeouts.put(id, loop.after(delayMs, () -> timeOut(id, begun)));
+  }
+
+  private void timeOut(String id, Transaction begun) {
+    abortAfter(ABORT_AGAIN_MS, id, begun);
+    submitWithSpareId(
+        id,
+        isExhausted(id),
+        spareId -> new TimeOut(id, begun, spareId, loop.wallMs()),
+        answer -> {
+          if (answer.error() == ErrorCode.NONE) {
+            timedOut++;
+            LOG.warn(
+                "{}: the transaction of {} is aborted: it was open for longer than its"
+                    + " transaction.timeout.ms of {}",
+                context.nameOf(id),
+                begun.producer(),
+                begun.timeoutMs());
+          }
+        });
+  }
+}

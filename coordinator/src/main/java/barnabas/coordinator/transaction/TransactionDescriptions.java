@@ -1,0 +1,90 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.Decision;
+import barnabas.wire.DescribeTransactionsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ListTransactionsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Describes and lists transactional ids (KIP-664). An answer waits until what it tells is
+/// committed. Owned by the coordinator's loop.
+public final class TransactionDescriptions {
+  private final TransactionContext context;
+  private final MarkerWrites markers;
+
+  TransactionDescriptions(TransactionContext context, MarkerWrites markers) {
+    this.context = context;
+    this.markers = markers;
+  }
+
+  /// Describes one id.
+  public void describe(
+      String transactionalId, Consumer<DescribeTransactionsResponse.TransactionState> answer) {
+    markers.complete(transactionalId);
+    context.submit(
+        stored -> Decision.answer(described(transactionalId, stored.find(transactionalId))),
+        error -> refused(transactionalId, error),
+        answer);
+  }
+
+  /// Lists the ids of this partition.
+  public void list(TransactionFilter filter, Consumer<ListTransactionsResponse> answer) {
+    markers.ids().forEach(markers::complete);
+    context.submit(
+        stored -> Decision.answer(listed(stored, filter)),
+        TransactionDescriptions::refused,
+        answer);
+  }
+
+  public static DescribeTransactionsResponse.TransactionState refused(
+      String transactionalId, ErrorCode error) {
+    return DescribeTransactionsResponse.TransactionState.DEFAULT
+        .withTransactionalId(transactionalId)
+        .withErrorCode(error.code());
+  }
+
+  public static ListTransactionsResponse refused(ErrorCode error) {
+    return ListTransactionsResponse.DEFAULT.withErrorCode(error.code());
+  }
+
+  private DescribeTransactionsResponse.TransactionState described(
+      String id, @Nullable Transaction known) {
+    if (known == null) {
+      return refused(id, ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
+    }
+    List<DescribeTransactionsResponse.TopicData> topics = new ArrayList<>();
+    PartitionName.byTopic(markers.unmarked(id, known))
+        .forEach(
+            (topic, indexes) ->
+                topics.add(new DescribeTransactionsResponse.TopicData(topic, indexes, List.of())));
+    return new DescribeTransactionsResponse.TransactionState(
+        ErrorCode.NONE.code(),
+        id,
+        known.state().kafkaName,
+        known.timeoutMs(),
+        known.startMs(),
+        known.producer().id(),
+        known.producer().epoch(),
+        topics,
+        List.of());
+  }
+
+  private ListTransactionsResponse listed(StoredTransactions stored, TransactionFilter filter) {
+    long nowMs = context.loop().wallMs();
+    List<ListTransactionsResponse.TransactionState> listed = new ArrayList<>();
+    stored
+        .all()
+        .forEach(
+            (id, known) -> {
+              if (filter.takes(id, known, nowMs)) {
+                listed.add(
+                    new ListTransactionsResponse.TransactionState(
+                        id, known.producer().id(), known.state().kafkaName, List.of()));
+              }
+            });
+    return ListTransactionsResponse.DEFAULT.withTransactionStates(listed);
+  }
+}

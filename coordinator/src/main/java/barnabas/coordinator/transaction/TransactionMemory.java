@@ -1,0 +1,41 @@
+package barnabas.coordinator.transaction;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What transactional ids occupy in memory, over all coordinators of a loop. Owned by that loop.
+public final class TransactionMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionMemory.class);
+
+  private final long bytesMax;
+  private long bytes;
+  private boolean warned;
+
+  public TransactionMemory(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// New ids leave a sixteenth to the transactions of those that there are.
+  boolean hasRoomForId() {
+    return bytes < bytesMax - bytesMax / 16;
+  }
+
+  boolean hasRoomForPartitions() {
+    return bytes < bytesMax;
+  }
+
+  /// Counts bytes; negative if they are freed.
+  void take(long more) {
+    bytes += more;
+    warned &= bytes > bytesMax / 2;
+    if (!warned && !hasRoomForId()) {
+      warned = true;
+      LOG.warn(
+          "transactional ids take {} of the {} bytes of memory that this loop has for them: new ones"
+              + " replace those unused for an hour, or get COORDINATOR_NOT_AVAILABLE; a larger heap"
+              + " has more",
+          bytes,
+          bytesMax);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.wire.MalformedMessageException;
+
+/// How the last transaction of a transactional id stands.
+enum TransactionState {
+  /// There was none since the producer started.
+  EMPTY(0, "Empty"),
+  ONGOING(1, "Ongoing"),
+  /// The outcome is decided; markers may be missing.
+  PREPARE_COMMIT(2, "PrepareCommit"),
+  PREPARE_ABORT(3, "PrepareAbort"),
+  /// All markers are written.
+  COMPLETE_COMMIT(4, "CompleteCommit"),
+  COMPLETE_ABORT(5, "CompleteAbort");
+
+  /// As it is stored.
+  final byte code;
+
+  /// As clients are told.
+  final String kafkaName;
+
+  TransactionState(int code, String kafkaName) {
+    this.code = (byte) code;
+    this.kafkaName = kafkaName;
+  }
+
+  static TransactionState of(byte code) {
+    for (TransactionState state : values()) {
+      if (state.code == code) {
+        return state;
+      }
+    }
+    throw new MalformedMessageException("no transaction has the state " + code);
+  }
+
+  boolean isPrepared() {
+    return this == PREPARE_COMMIT || this == PREPARE_ABORT;
+  }
+
+  /// Whether it may hold readers back.
+  boolean isOpen() {
+    return this == ONGOING || isPrepared();
+  }
+
+  /// Whether this outcome is decided.
+  boolean isDecided(boolean committed) {
+    return committed
+        ? this == PREPARE_COMMIT || this == COMPLETE_COMMIT
+        : this == PREPARE_ABORT || this == COMPLETE_ABORT;
+  }
+}

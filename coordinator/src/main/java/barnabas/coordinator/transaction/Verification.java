@@ -1,0 +1,22 @@
+package barnabas.coordinator.transaction;
+
+import barnabas.coordinator.engine.ProducerIdentity;
+import java.util.List;
+
+/// Asks the coordinator to confirm that partitions belong to a producer's ongoing transaction.
+public record Verification(
+    String transactionalId, ProducerIdentity producer, Kind kind, List<PartitionName> partitions) {
+  public Verification {
+    partitions = List.copyOf(partitions);
+  }
+
+  /// What becomes of a partition that does not belong to it yet.
+  public enum Kind {
+    /// It is refused: a client of the older protocol should have added it.
+    VERIFY,
+    /// It is added, as such a client asks.
+    ADD,
+    /// It is added, because a client of transaction.version 2 writes to it.
+    JOIN
+  }
+}
