@@ -20,7 +20,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -62,6 +61,11 @@ public final class Admin {
   /// What concerns configurations.
   public ConfigAdmin configs() {
     return new ConfigAdmin(this);
+  }
+
+  /// What concerns transactions.
+  public TransactionAdmin transactions() {
+    return new TransactionAdmin(this);
   }
 
   /// What concerns quotas.
@@ -184,15 +188,7 @@ public final class Admin {
   /// @param times milliseconds since the epoch, or [#LATEST], [#EARLIEST]
   public void listOffsets(
       Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
-    new OffsetLookup(cluster, false)
-        .find(
-            times,
-            outcome.after(
-                found -> {
-                  SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
-                  found.forEach((partition, one) -> offsets.put(partition, one.offset()));
-                  outcome.answered(offsets);
-                }));
+    new OffsetLookup(cluster, false).offsets(times, outcome);
   }
 
   /// Deletes the oldest records of partitions.

@@ -41,7 +41,7 @@ final class Beginnings {
   void find(List<FetchPosition> fresh) {
     List<FetchPosition> open = fresh.stream().filter(this::wanted).toList();
     if (offsets == null) {
-      reset(open);
+      resumeAt(new TreeMap<>(), open);
     } else if (!open.isEmpty()) {
       offsets.fetch(
           names(open),
@@ -49,6 +49,14 @@ final class Beginnings {
               committed -> resumeAt(committed, open),
               (code, words) -> again(code, words, () -> find(open))));
     }
+  }
+
+  /// Goes back to what the group has committed. Without that a partition goes back to where it
+  /// began: `auto.offset.reset=latest` would skip records.
+  void rewind() {
+    List<FetchPosition> read = positions.values().stream().filter(one -> !one.searching()).toList();
+    read.forEach(FetchPosition::search);
+    find(read);
   }
 
   /// Goes where `auto.offset.reset` says.
@@ -74,10 +82,11 @@ final class Beginnings {
     List<FetchPosition> without = new ArrayList<>();
     for (FetchPosition position : fresh) {
       CommittedOffset offset = committed.get(position.partition);
-      if (offset == null) {
+      long next = offset == null ? position.origin() : offset.offset();
+      if (next == FetchPosition.UNKNOWN) {
         without.add(position);
       } else if (wanted(position)) {
-        position.moveTo(offset.offset());
+        position.moveTo(next);
       }
     }
     reset(without);

@@ -46,6 +46,7 @@ final class BrokerLink {
   private final ArrayDeque<Pending<?>> queued = new ArrayDeque<>();
   private final ArrayDeque<Pending<?>> inFlight = new ArrayDeque<>();
   private final Map<ApiKey, ApiVersionsResponse.ApiVersion> versions = new EnumMap<>(ApiKey.class);
+  private ApiVersionsResponse told = ApiVersionsResponse.DEFAULT;
   private State state = State.IDLE;
   private @Nullable Line line;
   private final Reach reach;
@@ -64,6 +65,11 @@ final class BrokerLink {
 
   Network.Address address() {
     return address;
+  }
+
+  /// What the broker said of versions and features when it was last connected to.
+  ApiVersionsResponse told() {
+    return told;
   }
 
   /// Whether requests leave at once.
@@ -287,6 +293,7 @@ final class BrokerLink {
       current.abandon("refuses to tell its versions: " + ErrorCode.of(response.errorCode()));
       return;
     }
+    told = response;
     versions.clear();
     for (ApiVersionsResponse.ApiVersion served : response.apiKeys()) {
       ApiKey api = ApiKey.of(served.apiKey());

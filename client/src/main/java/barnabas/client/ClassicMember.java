@@ -95,7 +95,7 @@ final class ClassicMember implements Membership {
     }
     LeaveGroupRequest request =
         LeaveGroupRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withMemberId(self.id())
             .withMembers(
                 List.of(
@@ -142,7 +142,7 @@ final class ClassicMember implements Membership {
     }
     JoinGroupRequest request =
         JoinGroupRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withSessionTimeoutMs(settings.sessionTimeoutMs())
             .withRebalanceTimeoutMs(settings.rebalanceTimeoutMs())
             .withMemberId(self.id())
@@ -212,7 +212,7 @@ final class ClassicMember implements Membership {
     int started = round;
     SyncGroupRequest request =
         SyncGroupRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withGenerationId(self.generation())
             .withMemberId(self.id())
             .withGroupInstanceId(settings.groupInstanceId())
@@ -241,7 +241,7 @@ final class ClassicMember implements Membership {
     }
     log.info(
         "group {}: generation {} gives {} {}",
-        coordinator.groupId(),
+        coordinator.key(),
         self.generation(),
         self.id(),
         assigned);
@@ -262,7 +262,7 @@ final class ClassicMember implements Membership {
     int started = round;
     HeartbeatRequest request =
         HeartbeatRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withGenerationId(self.generation())
             .withMemberId(self.id())
             .withGroupInstanceId(settings.groupInstanceId());
@@ -277,7 +277,7 @@ final class ClassicMember implements Membership {
   }
 
   private void refused(ErrorCode code, String words) {
-    log.debug("group {}: {} ({})", coordinator.groupId(), code, words);
+    log.debug("group {}: {} ({})", coordinator.key(), code, words);
     switch (code) {
       case REBALANCE_IN_PROGRESS, MEMBER_ID_REQUIRED -> {
         if (state == State.GIVING_UP) {
@@ -345,7 +345,7 @@ final class ClassicMember implements Membership {
   private void topologyChanged() {
     GroupPlan made = plan;
     if (made != null && state == State.STABLE && made.outdated(cluster.topology())) {
-      log.info("group {}: the topics have changed, asking for a rebalance", coordinator.groupId());
+      log.info("group {}: the topics have changed, asking for a rebalance", coordinator.key());
       rejoin();
     }
   }

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
@@ -113,6 +114,22 @@ public final class Cluster {
     } else if (failures == 0 && !closed) {
       ask();
     }
+  }
+
+  /// The level of a feature by the newest word of a broker, 0 if none has named it (KIP-584).
+  int finalizedLevel(String feature) {
+    ApiVersionsResponse newest = ApiVersionsResponse.DEFAULT;
+    for (BrokerLink link : links.values()) {
+      if (link.told().finalizedFeaturesEpoch() > newest.finalizedFeaturesEpoch()) {
+        newest = link.told();
+      }
+    }
+    for (ApiVersionsResponse.FinalizedFeatureKey one : newest.finalizedFeatures()) {
+      if (one.name().equals(feature)) {
+        return one.maxVersionLevel();
+      }
+    }
+    return 0;
   }
 
   /// Sends a request to a broker.

@@ -92,6 +92,7 @@ public final class Consumer {
   /// Reads these partitions and no others, without joining the group.
   public void assign(Collection<TopicPartition> partitions) {
     SortedSet<TopicPartition> wanted = new TreeSet<>(partitions);
+    grouped = false;
     positions.keySet().retainAll(wanted);
     begin(wanted);
   }
@@ -172,20 +173,32 @@ public final class Consumer {
     }
   }
 
+  /// Goes back to the group's committed offsets, as after an aborted transaction. A partition
+  /// without one goes back to where it began.
+  public void rewind() {
+    beginnings.rewind();
+  }
+
+  /// Who it is in its group now, for [Transactions#sendOffsets].
+  ///
+  /// @throws IllegalStateException if the settings name no group
+  public GroupMember groupMember() {
+    String groupId = settings.groupId();
+    if (member == null || groupId == null) {
+      throw new IllegalStateException("group.id: offsets in a transaction need one");
+    }
+    GroupOffsets.Member self = grouped ? member.self() : GroupOffsets.Member.NOBODY;
+    int generation = grouped && self.generation() < 0 ? GroupMember.NOT_JOINED : self.generation();
+    return new GroupMember(groupId, generation, self.id(), self.instanceId());
+  }
+
   /// The first offsets of a time or later.
   ///
   /// @param times milliseconds since the epoch, or [Admin#LATEST], [Admin#EARLIEST]
   /// @param outcome -1 where no record is that young
   public void offsetsFor(
       Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
-    lookup.find(
-        times,
-        outcome.after(
-            found -> {
-              SortedMap<TopicPartition, Long> all = new TreeMap<>();
-              found.forEach((partition, one) -> all.put(partition, one.offset()));
-              outcome.answered(all);
-            }));
+    lookup.offsets(times, outcome);
   }
 
   /// Goes on at the first record of a time or later, or at the end if there is none, in all

@@ -117,7 +117,7 @@ final class ConsumerMember implements Membership {
     String instanceId = settings.groupInstanceId();
     ConsumerGroupHeartbeatRequest request =
         ConsumerGroupHeartbeatRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withMemberId(id)
             .withInstanceId(instanceId)
             .withMemberEpoch(instanceId == null ? LEAVES : STEPS_ASIDE);
@@ -154,7 +154,7 @@ final class ConsumerMember implements Membership {
   private ConsumerGroupHeartbeatRequest heartbeat(boolean whole, boolean saysHoldings) {
     ConsumerGroupHeartbeatRequest request =
         ConsumerGroupHeartbeatRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withMemberId(id)
             .withMemberEpoch(epoch)
             .withInstanceId(settings.groupInstanceId())
@@ -189,7 +189,7 @@ final class ConsumerMember implements Membership {
   private void heard(ConsumerGroupHeartbeatResponse response) {
     int started = round;
     if (response.memberEpoch() != epoch) {
-      log.info("group {}: {} is at epoch {}", coordinator.groupId(), id, response.memberEpoch());
+      log.info("group {}: {} is at epoch {}", coordinator.key(), id, response.memberEpoch());
     }
     failures = 0;
     waitsForRelease = false;
@@ -222,7 +222,7 @@ final class ConsumerMember implements Membership {
   }
 
   private void refused(ErrorCode code, String words) {
-    log.debug("group {}: {} ({})", coordinator.groupId(), code, words);
+    log.debug("group {}: {} ({})", coordinator.key(), code, words);
     asking = false;
     unsure = true;
     failures++;
@@ -250,7 +250,7 @@ final class ConsumerMember implements Membership {
   private void waitForRelease(String words) {
     if (!waitsForRelease) {
       waitsForRelease = true;
-      log.warn("group {}: waits until its instance id is free: {}", coordinator.groupId(), words);
+      log.warn("group {}: waits until its instance id is free: {}", coordinator.key(), words);
     }
     beatIn(settings.client().retryBackoffMs(failures));
   }

@@ -9,25 +9,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// The way to the broker that coordinates a group, which is looked up when it is needed and
-/// forgotten when it says that it is another. Owned by the client's loop.
+/// The way to the broker that coordinates a group or a transactional id, which is looked up when it
+/// is needed and forgotten when it says that it is another. Owned by the client's loop.
 final class CoordinatorLink {
 
   private static final byte GROUP = 0;
+  private static final byte TRANSACTION = 1;
   private static final int UNKNOWN = -1;
 
   private final Cluster cluster;
-  private final String groupId;
+  private final byte keyType;
+  private final String key;
   private final List<Reply<Integer>> waiting = new ArrayList<>();
   private int brokerId = UNKNOWN;
 
   CoordinatorLink(Cluster cluster, String groupId) {
-    this.cluster = cluster;
-    this.groupId = groupId;
+    this(cluster, GROUP, groupId);
   }
 
-  String groupId() {
-    return groupId;
+  private CoordinatorLink(Cluster cluster, byte keyType, String key) {
+    this.cluster = cluster;
+    this.keyType = keyType;
+    this.key = key;
+  }
+
+  static CoordinatorLink ofTransactions(Cluster cluster, String transactionalId) {
+    return new CoordinatorLink(cluster, TRANSACTION, transactionalId);
+  }
+
+  /// The group's id, or the transactional id.
+  String key() {
+    return key;
   }
 
   /// Asks the coordinator.
@@ -43,7 +55,7 @@ final class CoordinatorLink {
               if (code == ErrorCode.NONE) {
                 reply.answered(response);
               } else {
-                reply.failed(code, code + " from the coordinator of " + groupId);
+                reply.failed(code, code + " from the coordinator of " + key);
               }
             },
             (code, words) -> {
@@ -81,9 +93,9 @@ final class CoordinatorLink {
   private void ask() {
     FindCoordinatorRequest request =
         FindCoordinatorRequest.DEFAULT
-            .withKeyType(GROUP)
-            .withKey(groupId)
-            .withCoordinatorKeys(List.of(groupId));
+            .withKeyType(keyType)
+            .withKey(key)
+            .withCoordinatorKeys(List.of(key));
     Call<FindCoordinatorResponse> call =
         Call.of(request, FindCoordinatorResponse.class, cluster.settings().requestTimeoutMs());
     cluster.sendAny(
@@ -97,7 +109,7 @@ final class CoordinatorLink {
                 cluster.meet(brokerId, new Network.Address(found.host(), found.port()));
                 tell(reply -> reply.answered(found.nodeId()));
               } else {
-                tell(reply -> reply.failed(code, "no coordinator for " + groupId));
+                tell(reply -> reply.failed(code, "no coordinator for " + key));
               }
             },
             (code, words) -> tell(reply -> reply.failed(code, words))));

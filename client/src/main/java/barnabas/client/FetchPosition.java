@@ -11,6 +11,7 @@ final class FetchPosition {
   final TopicPartition partition;
   private Uuid topicId = Uuid.ZERO;
   private long offset = UNKNOWN;
+  private long origin = UNKNOWN;
   private long endOffset = UNKNOWN;
   private @Nullable FetchedBatches held;
   private boolean paused;
@@ -45,6 +46,11 @@ final class FetchPosition {
   /// The partition's end for this reader when it was fetched last, or [#UNKNOWN].
   long endOffset() {
     return endOffset;
+  }
+
+  /// Where it began, or was moved to last; [#UNKNOWN] before.
+  long origin() {
+    return origin;
   }
 
   boolean paused() {
@@ -95,6 +101,7 @@ final class FetchPosition {
 
   /// Goes on elsewhere.
   void moveTo(long nextOffset) {
+    origin = nextOffset;
     offset = nextOffset;
     held = null;
     searching = false;

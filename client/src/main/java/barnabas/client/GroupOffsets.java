@@ -46,7 +46,7 @@ final class GroupOffsets {
     boolean byIds = offsets.keySet().stream().noneMatch(one -> topicIds.apply(one).isZero());
     OffsetCommitRequest request =
         OffsetCommitRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withGenerationIdOrMemberEpoch(member.generation())
             .withMemberId(member.id())
             .withGroupInstanceId(member.instanceId())
@@ -67,7 +67,8 @@ final class GroupOffsets {
         outcome.<OffsetCommitResponse>after(response -> outcome.answered(member)));
   }
 
-  /// The committed offsets of these partitions; those that have none are left out.
+  /// The committed offsets of these partitions; those that have none are left out. Waits for
+  /// transactions that have offsets of them.
   void fetch(
       Collection<TopicPartition> partitions,
       Reply<SortedMap<TopicPartition, CommittedOffset>> outcome) {
@@ -84,18 +85,17 @@ final class GroupOffsets {
         outcome.<OffsetFetchResponse>after(response -> outcome.answered(committed(response))));
   }
 
-  /// All committed offsets of the group.
+  /// All committed offsets of the group, without waiting for open transactions.
   void fetchAll(Reply<SortedMap<TopicPartition, CommittedOffset>> outcome) {
     OffsetFetchRequest request =
         OffsetFetchRequest.DEFAULT
-            .withGroupId(coordinator.groupId())
+            .withGroupId(coordinator.key())
             .withTopics(null)
             .withGroups(
                 List.of(
                     OffsetFetchRequest.OffsetFetchRequestGroup.DEFAULT
-                        .withGroupId(coordinator.groupId())
-                        .withTopics(null)))
-            .withRequireStable(true);
+                        .withGroupId(coordinator.key())
+                        .withTopics(null)));
     Call<OffsetFetchResponse> call =
         Call.of(request, OffsetFetchResponse.class, cluster.settings().requestTimeoutMs())
             .from(2)
@@ -126,12 +126,12 @@ final class GroupOffsets {
                   .withPartitionIndexes(indexes));
         });
     return OffsetFetchRequest.DEFAULT
-        .withGroupId(coordinator.groupId())
+        .withGroupId(coordinator.key())
         .withTopics(alone)
         .withGroups(
             List.of(
                 OffsetFetchRequest.OffsetFetchRequestGroup.DEFAULT
-                    .withGroupId(coordinator.groupId())
+                    .withGroupId(coordinator.key())
                     .withTopics(grouped)))
         .withRequireStable(true);
   }

@@ -38,6 +38,18 @@ final class OffsetLookup {
         .ask(asked.keySet(), outcome);
   }
 
+  /// The same, for who needs only the offsets.
+  void offsets(Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
+    find(
+        times,
+        outcome.after(
+            found -> {
+              SortedMap<TopicPartition, Long> all = new TreeMap<>();
+              found.forEach((partition, one) -> all.put(partition, one.offset()));
+              outcome.answered(all);
+            }));
+  }
+
   private Call<ListOffsetsResponse> call(
       SortedMap<TopicPartition, Long> times, List<TopicPartition> partitions) {
     TreeMap<String, List<ListOffsetsRequest.ListOffsetsPartition>> topics = new TreeMap<>();

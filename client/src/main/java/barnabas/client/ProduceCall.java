@@ -21,6 +21,9 @@ final class ProduceCall {
   /// The first version that may carry zstd.
   private static final int ZSTD_LOWEST = 7;
 
+  /// The first version with which a partition joins a transaction by itself (KIP-890).
+  private static final int JOINING_LOWEST = 12;
+
   private ProduceCall() {}
 
   static Call<ProduceResponse> of(List<ProducerBatch> batches, ProducerSettings settings) {
@@ -41,8 +44,10 @@ final class ProduceCall {
                     .withName(topic)
                     .withTopicId(Uuid.ZERO)
                     .withPartitionData(partitions)));
+    ProducerSettings.Transactional transactional = settings.transactional();
     ProduceRequest request =
         ProduceRequest.DEFAULT
+            .withTransactionalId(transactional == null ? null : transactional.id())
             .withAcks(settings.acks())
             .withTimeoutMs((int) settings.client().requestTimeoutMs())
             .withTopicData(data);
@@ -50,6 +55,11 @@ final class ProduceCall {
     return Call.of(request, ProduceResponse.class, settings.client().requestTimeoutMs())
         .from(zstd ? ZSTD_LOWEST : ApiKey.PRODUCE.lowestVersion())
         .upTo(HIGHEST);
+  }
+
+  /// The same request in the versions of a transaction's protocol.
+  static Call<ProduceResponse> inTransaction(Call<ProduceResponse> call, boolean joins) {
+    return joins ? call.from(JOINING_LOWEST) : call.upTo(JOINING_LOWEST - 1);
   }
 
   /// What the answer says of a batch; an answer that forgets one is a lost answer for it.

@@ -33,6 +33,7 @@ public final class Producer {
   private final PartitionChooser chooser;
   private final UnroutedRecords unrouted;
   private final ProducerIds ids;
+  private final @Nullable Transactions transactions;
   private final TreeMap<TopicPartition, ProducerPartition> partitions = new TreeMap<>();
   private final TreeMap<Integer, Integer> requestsInFlight = new TreeMap<>();
   private final List<Runnable> roomWaiters = new ArrayList<>();
@@ -53,6 +54,11 @@ public final class Producer {
     this.chooser = new PartitionChooser(randomness, settings.batchBytes());
     this.unrouted = new UnroutedRecords(cluster, settings);
     this.ids = new ProducerIds(cluster, this::drainSoon, this::unidentified);
+    ProducerSettings.Transactional wanted = settings.transactional();
+    this.transactions =
+        wanted == null
+            ? null
+            : new Transactions(new TransactionCalls(cluster, wanted, settings.maxBlockMs()), this);
     cluster.createTopics();
     cluster.onUpdate(this::topologyChanged);
   }
@@ -60,6 +66,16 @@ public final class Producer {
   /// What is known of the cluster.
   public Cluster cluster() {
     return cluster;
+  }
+
+  /// Its transactions, outside of which it takes no records.
+  ///
+  /// @throws IllegalStateException if it has no `transactional.id`
+  public Transactions transactions() {
+    if (transactions == null) {
+      throw new IllegalStateException("transactional.id: a producer needs one for transactions");
+    }
+    return transactions;
   }
 
   /// Why a broker refused records that are sent again, or null if it has taken some since.
@@ -70,6 +86,18 @@ public final class Producer {
   /// Takes a record, whose buffers must not change until it is delivered or failed. False if
   /// `buffer.memory` is used up: nothing was taken then, and [#onRoom] tells when to come again.
   public boolean send(ProducerRecord record, Delivery delivery) {
+    if (transactions == null) {
+      return take(record, delivery);
+    }
+    Transactions.Problem refusal = transactions.refusal();
+    if (refusal == null) {
+      return take(record, transactions.watching(delivery));
+    }
+    delivery.failed(refusal.code(), refusal.words());
+    return true;
+  }
+
+  private boolean take(ProducerRecord record, Delivery delivery) {
     int bytes = BatchBuilder.recordBytesMax(record.key(), record.value(), record.headers());
     if (closing) {
       delivery.failed(ErrorCode.INVALID_REQUEST, "the producer is closed");
@@ -112,26 +140,47 @@ public final class Producer {
     drainSoon();
   }
 
-  /// Flushes, then ends the connections.
+  /// Flushes, or aborts an open transaction, then ends the connections.
   public void close(Runnable done) {
     closing = true;
-    flush(
+    Runnable end =
         () -> {
           abandon();
           done.run();
-        });
+        };
+    if (transactions == null) {
+      flush(end);
+      return;
+    }
+    transactions.abort(
+        Reply.of(
+            _ -> flush(end),
+            (code, words) -> {
+              log.debug("closing without an abort: {} ({})", code, words);
+              flush(end);
+            }));
   }
 
   /// Ends the connections at once; what was taken and not delivered fails.
   public void abandon() {
     closing = true;
     cancelTimer();
+    if (transactions != null) {
+      transactions.close();
+    }
     cluster.close();
-    Consumer<ProducerBatch> fail =
-        batch -> fail(batch, ErrorCode.NETWORK_EXCEPTION, "the producer is closed");
-    unrouted.clear(this::refused);
-    List.copyOf(partitions.values()).forEach(p -> p.expire(loop.nanos() + 1, fail));
+    failAll(ErrorCode.NETWORK_EXCEPTION, "the producer is closed");
     drainSoon();
+  }
+
+  private void failAll(ErrorCode code, String words) {
+    Consumer<ProducerBatch> fail = batch -> fail(batch, code, words);
+    unrouted.clear(
+        entry -> {
+          heldBytes -= entry.bytes();
+          entry.delivery().failed(code, words);
+        });
+    List.copyOf(partitions.values()).forEach(p -> p.expire(loop.nanos() + 1, fail));
   }
 
   private void route(UnroutedRecords.Entry entry) {
@@ -153,7 +202,7 @@ public final class Producer {
     ProducerPartition partition = partitions.computeIfAbsent(name, ProducerPartition::new);
     ProducerBatch batch = partition.open(entry.bytes(), settings.batchBytes());
     if (batch == null) {
-      batch = new ProducerBatch(name, entry.takenNanos(), entry.round(), settings.compression());
+      batch = new ProducerBatch(name, entry.takenNanos(), entry.round(), settings);
       partition.add(batch);
     }
     int grown = batch.append(record, entry.timestampMs(), entry.bytes(), entry.delivery());
@@ -176,7 +225,7 @@ public final class Producer {
   }
 
   /// At the turn's end, so that what is sent in one turn travels together.
-  private void drainSoon() {
+  void drainSoon() {
     if (!drainDue) {
       drainDue = true;
       loop.atTurnEnd(this::drain);
@@ -192,11 +241,31 @@ public final class Producer {
       partition.expire(
           createdBefore, late -> fail(late, ErrorCode.REQUEST_TIMED_OUT, late.lateness()));
     }
-    if (!settings.idempotent() || ids.given(partitions.values())) {
+    if (transactions != null) {
+      drainTransaction(transactions, now);
+    } else if (!settings.idempotent() || ids.given(partitions.values())) {
       while (sendRound(now)) {}
     }
     tellWaiters();
     setTimer(now);
+  }
+
+  private void drainTransaction(Transactions current, long now) {
+    Transactions.Problem problem = current.problem();
+    if (problem == null) {
+      current.add(partitions.values());
+      while (sendRound(now)) {}
+      return;
+    }
+    failAll(problem.code(), problem.words());
+    if (requestsInFlight.values().stream().allMatch(count -> count == 0)) {
+      current.emptied();
+    }
+  }
+
+  private int inFlightMax(TopicPartition partition) {
+    int usual = settings.inFlightMax();
+    return transactions == null ? usual : transactions.inFlightMax(partition, usual);
   }
 
   /// Sends at most one request to each broker; whether any was sent. Begins behind the partition
@@ -215,7 +284,7 @@ public final class Producer {
         cluster.refresh();
       } else if (requestsInFlight.getOrDefault(leader, 0) < settings.inFlightMax()) {
         ProducerBatch batch =
-            partition.next(now, leader, settings.inFlightMax(), b -> lingered(b, now));
+            partition.next(now, leader, inFlightMax(partition.name), b -> lingered(b, now));
         long size =
             batch == null ? 0 : batch.close().sizeInBytes() + bytes.getOrDefault(leader, 0L);
         boolean fits = size <= settings.requestBytesMax() || !rounds.containsKey(leader);
@@ -240,6 +309,9 @@ public final class Producer {
   private void transmit(int leader, List<ProducerBatch> batches) {
     requestsInFlight.merge(leader, 1, Integer::sum);
     Call<ProduceResponse> call = ProduceCall.of(batches, settings);
+    if (transactions != null) {
+      call = ProduceCall.inTransaction(call, transactions.raisesEpochs());
+    }
     Reply<ProduceResponse> reply =
         Reply.of(
             response -> settle(leader, batches, b -> ProduceCall.fate(response, b.partition)),
@@ -275,15 +347,17 @@ public final class Producer {
     boolean gap =
         fate.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
             || fate.code() == ErrorCode.UNKNOWN_PRODUCER_ID;
+    // Within a transaction the numbers can't begin again: only its coordinator raises the epoch.
+    boolean mendable = settings.idempotent() && (transactions == null || !partition.first(batch));
     if (batch.givenUp()) {
       partition.settle(batch);
     } else if (fate.code() == ErrorCode.MESSAGE_TOO_LARGE && batch.count() > 1) {
-      partition.takeBack(batch, batch.halves(settings.compression()));
-    } else if (fate.code().retriable() || gap && settings.idempotent()) {
+      partition.takeBack(batch, batch.halves(settings));
+    } else if (fate.code().retriable() || (gap && mendable)) {
       retry(partition, batch, fate, gap);
     } else {
       partition.settle(batch);
-      if (fate.code() == ErrorCode.INVALID_PRODUCER_EPOCH && settings.idempotent()) {
+      if (fate.code() == ErrorCode.INVALID_PRODUCER_EPOCH && mendable && transactions == null) {
         partition.identifyAnew();
       }
       fail(batch, fate.code(), fate.words());

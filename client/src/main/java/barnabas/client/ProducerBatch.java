@@ -1,7 +1,6 @@
 package barnabas.client;
 
 import barnabas.record.BatchBuilder;
-import barnabas.record.CompressionChoice;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
@@ -32,12 +31,15 @@ final class ProducerBatch {
   private @Nullable String trouble;
 
   ProducerBatch(
-      TopicPartition partition, long createdNanos, long round, CompressionChoice compression) {
+      TopicPartition partition, long createdNanos, long round, ProducerSettings settings) {
     this.partition = partition;
     this.createdNanos = createdNanos;
     this.round = round;
     this.notBeforeNanos = createdNanos;
-    this.builder = new BatchBuilder().compression(compression);
+    this.builder = new BatchBuilder().compression(settings.compression());
+    if (settings.transactional() != null) {
+      builder.transactional();
+    }
   }
 
   /// Takes a record and gives the bytes by which the batch grew, before compression.
@@ -159,11 +161,11 @@ final class ProducerBatch {
 
   /// Its records in two batches, of which the first has the first half. The sequence numbers stay
   /// with the records.
-  List<ProducerBatch> halves(CompressionChoice compression) {
+  List<ProducerBatch> halves(ProducerSettings settings) {
     RecordBatch whole = close();
     int half = (deliveries.size() + 1) / 2;
-    ProducerBatch first = new ProducerBatch(partition, createdNanos, round, compression);
-    ProducerBatch second = new ProducerBatch(partition, createdNanos, round, compression);
+    ProducerBatch first = new ProducerBatch(partition, createdNanos, round, settings);
+    ProducerBatch second = new ProducerBatch(partition, createdNanos, round, settings);
     int index = 0;
     for (Record record : whole.records(ANY_BYTES)) {
       ProducerBatch target = index < half ? first : second;

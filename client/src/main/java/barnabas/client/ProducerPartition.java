@@ -62,6 +62,13 @@ final class ProducerPartition {
     nextSequence = 0;
   }
 
+  /// Goes on under this id and epoch: from number 0 if they are new.
+  void writeAs(long id, short epoch) {
+    if (producerId != id || producerEpoch != epoch) {
+      producerId(id, epoch);
+    }
+  }
+
   /// The batch that a record of so many bytes can still join, or null.
   @Nullable ProducerBatch open(int bytes, int batchBytes) {
     boolean any = !waiting.isEmpty();

@@ -3,8 +3,10 @@ package barnabas.client;
 import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
 import barnabas.record.UnusableCodecException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// What a producer needs to know. Keys and defaults are Kafka's.
 ///
@@ -18,6 +20,7 @@ import java.util.Map;
 /// @param deliveryTimeoutMs `delivery.timeout.ms`
 /// @param maxBlockMs `max.block.ms`: how long a record waits for its topic to be known
 /// @param idempotent `enable.idempotence`
+/// @param transactional null without a `transactional.id`
 public record ProducerSettings(
     ClientSettings client,
     short acks,
@@ -29,7 +32,16 @@ public record ProducerSettings(
     CompressionChoice compression,
     long deliveryTimeoutMs,
     long maxBlockMs,
-    boolean idempotent) {
+    boolean idempotent,
+    @Nullable Transactional transactional) {
+
+  /// What a producer with transactions needs to know besides.
+  ///
+  /// @param id `transactional.id`
+  /// @param timeoutMs `transaction.timeout.ms`
+  /// @param versionMax `transaction.version.max`, which Kafka does not have: below 2 the older
+  ///   protocol is used whatever the cluster has
+  public record Transactional(String id, int timeoutMs, int versionMax) {}
 
   /// More batches in flight than this the brokers don't remember.
   private static final int IDEMPOTENT_IN_FLIGHT_MAX = 5;
@@ -68,7 +80,25 @@ public record ProducerSettings(
         compression(map),
         map.number("delivery.timeout.ms", 120_000, 1),
         map.number("max.block.ms", 60_000, 0, Long.MAX_VALUE),
-        idempotent);
+        idempotent,
+        transactional(map, idempotent));
+  }
+
+  private static @Nullable Transactional transactional(SettingMap map, boolean idempotent) {
+    String id = map.text("transactional.id");
+    int timeoutMs = map.number("transaction.timeout.ms", 60_000, 1);
+    int versionMax = map.number("transaction.version.max", 2, 0);
+    if (id == null) {
+      return null;
+    }
+    if (id.isEmpty() || id.getBytes(StandardCharsets.UTF_8).length > Short.MAX_VALUE) {
+      throw new IllegalArgumentException("transactional.id: needs 1 to 32767 bytes");
+    }
+    if (!idempotent) {
+      throw new IllegalArgumentException(
+          "transactional.id: needs enable.idempotence, acks=all and at most 5 requests in flight");
+    }
+    return new Transactional(id, timeoutMs, versionMax);
   }
 
   private static short acks(String value) {

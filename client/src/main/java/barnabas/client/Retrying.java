@@ -10,6 +10,9 @@ final class Retrying<R> {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
+  /// Decades, which still fit into nanoseconds.
+  private static final long TIMEOUT_MS_MAX = 1L << 40;
+
   private final Loop loop;
   private final ClientSettings settings;
   private final Consumer<Reply<R>> attempt;
@@ -18,12 +21,16 @@ final class Retrying<R> {
   private int failures;
 
   private Retrying(
-      Loop loop, ClientSettings settings, Consumer<Reply<R>> attempt, Reply<R> outcome) {
+      Loop loop,
+      ClientSettings settings,
+      long timeoutMs,
+      Consumer<Reply<R>> attempt,
+      Reply<R> outcome) {
     this.loop = loop;
     this.settings = settings;
     this.attempt = attempt;
     this.outcome = outcome;
-    this.deadlineNanos = loop.nanos() + settings.apiTimeoutMs() * NANOS_PER_MS;
+    this.deadlineNanos = loop.nanos() + Math.min(timeoutMs, TIMEOUT_MS_MAX) * NANOS_PER_MS;
   }
 
   /// Tries until `default.api.timeout.ms` is up.
@@ -31,7 +38,17 @@ final class Retrying<R> {
   /// @param attempt does it once; refusals within an answer are its to pass on as such
   static <R> void until(
       Loop loop, ClientSettings settings, Consumer<Reply<R>> attempt, Reply<R> outcome) {
-    new Retrying<>(loop, settings, attempt, outcome).attempt();
+    within(loop, settings, settings.apiTimeoutMs(), attempt, outcome);
+  }
+
+  /// The same with a time of its own.
+  static <R> void within(
+      Loop loop,
+      ClientSettings settings,
+      long timeoutMs,
+      Consumer<Reply<R>> attempt,
+      Reply<R> outcome) {
+    new Retrying<>(loop, settings, timeoutMs, attempt, outcome).attempt();
   }
 
   private void attempt() {

@@ -1,9 +1,12 @@
 package barnabas.client;
 
+import barnabas.wire.AddOffsetsToTxnResponse;
+import barnabas.wire.AddPartitionsToTxnResponse;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DeleteTopicsResponse;
+import barnabas.wire.EndTxnResponse;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.HeartbeatResponse;
@@ -16,6 +19,7 @@ import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.SyncGroupResponse;
+import barnabas.wire.TxnOffsetCommitResponse;
 
 /// How long a client that is over its quota is to send nothing (KIP-219). A broker answers at once
 /// and then doesn't read from the connection for that time.
@@ -37,6 +41,10 @@ final class Throttle {
       case OffsetCommitResponse r -> r.throttleTimeMs();
       case OffsetFetchResponse r -> r.throttleTimeMs();
       case InitProducerIdResponse r -> r.throttleTimeMs();
+      case AddPartitionsToTxnResponse r -> r.throttleTimeMs();
+      case AddOffsetsToTxnResponse r -> r.throttleTimeMs();
+      case TxnOffsetCommitResponse r -> r.throttleTimeMs();
+      case EndTxnResponse r -> r.throttleTimeMs();
       case ApiVersionsResponse r -> r.throttleTimeMs();
       case CreateTopicsResponse r -> r.throttleTimeMs();
       case DeleteTopicsResponse r -> r.throttleTimeMs();

@@ -95,12 +95,12 @@ final class UnroutedRecords {
   }
 
   /// Gives up everything.
-  void clear(BiConsumer<Entry, ErrorCode> refused) {
+  void clear(Consumer<Entry> refused) {
     List<ArrayDeque<Entry>> all = List.copyOf(topics.values());
     topics.clear();
     for (ArrayDeque<Entry> entries : all) {
       while (!entries.isEmpty()) {
-        refused.accept(entries.remove(), ErrorCode.NETWORK_EXCEPTION);
+        refused.accept(entries.remove());
       }
     }
   }

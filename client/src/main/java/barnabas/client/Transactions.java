@@ -1,0 +1,398 @@
+package barnabas.client;
+
+import barnabas.wire.ErrorCode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The transactions of a producer with a `transactional.id`, one after the other (KIP-98). Owned by
+/// the producer's loop, where every method is called, one call at a time.
+///
+/// A request is repeated until `max.block.ms` is up. After a failure [#state] says what to do. A
+/// call that does not fit the state fails and changes nothing.
+///
+/// With `transaction.version` 2 (KIP-890) partitions join by being written to, and each end raises
+/// the epoch. In the older protocol this class adds the partitions, and has the epoch raised
+/// (KIP-360) after an abort or a repeated request: a copy that is still on its way must not count
+/// for the next transaction.
+public final class Transactions {
+
+  private final TransactionCalls calls;
+  private final Producer producer;
+
+  /// The partitions that may be written to in this transaction.
+  private final TreeSet<TopicPartition> added = new TreeSet<>();
+
+  /// Those of them that have acknowledged a batch in it.
+  private final TreeSet<TopicPartition> written = new TreeSet<>();
+
+  private State state = State.READY;
+  private Identity identity = Identity.NONE;
+  private @Nullable Reply<Identity> caller;
+
+  /// Why this transaction can't commit, or why the producer has failed.
+  private @Nullable Problem problem;
+
+  private boolean epochDue = true;
+
+  /// Whether a broker may have heard of this transaction.
+  private boolean announced;
+
+  private boolean adding;
+  private boolean committing;
+  private boolean abortDue;
+  private boolean inDoubt;
+
+  Transactions(TransactionCalls calls, Producer producer) {
+    this.calls = calls;
+    this.producer = producer;
+  }
+
+  /// What can be done next.
+  public State state() {
+    return caller == null ? state : State.BUSY;
+  }
+
+  /// Whether the last commit may have happened although it was not confirmed.
+  public boolean inDoubt() {
+    return inDoubt;
+  }
+
+  /// Takes the transactional id over: fences earlier producers with it and ends their transaction.
+  /// The first [#begin] does that too.
+  public void init(Reply<Identity> outcome) {
+    if (accepts(outcome, State.READY)) {
+      identify(State.READY);
+    }
+  }
+
+  /// Opens a transaction. Records can be sent once it has answered.
+  public void begin(Reply<Identity> outcome) {
+    if (accepts(outcome, State.READY)) {
+      identify(State.OPEN);
+    }
+  }
+
+  /// Adds offsets to the transaction: they are committed if it commits.
+  ///
+  /// @param member [Consumer#groupMember] while the consumer had these partitions
+  public void sendOffsets(
+      GroupMember member, Map<TopicPartition, CommittedOffset> offsets, Reply<Identity> outcome) {
+    if (!accepts(outcome, State.OPEN)) {
+      return;
+    }
+    if (offsets.isEmpty()) {
+      answer();
+    } else if (member.generation() == GroupMember.NOT_JOINED) {
+      refuse(ErrorCode.UNKNOWN_MEMBER_ID, "the consumer is not in group " + member.groupId());
+    } else {
+      announced = true;
+      calls.commitOffsets(identity, member, offsets, Reply.of(_ -> answer(), this::refuse));
+    }
+  }
+
+  /// Waits for the transaction's records, and commits if all were delivered.
+  public void commit(Reply<Identity> outcome) {
+    if (accepts(outcome, State.OPEN, State.IN_DOUBT)) {
+      committing = true;
+      producer.flush(this::commitFlushed);
+    }
+  }
+
+  /// Aborts the transaction, if there is one. Its records that are not delivered yet fail.
+  public void abort(Reply<Identity> outcome) {
+    if (!accepts(outcome, State.READY, State.OPEN, State.ABORT_NEEDED)) {
+      return;
+    }
+    if (state == State.READY) {
+      answer();
+    } else {
+      requireAbort(ErrorCode.TRANSACTION_ABORTABLE, "the transaction is aborted");
+      abortDue = true;
+      producer.drainSoon();
+    }
+  }
+
+  /// Keeps the open transaction from committing, unless [#commit] was called already.
+  public void requireAbort(ErrorCode code, String words) {
+    if (state == State.OPEN && !committing) {
+      note(code, words);
+    }
+  }
+
+  /// Why no record is taken now, or null.
+  @Nullable Problem refusal() {
+    return state == State.OPEN && !committing ? null : misfit();
+  }
+
+  /// Why records that were taken are not to be sent any more, or null.
+  @Nullable Problem problem() {
+    return problem;
+  }
+
+  /// The same delivery, whose failure keeps the transaction from committing.
+  Delivery watching(Delivery delivery) {
+    return Delivery.of(
+        (partition, offset) -> {
+          written.add(partition);
+          delivery.delivered(partition, offset);
+        },
+        (code, words) -> {
+          note(code, words);
+          delivery.failed(code, words);
+        });
+  }
+
+  /// Takes those partitions into the transaction that have something to send.
+  void add(Collection<ProducerPartition> partitions) {
+    if (adding || state != State.OPEN) {
+      return;
+    }
+    List<ProducerPartition> fresh =
+        partitions.stream().filter(one -> one.hasWaiting() && !added.contains(one.name)).toList();
+    if (fresh.isEmpty()) {
+      return;
+    }
+    announced = true;
+    fresh.forEach(one -> one.writeAs(identity.producerId(), identity.producerEpoch()));
+    List<TopicPartition> names = fresh.stream().map(one -> one.name).toList();
+    if (calls.raisesEpochs()) {
+      added.addAll(names);
+      return;
+    }
+    adding = true;
+    calls.addPartitions(
+        identity,
+        names,
+        Reply.of(
+            _ -> {
+              adding = false;
+              added.addAll(names);
+              producer.drainSoon();
+            },
+            (code, words) -> {
+              adding = false;
+              note(code, words);
+            }));
+  }
+
+  /// How many batches of a partition may be in flight. The first travels alone: a broker may refuse
+  /// it while it ends the transaction before, and then take the second.
+  int inFlightMax(TopicPartition partition, int usual) {
+    if (problem != null || !added.contains(partition)) {
+      return 0;
+    }
+    return written.contains(partition) ? usual : 1;
+  }
+
+  /// Whether this transaction has the protocol of `transaction.version` 2.
+  boolean raisesEpochs() {
+    return calls.raisesEpochs();
+  }
+
+  /// The producer has given up its records because of [#problem], and none is in flight.
+  void emptied() {
+    if (!abortDue || adding) {
+      return;
+    }
+    abortDue = false;
+    if (announced && state != State.FAILED) {
+      epochDue |= !calls.raisesEpochs();
+      calls.end(identity, false, () -> {}, Reply.of(this::ended, this::notAborted));
+    } else {
+      ended(identity);
+    }
+  }
+
+  /// The producer's connections are about to end.
+  void close() {
+    calls.close();
+    fail(ErrorCode.NETWORK_EXCEPTION, "the producer is closed");
+    answer();
+  }
+
+  private boolean accepts(Reply<Identity> outcome, State... fitting) {
+    if (List.of(fitting).contains(state())) {
+      caller = outcome;
+      return true;
+    }
+    Problem why = misfit();
+    outcome.failed(why.code(), why.words());
+    return false;
+  }
+
+  private Problem misfit() {
+    if (problem != null) {
+      return problem;
+    }
+    return new Problem(
+        ErrorCode.INVALID_TXN_STATE,
+        switch (state()) {
+          case READY -> "no transaction is open: begin one first";
+          case OPEN -> "a transaction is open: commit or abort it first";
+          case IN_DOUBT -> "the transaction may have committed: commit again to find out";
+          case BUSY, ABORT_NEEDED, FAILED -> "the call before has not been answered yet";
+        });
+  }
+
+  private void identify(State next) {
+    if (!epochDue && !calls.needsEpoch()) {
+      state = next;
+      answer();
+      return;
+    }
+    epochDue = true;
+    calls.init(
+        identity,
+        Reply.of(
+            given -> {
+              identity = given;
+              epochDue = false;
+              state = next;
+              answer();
+            },
+            (code, words) -> {
+              if (!leavesOpen(code)) {
+                fail(code, words);
+              }
+              tell(code, words);
+            }));
+  }
+
+  private void commitFlushed() {
+    if (problem != null) {
+      answer();
+    } else if (!announced) {
+      ended(identity);
+    } else {
+      inDoubt = true;
+      Runnable repeated = () -> state = State.IN_DOUBT;
+      calls.end(identity, true, repeated, Reply.of(this::ended, this::notCommitted));
+    }
+  }
+
+  /// A refusal proves that there was no commit only if no attempt came before it.
+  private void notCommitted(ErrorCode code, String words) {
+    if (leavesOpen(code)) {
+      state = State.IN_DOUBT;
+      tell(code, words + "; the transaction may have committed: commit again to find out");
+    } else if (state == State.IN_DOUBT) {
+      fail(code, words + "; an earlier attempt may have committed the transaction");
+      answer();
+    } else {
+      inDoubt = false;
+      refuse(code, words);
+    }
+  }
+
+  private void notAborted(ErrorCode code, String words) {
+    if (code == ErrorCode.INVALID_TXN_STATE || code == ErrorCode.INVALID_PRODUCER_EPOCH) {
+      // The coordinator has never heard of it, or has aborted it. Whether this producer may go on
+      // shows when it asks for its next epoch.
+      epochDue = true;
+      ended(identity);
+      return;
+    }
+    if (!leavesOpen(code)) {
+      fail(code, words);
+    }
+    tell(code, words);
+  }
+
+  private void ended(Identity next) {
+    if (state != State.FAILED) {
+      identity = next;
+      state = State.READY;
+      problem = null;
+      announced = false;
+      committing = false;
+      inDoubt = false;
+      added.clear();
+      written.clear();
+    }
+    answer();
+  }
+
+  private void refuse(ErrorCode code, String words) {
+    note(code, words);
+    answer();
+  }
+
+  /// A part of the transaction has failed. The first reason is the one that is told.
+  private void note(ErrorCode code, String words) {
+    if (isFatal(code)) {
+      fail(code, words);
+    } else if (problem == null) {
+      problem = new Problem(code, words);
+      state = State.ABORT_NEEDED;
+    }
+    producer.drainSoon();
+  }
+
+  private void fail(ErrorCode code, String words) {
+    if (state != State.FAILED) {
+      state = State.FAILED;
+      problem = new Problem(code, words);
+    }
+  }
+
+  /// Ends the call under way: with the problem if there is one.
+  private void answer() {
+    if (problem != null) {
+      tell(problem.code(), problem.words());
+    } else if (caller != null) {
+      Reply<Identity> told = caller;
+      caller = null;
+      told.answered(identity);
+    }
+  }
+
+  private void tell(ErrorCode code, String words) {
+    Reply<Identity> told = caller;
+    caller = null;
+    if (told != null) {
+      told.failed(code, words);
+    }
+  }
+
+  /// Whether the request may have been done, and can be made again.
+  private static boolean leavesOpen(ErrorCode code) {
+    return code.retriable()
+        || code == ErrorCode.BROKER_NOT_AVAILABLE
+        || code == ErrorCode.UNKNOWN_SERVER_ERROR;
+  }
+
+  private static boolean isFatal(ErrorCode code) {
+    return code == ErrorCode.PRODUCER_FENCED
+        || code == ErrorCode.INVALID_PRODUCER_ID_MAPPING
+        || code == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+        || code == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+        || code == ErrorCode.UNSUPPORTED_VERSION;
+  }
+
+  /// Where a producer's transactions stand.
+  public enum State {
+    /// No transaction is open.
+    READY,
+    /// Records and offsets can be sent.
+    OPEN,
+    /// A call has not been answered yet.
+    BUSY,
+    /// The transaction will never commit. Abort it, again if that fails.
+    ABORT_NEEDED,
+    /// A commit was not confirmed and may have happened. Commit again.
+    IN_DOUBT,
+    /// The producer is fenced, closed or refused for good. Only a new one can go on.
+    FAILED
+  }
+
+  /// What the coordinator knows a producer by. The answer of a call has what holds after it.
+  public record Identity(long producerId, short producerEpoch) {
+    static final Identity NONE = new Identity(-1, (short) -1);
+  }
+
+  /// A refusal that is kept.
+  record Problem(ErrorCode code, String words) {}
+}
