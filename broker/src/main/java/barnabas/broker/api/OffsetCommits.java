@@ -85,7 +85,7 @@ final class OffsetCommits {
       List<OffsetCommitResponsePartition> partitions = new ArrayList<>();
       for (OffsetCommitRequestPartition partition : topic.asked.partitions()) {
         partitions.add(
-            topic.has(partition) ? answers.next() : answered(partition, topic.unknown(partition)));
+            topic.has(partition) ? answers.next() : answered(partition, topic.unknown()));
       }
       topics.add(
           OffsetCommitResponseTopic.DEFAULT
@@ -113,7 +113,7 @@ final class OffsetCommits {
       return topic != null && index >= 0 && index < topic.partitions().size();
     }
 
-    short unknown(OffsetCommitRequestPartition partition) {
+    short unknown() {
       return (topic == null ? absent : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION).code();
     }
 

@@ -53,7 +53,7 @@ final class Script {
     private boolean full;
 
     @Override
-    public AppendResult append(List<Ledger.Put> appended) {
+    public AppendResult append(List<Ledger.Put> appended, ProducerIdentity producer) {
       if (full) {
         return new AppendResult.Refused(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "no space"));
       }
