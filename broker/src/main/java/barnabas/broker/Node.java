@@ -6,6 +6,7 @@ import barnabas.broker.measure.LagWatch;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.quota.Quotas;
 import barnabas.broker.quota.RateWindows;
+import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Desk;
 import barnabas.broker.session.Interception;
@@ -169,6 +170,7 @@ public final class Node {
               shard.buffers(),
               shard.writers(),
               requests,
+              interception.authorizer(Authorizer.ALLOW_ALL),
               shard.refusals(),
               quotas,
               shard.requests()));

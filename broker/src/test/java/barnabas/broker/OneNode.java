@@ -66,7 +66,11 @@ final class OneNode {
 
   /// @param interception what happens to requests in place of being handled
   OneNode(SimWorld world, Interception interception) {
-    this(world, 2, SessionLimits.DEFAULT, Map.of(), disk -> disk, REQUEST_BYTES, interception);
+    this(world, interception, Map.of());
+  }
+
+  OneNode(SimWorld world, Interception interception, Map<String, String> settings) {
+    this(world, 2, SessionLimits.DEFAULT, settings, disk -> disk, REQUEST_BYTES, interception);
   }
 
   OneNode(SimWorld world, int loops, SessionLimits limits, Map<String, String> settings) {

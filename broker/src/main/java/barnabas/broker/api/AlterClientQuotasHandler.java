@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.ALTER_CONFIGS;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.AlterQuotas;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.Verdict;
@@ -32,6 +35,9 @@ final class AlterClientQuotasHandler implements Handler {
   public void handle(RequestContext context) {
     AlterClientQuotasRequest request =
         AlterClientQuotasRequest.read(context.body(), context.version());
+    if (context.refusedWithout(ALTER_CONFIGS, Resource.CLUSTER)) {
+      return;
+    }
     List<Asked> asked = request.entries().stream().map(AlterClientQuotasHandler::asked).toList();
     List<AlterQuotas.Change> changes = new ArrayList<>();
     for (Asked each : asked) {

@@ -29,6 +29,9 @@ final class AlterConfigsHandler implements Handler {
     AlterConfigsRequest request = AlterConfigsRequest.read(context.body(), context.version());
     ConfigChanges changes = new ConfigChanges(parts, context);
     for (AlterConfigsResource resource : request.resources()) {
+      if (!changes.admits(resource.resourceType(), resource.resourceName())) {
+        continue;
+      }
       List<Operation> operations =
           resource.configs().stream()
               .map(config -> new Operation(config.name(), Deed.SET, config.value()))

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.ALTER_CONFIGS;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.AlterConfigs;
 import barnabas.metadata.AlterConfigs.Operation;
 import barnabas.metadata.ConfigResource;
@@ -28,7 +31,17 @@ final class ConfigChanges {
     this.context = context;
   }
 
-  /// One resource of the request.
+  /// Whether the client may change a resource. If not, that is what became of it.
+  boolean admits(byte type, String name) {
+    Resource resource = Operations.configured(type, name);
+    boolean allowed = context.allows(ALTER_CONFIGS, resource);
+    if (!allowed) {
+      settle(type, name, new Verdict(resource.denied(), Resource.DENIED));
+    }
+    return allowed;
+  }
+
+  /// One resource of the request, which is admitted.
   ///
   /// @param operations null if one of them is none that there is
   void add(byte type, String name, @Nullable List<Operation> operations) {

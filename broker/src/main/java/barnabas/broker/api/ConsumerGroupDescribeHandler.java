@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Features;
 import barnabas.wire.ConsumerGroupDescribeRequest;
 import barnabas.wire.ConsumerGroupDescribeResponse;
@@ -9,6 +12,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.RebalanceTag;
 import barnabas.wire.ResponseMessage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// ConsumerGroupDescribe, key 69, versions 0 to 1: describes groups of the consumer protocol
@@ -39,6 +43,7 @@ final class ConsumerGroupDescribeHandler implements Handler {
     boolean rebalances = RebalanceTag.asks(request.unknownTags());
     groups.<DescribedGroup>askEach(
         context,
+        DESCRIBE,
         request.groupIds(),
         (coordinator, groupId, answer) ->
             coordinator.describeConsumerGroup(
@@ -52,7 +57,7 @@ final class ConsumerGroupDescribeHandler implements Handler {
         answers ->
             context.answer(
                 ConsumerGroupDescribeResponse.DEFAULT.withGroups(
-                    answers.stream().map(group -> allowed(group, operations)).toList())));
+                    answers.stream().map(group -> allowed(context, group, operations)).toList())));
   }
 
   @Override
@@ -72,8 +77,20 @@ final class ConsumerGroupDescribeHandler implements Handler {
     return DescribedGroup.DEFAULT.withGroupId(groupId).withErrorCode(error.code());
   }
 
-  private static DescribedGroup allowed(DescribedGroup group, boolean operations) {
+  private static DescribedGroup allowed(
+      RequestContext context, DescribedGroup group, boolean operations) {
+    boolean showsHiddenTopic =
+        group.members().stream()
+            .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
+            .flatMap(assignment -> assignment.topicPartitions().stream())
+            .anyMatch(topic -> !context.allows(DESCRIBE, Resource.topic(topic.topicName())));
+    if (showsHiddenTopic) {
+      return refused(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+          .withErrorMessage("The group reads topics that the client may not describe.");
+    }
     boolean there = group.errorCode() == ErrorCode.NONE.code();
-    return operations && there ? group.withAuthorizedOperations(Operations.ON_GROUP) : group;
+    return operations && there
+        ? group.withAuthorizedOperations(Operations.onGroup(context, group.groupId()))
+        : group;
   }
 }

@@ -1,6 +1,10 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.broker.session.Operation.READ;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.metadata.Features;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
@@ -8,6 +12,7 @@ import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.List;
 
 /// ConsumerGroupHeartbeat, key 68, versions 0 to 1: joins, keeps and leaves a group of the consumer
 /// protocol (KIP-848).
@@ -35,6 +40,15 @@ final class ConsumerGroupHeartbeatHandler implements Handler {
               .withErrorCode(ErrorCode.UNSUPPORTED_VERSION.code())
               .withErrorMessage("The cluster's group.version is 0: it has no consumer protocol."));
       return;
+    }
+    if (context.refusedWithout(READ, Resource.group(request.groupId()))) {
+      return;
+    }
+    List<String> topics = request.subscribedTopicNames();
+    for (String topic : topics == null ? List.<String>of() : topics) {
+      if (context.refusedWithout(DESCRIBE, Resource.topic(topic))) {
+        return;
+      }
     }
     ClientIdentity client = new ClientIdentity(context.clientId(), context.session().clientHost());
     groups.<ConsumerGroupHeartbeatResponse>ask(

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.ALTER;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.CreatePartitions;
 import barnabas.metadata.Topic;
 import barnabas.wire.CreatePartitionsRequest;
@@ -11,6 +14,7 @@ import barnabas.wire.CreatePartitionsResponse.CreatePartitionsTopicResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,38 +35,39 @@ final class CreatePartitionsHandler implements Handler {
   public void handle(RequestContext context) {
     CreatePartitionsRequest request =
         CreatePartitionsRequest.read(context.body(), context.version());
-    List<CreatePartitions.Wanted> wanted =
-        request.topics().stream()
-            .map(
-                topic ->
-                    new CreatePartitions.Wanted(topic.name(), topic.count(), assignments(topic)))
-            .toList();
+    List<CreatePartitions.Wanted> wanted = new ArrayList<>();
+    List<CreatePartitionsTopicResult> denied = new ArrayList<>();
+    for (CreatePartitionsTopic topic : request.topics()) {
+      if (context.allows(ALTER, Resource.topic(topic.name()))) {
+        wanted.add(new CreatePartitions.Wanted(topic.name(), topic.count(), assignments(topic)));
+      } else {
+        denied.add(result(topic.name(), ErrorCode.TOPIC_AUTHORIZATION_FAILED, Resource.DENIED));
+      }
+    }
     Mutations.admit(
         context,
         this,
-        request.validateOnly() ? 0 : added(request),
+        request.validateOnly() ? 0 : added(wanted),
         REFUSABLE_SINCE,
         () ->
             parts.submit(
                 context,
                 new CreatePartitions(wanted, request.validateOnly()),
                 request.timeoutMs(),
-                answer -> context.answer(response(answer))));
+                answer -> context.answer(response(denied, answer))));
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
     return CreatePartitionsResponse.DEFAULT.withResults(
         CreatePartitionsRequest.read(body, version).topics().stream()
-            .map(
-                topic ->
-                    new CreatePartitionsTopicResult(topic.name(), error.code(), message, List.of()))
+            .map(topic -> result(topic.name(), error, message))
             .toList());
   }
 
-  private int added(CreatePartitionsRequest request) {
+  private int added(List<CreatePartitions.Wanted> wanted) {
     long added = 0;
-    for (CreatePartitionsTopic topic : request.topics()) {
+    for (CreatePartitions.Wanted topic : wanted) {
       Topic known = parts.shard().image().topic(topic.name());
       added += known == null ? 0 : Math.max(0, topic.count() - known.partitions().size());
     }
@@ -76,16 +81,17 @@ final class CreatePartitionsHandler implements Handler {
         : given.stream().map(CreatePartitionsAssignment::brokerIds).toList();
   }
 
-  private static CreatePartitionsResponse response(CreatePartitions.Answer answer) {
-    return CreatePartitionsResponse.DEFAULT.withResults(
-        answer.topics().stream()
-            .map(
-                grown ->
-                    new CreatePartitionsTopicResult(
-                        grown.name(),
-                        grown.refusal().code().code(),
-                        grown.refusal().message(),
-                        List.of()))
-            .toList());
+  private static CreatePartitionsResponse response(
+      List<CreatePartitionsTopicResult> denied, CreatePartitions.Answer answer) {
+    List<CreatePartitionsTopicResult> results = new ArrayList<>(denied);
+    for (var grown : answer.topics()) {
+      results.add(result(grown.name(), grown.refusal().code(), grown.refusal().message()));
+    }
+    return CreatePartitionsResponse.DEFAULT.withResults(results);
+  }
+
+  private static CreatePartitionsTopicResult result(
+      String topic, ErrorCode error, @Nullable String message) {
+    return new CreatePartitionsTopicResult(topic, error.code(), message, List.of());
   }
 }

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ConfigEntry;
 import barnabas.metadata.CreateTopics;
 import barnabas.wire.CreateTopicsRequest;
@@ -46,7 +49,9 @@ final class CreateTopicsHandler implements Handler {
     List<CreateTopics.Wanted> wanted = new ArrayList<>();
     List<CreatableTopicResult> refused = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
-      if (hasRepeatedPartition(topic)) {
+      if (!Operations.mayCreate(context, topic.name())) {
+        refused.add(refused(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED, Resource.DENIED));
+      } else if (hasRepeatedPartition(topic)) {
         refused.add(
             refused(
                 topic,
@@ -59,7 +64,7 @@ final class CreateTopicsHandler implements Handler {
     Mutations.admit(
         context,
         this,
-        request.validateOnly() ? 0 : partitions(request),
+        request.validateOnly() ? 0 : partitions(wanted),
         REFUSABLE_SINCE,
         () ->
             parts.submit(
@@ -68,7 +73,7 @@ final class CreateTopicsHandler implements Handler {
                 request.timeoutMs(),
                 answer -> {
                   for (CreateTopics.Made made : answer.topics()) {
-                    refused.add(result(made));
+                    refused.add(result(context, made));
                   }
                   context.answer(CreateTopicsResponse.DEFAULT.withTopics(refused));
                 }));
@@ -82,12 +87,12 @@ final class CreateTopicsHandler implements Handler {
             .toList());
   }
 
-  private int partitions(CreateTopicsRequest request) {
+  private int partitions(List<CreateTopics.Wanted> wanted) {
     int usual = parts.settings().partitionsOfTopic();
     long count = 0;
-    for (CreatableTopic topic : request.topics()) {
+    for (CreateTopics.Wanted topic : wanted) {
       int assigned = topic.assignments().size();
-      count += assigned > 0 ? assigned : topic.numPartitions() < 0 ? usual : topic.numPartitions();
+      count += assigned > 0 ? assigned : topic.partitions() < 0 ? usual : topic.partitions();
     }
     return (int) Math.min(count, Integer.MAX_VALUE);
   }
@@ -125,7 +130,7 @@ final class CreateTopicsHandler implements Handler {
         .withErrorMessage(message);
   }
 
-  private CreatableTopicResult result(CreateTopics.Made made) {
+  private CreatableTopicResult result(RequestContext context, CreateTopics.Made made) {
     CreatableTopicResult result =
         CreatableTopicResult.DEFAULT
             .withName(made.name())
@@ -133,6 +138,11 @@ final class CreateTopicsHandler implements Handler {
             .withErrorMessage(made.refusal().message());
     if (made.refusal().refused()) {
       return result;
+    }
+    if (!context.allows(DESCRIBE_CONFIGS, Resource.topic(made.name()))) {
+      return result
+          .withTopicId(made.topicId())
+          .withTopicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
     }
     return result
         .withTopicId(made.topicId())

@@ -1,5 +1,7 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DELETE;
+
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.DeleteGroupsRequest;
 import barnabas.wire.DeleteGroupsResponse;
@@ -26,6 +28,7 @@ final class DeleteGroupsHandler implements Handler {
     DeleteGroupsRequest request = DeleteGroupsRequest.read(context.body(), context.version());
     groups.<DeletableGroupResult>askEach(
         context,
+        DELETE,
         request.groupsNames(),
         (coordinator, groupId, answer) ->
             coordinator.deleteGroup(groupId, error -> answer.accept(result(groupId, error))),

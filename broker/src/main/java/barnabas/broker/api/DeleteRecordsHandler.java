@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DELETE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicSettings;
 import barnabas.replica.DeletedRecords;
@@ -40,12 +43,15 @@ final class DeleteRecordsHandler implements Handler {
             error -> new DeletedRecords(error, -1),
             answers -> context.answer(response(request, answers)));
     for (DeleteRecordsTopic topic : request.topics()) {
+      boolean allowed = context.allows(DELETE, Resource.topic(topic.name()));
       Topic known = parts.shard().image().topic(topic.name());
       ErrorCode refusal = known == null ? ErrorCode.NONE : refusal(known);
       for (DeleteRecordsPartition partition : topic.partitions()) {
         int index = partition.partitionIndex();
         boolean isThere = known != null && index >= 0 && index < known.partitions().size();
-        if (isThere && refusal != ErrorCode.NONE) {
+        if (!allowed) {
+          calls.answer(new DeletedRecords(ErrorCode.TOPIC_AUTHORIZATION_FAILED, -1));
+        } else if (isThere && refusal != ErrorCode.NONE) {
           calls.answer(new DeletedRecords(refusal, -1));
         } else {
           calls.ask(

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DELETE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.DeleteTopics;
 import barnabas.metadata.Topic;
@@ -14,6 +17,7 @@ import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// DeleteTopics, key 20, versions 1 to 6: deletes topics.
 ///
@@ -35,7 +39,16 @@ final class DeleteTopicsHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     DeleteTopicsRequest request = DeleteTopicsRequest.read(context.body(), context.version());
-    List<DeleteTopics.Wanted> wanted = wanted(request, context.version());
+    List<DeleteTopics.Wanted> wanted = new ArrayList<>();
+    List<DeletableTopicResult> refused = new ArrayList<>();
+    for (DeleteTopics.Wanted topic : wanted(request, context.version())) {
+      DeletableTopicResult refusal = refusal(context, topic);
+      if (refusal == null) {
+        wanted.add(topic);
+      } else {
+        refused.add(refusal);
+      }
+    }
     Mutations.admit(
         context,
         this,
@@ -46,7 +59,7 @@ final class DeleteTopicsHandler implements Handler {
                 context,
                 new DeleteTopics(wanted),
                 request.timeoutMs(),
-                answer -> context.answer(response(answer, context.version()))));
+                answer -> context.answer(response(refused, answer, context.version()))));
   }
 
   @Override
@@ -58,6 +71,27 @@ final class DeleteTopicsHandler implements Handler {
                     new DeletableTopicResult(
                         topic.name(), topic.topicId(), error.code(), message, List.of()))
             .toList());
+  }
+
+  /// Why the client may not delete a topic, null if it may. An id that this loop has no name for
+  /// goes no further: the controller may know it already.
+  private @Nullable DeletableTopicResult refusal(
+      RequestContext context, DeleteTopics.Wanted topic) {
+    if (context.allows(DELETE, Resource.CLUSTER)) {
+      return null;
+    }
+    DeletableTopicResult result =
+        DeletableTopicResult.DEFAULT.withName(topic.name()).withTopicId(topic.topicId());
+    Topic byId = parts.shard().image().topic(topic.topicId());
+    String name = topic.name() == null && byId != null ? byId.name() : topic.name();
+    if (name == null) {
+      return result.withErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
+    }
+    return context.allows(DELETE, Resource.topic(name))
+        ? null
+        : result
+            .withErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
+            .withErrorMessage(Resource.DENIED);
   }
 
   private int partitions(List<DeleteTopics.Wanted> wanted) {
@@ -85,8 +119,9 @@ final class DeleteTopicsHandler implements Handler {
     return wanted;
   }
 
-  private static DeleteTopicsResponse response(DeleteTopics.Answer answer, short version) {
-    List<DeletableTopicResult> results = new ArrayList<>();
+  private static DeleteTopicsResponse response(
+      List<DeletableTopicResult> refused, DeleteTopics.Answer answer, short version) {
+    List<DeletableTopicResult> results = new ArrayList<>(refused);
     for (DeleteTopics.Deleted deleted : answer.topics()) {
       ErrorCode error = deleted.refusal().code();
       boolean tooNew = error == ErrorCode.TOPIC_DELETION_DISABLED && version < KNOWS_DISABLED;

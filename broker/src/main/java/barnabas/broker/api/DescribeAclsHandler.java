@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.DescribeAclsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
@@ -17,6 +20,9 @@ final class DescribeAclsHandler implements Handler {
 
   @Override
   public void handle(RequestContext context) {
+    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
     context.answer(
         DescribeAclsResponse.DEFAULT
             .withErrorCode(ErrorCode.SECURITY_DISABLED.code())

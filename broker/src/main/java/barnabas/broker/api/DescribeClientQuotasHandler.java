@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.QuotaEntity.Part;
 import barnabas.metadata.Verdict;
@@ -42,6 +45,9 @@ final class DescribeClientQuotasHandler implements Handler {
   public void handle(RequestContext context) {
     DescribeClientQuotasRequest request =
         DescribeClientQuotasRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DESCRIBE_CONFIGS, Resource.CLUSTER)) {
+      return;
+    }
     Verdict refusal = check(request.components());
     if (refusal.refused()) {
       context.answer(refused(refusal.code(), refusal.message()));

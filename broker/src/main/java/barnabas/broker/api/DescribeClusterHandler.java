@@ -73,7 +73,7 @@ final class DescribeClusterHandler implements Handler {
         .withBrokers(brokers)
         .withClusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()
-                ? Operations.ON_CLUSTER
+                ? Operations.onCluster(context)
                 : Operations.NOT_ASKED);
   }
 

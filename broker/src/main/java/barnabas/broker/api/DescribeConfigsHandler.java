@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.InternalTopics;
@@ -55,7 +58,7 @@ final class DescribeConfigsHandler implements Handler {
       results.add(
           full
               ? refused(resource, ErrorCode.INVALID_REQUEST, TOO_MUCH)
-              : described(resource, answers));
+              : described(context, resource, answers));
     }
     if (full) {
       context.noteRefusal(TOO_MUCH);
@@ -71,7 +74,12 @@ final class DescribeConfigsHandler implements Handler {
             .toList());
   }
 
-  private DescribeConfigsResult described(DescribeConfigsResource resource, ConfigAnswers answers) {
+  private DescribeConfigsResult described(
+      RequestContext context, DescribeConfigsResource resource, ConfigAnswers answers) {
+    Resource configured = Operations.configured(resource.resourceType(), resource.resourceName());
+    if (!context.allows(DESCRIBE_CONFIGS, configured)) {
+      return refused(resource, configured.denied(), Resource.DENIED);
+    }
     if (resource.resourceType() == BrokerLoggers.TYPE) {
       return loggers(resource);
     }

@@ -1,5 +1,7 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.DescribeGroupsRequest;
 import barnabas.wire.DescribeGroupsResponse;
@@ -31,6 +33,7 @@ final class DescribeGroupsHandler implements Handler {
     boolean rebalances = RebalanceTag.asks(request.unknownTags());
     groups.<DescribedGroup>askEach(
         context,
+        DESCRIBE,
         request.groups(),
         (coordinator, groupId, answer) ->
             coordinator.describeGroup(
@@ -45,7 +48,7 @@ final class DescribeGroupsHandler implements Handler {
         answers ->
             context.answer(
                 DescribeGroupsResponse.DEFAULT.withGroups(
-                    answers.stream().map(group -> allowed(group, operations)).toList())));
+                    answers.stream().map(group -> allowed(context, group, operations)).toList())));
   }
 
   @Override
@@ -60,8 +63,11 @@ final class DescribeGroupsHandler implements Handler {
     return DescribedGroup.DEFAULT.withGroupId(groupId).withErrorCode(error.code());
   }
 
-  private static DescribedGroup allowed(DescribedGroup group, boolean operations) {
+  private static DescribedGroup allowed(
+      RequestContext context, DescribedGroup group, boolean operations) {
     boolean there = group.errorCode() == ErrorCode.NONE.code();
-    return operations && there ? group.withAuthorizedOperations(Operations.ON_GROUP) : group;
+    return operations && there
+        ? group.withAuthorizedOperations(Operations.onGroup(context, group.groupId()))
+        : group;
   }
 }

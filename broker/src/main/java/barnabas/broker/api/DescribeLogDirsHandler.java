@@ -1,7 +1,10 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.Shard;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Topic;
@@ -42,6 +45,9 @@ final class DescribeLogDirsHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     DescribeLogDirsRequest request = DescribeLogDirsRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
     Set<LogId> wanted = wanted(request);
     new Survey(wanted, all -> context.step(() -> context.answer(response(all)))).begin();
   }

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Broker;
 import barnabas.metadata.QuorumState;
 import barnabas.metadata.TopicNames;
@@ -36,6 +39,9 @@ final class DescribeQuorumHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     DescribeQuorumRequest request = DescribeQuorumRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
     parts
         .control()
         .quorum(

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
@@ -43,9 +46,13 @@ final class DescribeTopicPartitionsHandler implements Handler {
     int firstPartition = cursor == null ? 0 : cursor.partitionIndex();
     int most =
         Math.min(request.responsePartitionLimit(), parts.settings().describedPartitionsMax());
-    Page page = new Page(parts.shard().image(), Math.max(1, most));
+    Page page = new Page(context, parts.shard().image(), Math.max(1, most));
     for (String name : names(request).tailSet(firstTopic, true)) {
-      page.add(name, name.equals(firstTopic) ? firstPartition : 0);
+      if (context.allows(DESCRIBE, Resource.topic(name))) {
+        page.add(name, name.equals(firstTopic) ? firstPartition : 0);
+      } else if (!request.topics().isEmpty()) {
+        page.topics.add(refused(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+      }
       if (page.next != null) {
         break;
       }
@@ -62,13 +69,11 @@ final class DescribeTopicPartitionsHandler implements Handler {
   private static DescribeTopicPartitionsResponse failure(
       DescribeTopicPartitionsRequest request, ErrorCode error) {
     return DescribeTopicPartitionsResponse.DEFAULT.withTopics(
-        request.topics().stream()
-            .map(
-                topic ->
-                    DescribeTopicPartitionsResponseTopic.DEFAULT
-                        .withName(topic.name())
-                        .withErrorCode(error.code()))
-            .toList());
+        request.topics().stream().map(topic -> refused(topic.name(), error)).toList());
+  }
+
+  private static DescribeTopicPartitionsResponseTopic refused(String name, ErrorCode error) {
+    return DescribeTopicPartitionsResponseTopic.DEFAULT.withName(name).withErrorCode(error.code());
   }
 
   /// Whether a cursor is one that an answer may have held: of a topic that is asked for.
@@ -93,12 +98,14 @@ final class DescribeTopicPartitionsHandler implements Handler {
 
   /// The answer as it fills up. Owned by the call that answers.
   private static final class Page {
+    private final RequestContext context;
     private final ClusterImage image;
     private final List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
     private int room;
     private @Nullable Cursor next;
 
-    Page(ClusterImage image, int room) {
+    Page(RequestContext context, ClusterImage image, int room) {
+      this.context = context;
       this.image = image;
       this.room = room;
     }
@@ -123,18 +130,15 @@ final class DescribeTopicPartitionsHandler implements Handler {
       }
     }
 
-    private static DescribeTopicPartitionsResponseTopic unknown(String name) {
+    private DescribeTopicPartitionsResponseTopic unknown(String name) {
       ErrorCode error =
           TopicNames.fault(name) == null
               ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
               : ErrorCode.INVALID_TOPIC_EXCEPTION;
-      return DescribeTopicPartitionsResponseTopic.DEFAULT
-          .withErrorCode(error.code())
-          .withName(name)
-          .withTopicAuthorizedOperations(Operations.ON_TOPIC);
+      return refused(name, error).withTopicAuthorizedOperations(Operations.onTopic(context, name));
     }
 
-    private static DescribeTopicPartitionsResponseTopic described(Topic topic, int from, int to) {
+    private DescribeTopicPartitionsResponseTopic described(Topic topic, int from, int to) {
       List<DescribeTopicPartitionsResponsePartition> partitions = new ArrayList<>(to - from);
       for (int index = from; index < to; index++) {
         partitions.add(described(index, topic.partitions().get(index)));
@@ -145,7 +149,7 @@ final class DescribeTopicPartitionsHandler implements Handler {
           topic.id(),
           topic.internal(),
           partitions,
-          Operations.ON_TOPIC,
+          Operations.onTopic(context, topic.name()),
           List.of());
     }
 

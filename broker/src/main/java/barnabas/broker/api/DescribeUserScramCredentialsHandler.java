@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.DescribeUserScramCredentialsRequest;
 import barnabas.wire.DescribeUserScramCredentialsRequest.UserName;
 import barnabas.wire.DescribeUserScramCredentialsResponse;
@@ -22,6 +25,9 @@ final class DescribeUserScramCredentialsHandler implements Handler {
   public void handle(RequestContext context) {
     List<UserName> asked =
         DescribeUserScramCredentialsRequest.read(context.body(), context.version()).users();
+    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
     Set<String> users = new LinkedHashSet<>();
     Set<String> twice = new HashSet<>();
     for (UserName user : asked == null ? List.<UserName>of() : asked) {

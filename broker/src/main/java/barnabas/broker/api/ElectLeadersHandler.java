@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.ALTER;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
@@ -35,6 +38,9 @@ final class ElectLeadersHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     ElectLeadersRequest request = ElectLeadersRequest.read(context.body(), context.version());
+    if (context.refusedWithout(ALTER, Resource.CLUSTER)) {
+      return;
+    }
     byte type = request.electionType();
     if (type != PREFERRED && type != UNCLEAN) {
       context.answer(failure(request, ErrorCode.INVALID_REQUEST, "Unknown election type " + type));

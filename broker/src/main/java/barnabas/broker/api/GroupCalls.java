@@ -1,7 +1,9 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
+import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.coordinator.GroupCoordinator;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
@@ -50,24 +52,31 @@ final class GroupCalls {
 
   /// Asks the coordinators of several groups, each group once.
   ///
+  /// @param operation what the client needs the right to do with each
   /// @param question is put on the coordinator's loop
-  /// @param refused makes the answer for a group that this broker does not coordinate
+  /// @param refused makes the answer for a group that is denied, or not coordinated here
   /// @param done takes the answers in the order of the groups
   <A> void askEach(
       RequestContext context,
+      Operation operation,
       List<String> groupIds,
       Question<A> question,
       BiFunction<String, ErrorCode, A> refused,
       Consumer<List<A>> done) {
     Answers.<String, A>all(
         List.copyOf(new LinkedHashSet<>(groupIds)),
-        (groupId, answer) ->
-            this.<A>ask(
-                context,
-                groupId,
-                (coordinator, answered) -> question.put(coordinator, groupId, answered),
-                error -> refused.apply(groupId, error),
-                answer),
+        (groupId, answer) -> {
+          if (!context.allows(operation, Resource.group(groupId))) {
+            answer.accept(refused.apply(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED));
+            return;
+          }
+          this.<A>ask(
+              context,
+              groupId,
+              (coordinator, answered) -> question.put(coordinator, groupId, answered),
+              error -> refused.apply(groupId, error),
+              answer);
+        },
         done);
   }
 

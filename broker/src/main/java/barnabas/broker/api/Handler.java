@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves one API of the protocol on one loop.
 interface Handler {
 
-  /// Answers the request, now or later, exactly once.
+  /// Answers the request, now or later, exactly once. Asks [RequestContext#allows] before it does
+  /// or tells anything: `AuthorizationTest` fails for an API that does not.
   void handle(RequestContext context);
 
   /// The answer to a request that failed as a whole: the error in the places that the API has for

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.READ;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.HeartbeatRequest;
 import barnabas.wire.HeartbeatResponse;
@@ -21,6 +24,9 @@ final class HeartbeatHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     HeartbeatRequest request = HeartbeatRequest.read(context.body(), context.version());
+    if (context.refusedWithout(READ, Resource.group(request.groupId()))) {
+      return;
+    }
     groups.<HeartbeatResponse>ask(
         context,
         request.groupId(),

@@ -35,6 +35,9 @@ final class IncrementalAlterConfigsHandler implements Handler {
         IncrementalAlterConfigsRequest.read(context.body(), context.version());
     ConfigChanges changes = new ConfigChanges(parts, context);
     for (AlterConfigsResource resource : request.resources()) {
+      if (!changes.admits(resource.resourceType(), resource.resourceName())) {
+        continue;
+      }
       String name = resource.resourceName();
       List<Operation> operations = operations(resource);
       if (resource.resourceType() == BrokerLoggers.TYPE) {

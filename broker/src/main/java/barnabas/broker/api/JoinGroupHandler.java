@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.READ;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.JoinGroupRequest;
@@ -30,6 +33,9 @@ final class JoinGroupHandler implements Handler {
   public void handle(RequestContext context) {
     short version = context.version();
     JoinGroupRequest request = JoinGroupRequest.read(context.body(), version);
+    if (context.refusedWithout(READ, Resource.group(request.groupId()))) {
+      return;
+    }
     ClientIdentity client = new ClientIdentity(context.clientId(), context.session().clientHost());
     groups.<JoinGroupResponse>ask(
         context,

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.READ;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.LeaveGroupRequest;
 import barnabas.wire.LeaveGroupResponse;
@@ -23,6 +26,9 @@ final class LeaveGroupHandler implements Handler {
   public void handle(RequestContext context) {
     short version = context.version();
     LeaveGroupRequest request = LeaveGroupRequest.read(context.body(), version);
+    if (context.refusedWithout(READ, Resource.group(request.groupId()))) {
+      return;
+    }
     groups.<LeaveGroupResponse>ask(
         context,
         request.groupId(),

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListConfigResourcesRequest;
@@ -38,6 +41,9 @@ final class ListConfigResourcesHandler implements Handler {
   public void handle(RequestContext context) {
     ListConfigResourcesRequest request =
         ListConfigResourcesRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DESCRIBE_CONFIGS, Resource.CLUSTER)) {
+      return;
+    }
     Set<Byte> wanted = new TreeSet<>(request.resourceTypes());
     if (context.version() < TYPES_SINCE) {
       wanted.add(CLIENT_METRICS);

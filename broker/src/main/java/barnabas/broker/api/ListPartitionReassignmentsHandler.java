@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListPartitionReassignmentsRequest;
 import barnabas.wire.ListPartitionReassignmentsResponse;
@@ -16,6 +19,9 @@ final class ListPartitionReassignmentsHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     ListPartitionReassignmentsRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
     context.answer(ListPartitionReassignmentsResponse.DEFAULT.withErrorMessage(null));
   }
 

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.CreateTopics;
@@ -61,24 +64,31 @@ final class MetadataHandler implements Handler {
     }
     List<MetadataRequestTopic> asked = distinct(request.topics());
     if (asked == null || (context.version() == 0 && asked.isEmpty())) {
-      context.answer(response(context, request, all(request)));
+      context.answer(response(context, request, all(context, request)));
       return;
     }
-    Set<String> missing = missing(asked);
-    boolean create =
-        !missing.isEmpty()
-            && request.allowAutoTopicCreation()
-            && parts.settings().autoCreateTopics();
-    if (!create) {
-      context.answer(response(context, request, named(asked, request, Map.of())));
+    boolean create = request.allowAutoTopicCreation() && parts.settings().autoCreateTopics();
+    List<CreateTopics.Wanted> wanted = new ArrayList<>();
+    Map<String, ErrorCode> refusals = new HashMap<>();
+    for (String name : create ? missing(asked) : Set.<String>of()) {
+      if (context.allows(DESCRIBE, Resource.topic(name)) && Operations.mayCreate(context, name)) {
+        wanted.add(wanted(name));
+      } else {
+        refusals.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      }
+    }
+    if (wanted.isEmpty()) {
+      context.answer(response(context, request, named(context, asked, request, refusals)));
       return;
     }
     parts.submit(
         context,
-        new CreateTopics(missing.stream().map(MetadataHandler::wanted).toList(), false),
+        new CreateTopics(wanted, false),
         CREATE_TIMEOUT_MS,
-        answer ->
-            context.answer(response(context, request, named(asked, request, refusals(answer)))));
+        answer -> {
+          refusals.putAll(refusals(answer));
+          context.answer(response(context, request, named(context, asked, request, refusals)));
+        });
   }
 
   @Override
@@ -144,28 +154,37 @@ final class MetadataHandler implements Handler {
     return refusals;
   }
 
-  private List<MetadataResponseTopic> all(MetadataRequest request) {
+  private List<MetadataResponseTopic> all(RequestContext context, MetadataRequest request) {
     List<MetadataResponseTopic> topics = new ArrayList<>();
     for (Topic topic : parts.shard().image().topics().values()) {
-      topics.add(described(topic, request));
+      if (context.allows(DESCRIBE, Resource.topic(topic.name()))) {
+        topics.add(described(context, topic, request));
+      }
     }
     return topics;
   }
 
   private List<MetadataResponseTopic> named(
-      List<MetadataRequestTopic> asked, MetadataRequest request, Map<String, ErrorCode> refusals) {
+      RequestContext context,
+      List<MetadataRequestTopic> asked,
+      MetadataRequest request,
+      Map<String, ErrorCode> refusals) {
     ClusterImage image = parts.shard().image();
     List<MetadataResponseTopic> topics = new ArrayList<>(asked.size());
     for (MetadataRequestTopic topic : asked) {
       boolean byId = !topic.topicId().isZero();
       String name = topic.name();
       Topic known = byId ? image.topic(topic.topicId()) : name == null ? null : image.topic(name);
-      if (known != null) {
-        topics.add(described(known, request));
+      String meant = known != null ? known.name() : byId ? null : name;
+      boolean denied = meant != null && !context.allows(DESCRIBE, Resource.topic(meant));
+      if (known != null && !denied) {
+        topics.add(described(context, known, request));
       } else {
+        ErrorCode error =
+            denied ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : unknown(byId, name, refusals);
         topics.add(
             MetadataResponseTopic.DEFAULT
-                .withErrorCode(unknown(byId, name, refusals).code())
+                .withErrorCode(error.code())
                 .withName(byId ? null : name == null ? "" : name)
                 .withTopicId(topic.topicId()));
       }
@@ -187,7 +206,8 @@ final class MetadataHandler implements Handler {
         : refusal;
   }
 
-  private static MetadataResponseTopic described(Topic topic, MetadataRequest request) {
+  private static MetadataResponseTopic described(
+      RequestContext context, Topic topic, MetadataRequest request) {
     List<MetadataResponsePartition> partitions = new ArrayList<>(topic.partitions().size());
     int index = 0;
     for (PartitionState partition : topic.partitions()) {
@@ -208,7 +228,9 @@ final class MetadataHandler implements Handler {
         topic.id(),
         topic.internal(),
         partitions,
-        request.includeTopicAuthorizedOperations() ? Operations.ON_TOPIC : Operations.NOT_ASKED,
+        request.includeTopicAuthorizedOperations()
+            ? Operations.onTopic(context, topic.name())
+            : Operations.NOT_ASKED,
         List.of());
   }
 
@@ -231,7 +253,7 @@ final class MetadataHandler implements Handler {
         .withTopics(topics)
         .withClusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()
-                ? Operations.ON_CLUSTER
+                ? Operations.onCluster(context)
                 : Operations.NOT_ASKED);
   }
 }

@@ -1,13 +1,21 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.DELETE;
+import static barnabas.broker.session.Operation.READ;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetDeleteRequest;
+import barnabas.wire.OffsetDeleteRequest.OffsetDeleteRequestTopic;
 import barnabas.wire.OffsetDeleteResponse;
+import barnabas.wire.OffsetDeleteResponse.OffsetDeleteResponsePartition;
 import barnabas.wire.OffsetDeleteResponse.OffsetDeleteResponseTopic;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
+import java.util.List;
 
 /// OffsetDelete, key 47, version 0: deletes committed offsets of topics that no member reads
 /// (KIP-496).
@@ -23,19 +31,44 @@ final class OffsetDeleteHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     OffsetDeleteRequest request = OffsetDeleteRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DELETE, Resource.group(request.groupId()))) {
+      return;
+    }
+    List<OffsetDeleteRequestTopic> allowed = new ArrayList<>();
+    List<OffsetDeleteResponseTopic> topics = new ArrayList<>();
+    for (OffsetDeleteRequestTopic topic : request.topics()) {
+      if (context.allows(READ, Resource.topic(topic.name()))) {
+        allowed.add(topic);
+      } else {
+        topics.add(denied(topic));
+      }
+    }
     groups.<OffsetDeleteResponse>ask(
         context,
         request.groupId(),
-        (coordinator, answer) -> coordinator.deleteOffsets(request, answer),
+        (coordinator, answer) -> coordinator.deleteOffsets(request.withTopics(allowed), answer),
         error -> OffsetDeleteResponse.DEFAULT.withErrorCode(error.code()),
-        answer ->
-            context.answer(
-                answer.withTopics(answer.topics().stream().map(this::checked).toList())));
+        answer -> {
+          answer.topics().forEach(topic -> topics.add(checked(topic)));
+          context.answer(answer.withTopics(topics));
+        });
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
     return OffsetDeleteResponse.DEFAULT.withErrorCode(error.code());
+  }
+
+  private static OffsetDeleteResponseTopic denied(OffsetDeleteRequestTopic topic) {
+    OffsetDeleteResponsePartition denied =
+        OffsetDeleteResponsePartition.DEFAULT.withErrorCode(
+            ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+    return OffsetDeleteResponseTopic.DEFAULT
+        .withName(topic.name())
+        .withPartitions(
+            topic.partitions().stream()
+                .map(each -> denied.withPartitionIndex(each.partitionIndex()))
+                .toList());
   }
 
   /// Partitions that there are not are an error, though none of their offsets is left.

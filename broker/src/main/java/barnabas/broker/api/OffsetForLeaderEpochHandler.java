@@ -1,6 +1,10 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.CLUSTER_ACTION;
+import static barnabas.broker.session.Operation.DESCRIBE;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.Topic;
 import barnabas.replica.EpochEndAnswer;
 import barnabas.wire.ErrorCode;
@@ -39,8 +43,15 @@ final class OffsetForLeaderEpochHandler implements Handler {
             error -> new EpochEndAnswer(error, -1, -1),
             answers -> context.answer(response(request, answers)));
     for (OffsetForLeaderTopic topic : request.topics()) {
+      boolean allowed =
+          context.allows(CLUSTER_ACTION, Resource.CLUSTER)
+              || context.allows(DESCRIBE, Resource.topic(topic.topic()));
       Topic known = parts.shard().image().topic(topic.topic());
       for (OffsetForLeaderPartition partition : topic.partitions()) {
+        if (!allowed) {
+          calls.answer(new EpochEndAnswer(ErrorCode.TOPIC_AUTHORIZATION_FAILED, -1, -1));
+          continue;
+        }
         calls.ask(
             known,
             partition.partition(),

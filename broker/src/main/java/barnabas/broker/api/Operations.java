@@ -1,38 +1,81 @@
 package barnabas.broker.api;
 
-/// What a client may do, as bits by Kafka's codes of operations. Without an authorizer everybody
-/// may do everything.
+import static barnabas.broker.session.Operation.ALTER;
+import static barnabas.broker.session.Operation.ALTER_CONFIGS;
+import static barnabas.broker.session.Operation.CLUSTER_ACTION;
+import static barnabas.broker.session.Operation.CREATE;
+import static barnabas.broker.session.Operation.DELETE;
+import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
+import static barnabas.broker.session.Operation.IDEMPOTENT_WRITE;
+import static barnabas.broker.session.Operation.READ;
+import static barnabas.broker.session.Operation.WRITE;
+
+import barnabas.broker.session.Operation;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
+import barnabas.metadata.ConfigResource;
+import java.util.List;
+
+/// What a client may do: the questions that several handlers ask, and the bits of the fields of
+/// authorized operations (KIP-430).
 final class Operations {
   /// The client did not ask.
   static final int NOT_ASKED = Integer.MIN_VALUE;
 
-  private static final int READ = 1 << 3;
-  private static final int WRITE = 1 << 4;
-  private static final int CREATE = 1 << 5;
-  private static final int DELETE = 1 << 6;
-  private static final int ALTER = 1 << 7;
-  private static final int DESCRIBE = 1 << 8;
-  private static final int CLUSTER_ACTION = 1 << 9;
-  private static final int DESCRIBE_CONFIGS = 1 << 10;
-  private static final int ALTER_CONFIGS = 1 << 11;
-  private static final int IDEMPOTENT_WRITE = 1 << 12;
-
-  /// All that there is to do with a topic.
-  static final int ON_TOPIC =
-      READ | WRITE | CREATE | DELETE | ALTER | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;
-
-  /// All that there is to do with a group.
-  static final int ON_GROUP = READ | DELETE | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;
-
-  /// All that there is to do with the cluster.
-  static final int ON_CLUSTER =
-      CREATE
-          | ALTER
-          | DESCRIBE
-          | CLUSTER_ACTION
-          | DESCRIBE_CONFIGS
-          | ALTER_CONFIGS
-          | IDEMPOTENT_WRITE;
+  private static final List<Operation> ON_TOPIC =
+      List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+  private static final List<Operation> ON_GROUP =
+      List.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+  private static final List<Operation> ON_CLUSTER =
+      List.of(
+          CREATE,
+          ALTER,
+          DESCRIBE,
+          CLUSTER_ACTION,
+          DESCRIBE_CONFIGS,
+          ALTER_CONFIGS,
+          IDEMPOTENT_WRITE);
 
   private Operations() {}
+
+  static int onTopic(RequestContext context, String name) {
+    return bits(context, ON_TOPIC, Resource.topic(name));
+  }
+
+  static int onGroup(RequestContext context, String id) {
+    return bits(context, ON_GROUP, Resource.group(id));
+  }
+
+  /// None for a client that may not describe the cluster.
+  static int onCluster(RequestContext context) {
+    return context.allows(DESCRIBE, Resource.CLUSTER)
+        ? bits(context, ON_CLUSTER, Resource.CLUSTER)
+        : 0;
+  }
+
+  /// Whether the client may create all topics, or this one (KIP-277).
+  static boolean mayCreate(RequestContext context, String topic) {
+    return context.allows(CREATE, Resource.CLUSTER)
+        || context.allows(CREATE, Resource.topic(topic));
+  }
+
+  /// What a right is needed for to see or change configs: a topic, a group, or else the cluster.
+  ///
+  /// @param type as the APIs for configs number it
+  static Resource configured(byte type, String name) {
+    ConfigResource.Kind kind = ConfigResource.Kind.of(type);
+    if (kind == ConfigResource.Kind.TOPIC) {
+      return Resource.topic(name);
+    }
+    return kind == ConfigResource.Kind.GROUP ? Resource.group(name) : Resource.CLUSTER;
+  }
+
+  private static int bits(RequestContext context, List<Operation> operations, Resource resource) {
+    int bits = 0;
+    for (Operation operation : operations) {
+      bits |= context.allows(operation, resource) ? operation.bit() : 0;
+    }
+    return bits;
+  }
 }

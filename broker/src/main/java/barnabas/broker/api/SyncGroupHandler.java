@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.READ;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
@@ -24,6 +27,9 @@ final class SyncGroupHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     SyncGroupRequest request = SyncGroupRequest.read(context.body(), context.version());
+    if (context.refusedWithout(READ, Resource.group(request.groupId()))) {
+      return;
+    }
     boolean says = request.protocolType() != null && request.protocolName() != null;
     if (!says && context.version() >= FIRST_WITH_PROTOCOL) {
       context.answer(

@@ -1,6 +1,9 @@
 package barnabas.broker.api;
 
+import static barnabas.broker.session.Operation.ALTER;
+
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
 import barnabas.metadata.UpdateFeatures;
 import barnabas.metadata.UpdateFeatures.Allowed;
 import barnabas.metadata.Verdict;
@@ -29,6 +32,9 @@ final class UpdateFeaturesHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     UpdateFeaturesRequest request = UpdateFeaturesRequest.read(context.body(), context.version());
+    if (context.refusedWithout(ALTER, Resource.CLUSTER)) {
+      return;
+    }
     List<UpdateFeatures.Update> updates =
         request.featureUpdates().stream()
             .map(

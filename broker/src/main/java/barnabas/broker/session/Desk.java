@@ -16,6 +16,7 @@ public final class Desk {
   private final BufferPool pool;
   private final WriterPool writers;
   private final Requests requests;
+  private final Authorizer authorizer;
   private final RefusalLog refusals;
   private final Throttle throttle;
   private final RequestCounts counts;
@@ -31,6 +32,7 @@ public final class Desk {
       BufferPool pool,
       WriterPool writers,
       Requests requests,
+      Authorizer authorizer,
       RefusalLog refusals,
       Throttle throttle,
       RequestCounts counts) {
@@ -40,6 +42,7 @@ public final class Desk {
     this.pool = pool;
     this.writers = writers;
     this.requests = requests;
+    this.authorizer = authorizer;
     this.refusals = refusals;
     this.throttle = throttle;
     this.counts = counts;
@@ -106,6 +109,10 @@ public final class Desk {
 
   Requests requests() {
     return requests;
+  }
+
+  Authorizer authorizer() {
+    return authorizer;
   }
 
   RefusalLog refusals() {

@@ -135,7 +135,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
   /// Whether the client may do this. Every handler asks, on the connection's loop, before it acts
   /// or tells whether the resource exists.
   public boolean allows(Operation operation, Resource resource) {
-    return Authorizer.ALLOW_ALL.allows(this, operation, resource);
+    return session.desk().authorizer().allows(this, operation, resource);
   }
 
   /// Refuses the whole request unless the client may do this.

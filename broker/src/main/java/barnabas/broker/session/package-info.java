@@ -10,6 +10,7 @@
 /// ([barnabas.broker.session.Pace]), and what is under way ([barnabas.broker.session.InFlight]).
 /// What all sessions of a listener share is at their [barnabas.broker.session.Desk]. A request and
 /// all that its handler may do with it is a [barnabas.broker.session.RequestContext], and its time
-/// a [barnabas.broker.session.Timeline].
+/// a [barnabas.broker.session.Timeline]. What its client may do is decided by the
+/// [barnabas.broker.session.Authorizer].
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.session;
