@@ -2,8 +2,8 @@ package barnabas.broker;
 
 import barnabas.broker.api.ApiParts;
 import barnabas.broker.api.ApiTable;
-import barnabas.broker.measure.LagWatch;
 import barnabas.broker.measure.NodeReading;
+import barnabas.broker.measure.Watches;
 import barnabas.broker.quota.Quotas;
 import barnabas.broker.quota.RateWindows;
 import barnabas.broker.session.Authorizer;
@@ -50,7 +50,7 @@ public final class Node {
   private final List<Shard> shards = new ArrayList<>();
   private final List<List<Desk>> desks = new ArrayList<>();
   private final List<Coordinators> coordinators = new ArrayList<>();
-  private final LagWatch lag;
+  private final Watches watches;
   private final NodeStart start;
   private final Control control;
   private final Interception interception;
@@ -100,7 +100,7 @@ public final class Node {
     }
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
-    this.lag = new LagWatch(shards.getFirst(), coordinators);
+    this.watches = new Watches(shards.getFirst(), coordinators);
     for (Shard shard : shards) {
       desks.add(desks(shard, quotas.get(shard.number())));
     }
@@ -203,7 +203,7 @@ public final class Node {
   ///
   /// @param done called on the first loop
   public void survey(Consumer<NodeReading> done) {
-    Survey.of(this, lag, done);
+    Survey.of(this, done);
   }
 
   /// Lets a listener hear the metadata on the quorum's loop whenever configs of brokers may have
@@ -245,8 +245,8 @@ public final class Node {
     return start.directories();
   }
 
-  LagWatch lag() {
-    return lag;
+  Watches watches() {
+    return watches;
   }
 
   World world() {

@@ -283,7 +283,7 @@ final class NodeStart implements Controller.ClusterListener {
   }
 
   private void served() {
-    node.shards().getFirst().loop().post(node.lag()::start);
+    node.shards().getFirst().loop().post(node.watches()::start);
     Outcome<Node> hearing = outcome;
     outcome = null;
     if (hearing != null) {

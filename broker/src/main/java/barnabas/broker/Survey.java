@@ -1,9 +1,10 @@
 package barnabas.broker;
 
 import barnabas.broker.measure.LagReport;
-import barnabas.broker.measure.LagWatch;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.ShardReading;
+import barnabas.broker.measure.TransactionReport;
+import barnabas.broker.measure.Watches;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class Survey {
   private final @Nullable ShardReading[] shards;
   private final Consumer<NodeReading> done;
   private @Nullable LagReport lag;
+  private TransactionReport transactions = TransactionReport.NONE;
   private int open;
 
   private Survey(Node node, Consumer<NodeReading> done) {
@@ -26,13 +28,13 @@ final class Survey {
   }
 
   /// @param done called on the node's first loop
-  static void of(Node node, LagWatch watch, Consumer<NodeReading> done) {
+  static void of(Node node, Consumer<NodeReading> done) {
     Survey survey = new Survey(node, done);
-    survey.asking.loop().post(() -> survey.begin(watch));
+    survey.asking.loop().post(survey::begin);
   }
 
-  private void begin(LagWatch watch) {
-    open = shards.length + 1;
+  private void begin() {
+    open = shards.length + 2;
     for (Shard shard : node.shards()) {
       asking.look(
           shard,
@@ -46,11 +48,21 @@ final class Survey {
                 });
           });
     }
-    watch.look(
-        report -> {
-          lag = report;
-          arrived();
-        });
+    Watches watches = node.watches();
+    watches
+        .transactions()
+        .look(
+            report -> {
+              transactions = report;
+              arrived();
+            });
+    watches
+        .lag()
+        .look(
+            report -> {
+              lag = report;
+              arrived();
+            });
   }
 
   private void arrived() {
@@ -62,7 +74,8 @@ final class Survey {
               asking.image().clusterId(),
               asking.image().topics().size(),
               List.of(shards),
-              report));
+              report,
+              transactions));
     }
   }
 }

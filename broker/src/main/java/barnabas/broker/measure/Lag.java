@@ -7,8 +7,7 @@ import barnabas.wire.Uuid;
 /// @param committed the next offset that the group wants
 /// @param startOffset the first offset that is kept
 /// @param highWatermark the end of what can be read
-/// @param oldestMs the timestamp of the oldest record that is kept and not read, -1 if there is
-///   none or nobody knows
+/// @param oldest the oldest record that is kept and not read
 /// @param deletedAtMs when retention takes that record, as things go, by the wall clock; -1 if
 ///   nothing says that it will
 /// @param reason what takes it then, such as `retention.ms=3600000`; empty if there is no record
@@ -19,7 +18,7 @@ public record Lag(
     long committed,
     long startOffset,
     long highWatermark,
-    long oldestMs,
+    OldestUnread oldest,
     long deletedAtMs,
     String reason,
     boolean endangered,
@@ -36,7 +35,7 @@ public record Lag(
   /// How many records it has not read, of those that are kept; less than 0 if it has committed an
   /// offset that the partition has not come to.
   public long records() {
-    return highWatermark - Math.max(committed, startOffset);
+    return highWatermark - oldest.offset();
   }
 
   /// Whether the committed offset lies beyond the end, as after a topic was restored or made anew.
@@ -46,6 +45,7 @@ public record Lag(
 
   /// For how long the oldest record that it has not read has waited; 0 if it has read all.
   public double seconds(long nowMs) {
+    long oldestMs = oldest.timestampMs();
     return records() <= 0 || oldestMs < 0 ? 0 : Math.max(0, nowMs - oldestMs) / 1_000.0;
   }
 

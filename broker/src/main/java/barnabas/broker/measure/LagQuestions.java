@@ -56,48 +56,51 @@ final class LagQuestions {
       if (partition == null || log == null || !partition.isLeading()) {
         continue;
       }
-      long oldest = Math.max(question.committed, log.startOffset());
-      boolean behind = oldest < partition.highWatermark();
-      if (behind && question.knownMs(oldest) < 0 && reads < readsMax) {
-        reads++;
+      OldestUnread oldest = question.knownOldest(log.startOffset());
+      if (oldest.offset() < partition.highWatermark() && !oldest.settled() && reads < readsMax) {
         int next = i + 1;
-        read(question, partition, oldest, () -> answerFrom(next, done));
+        read(question, partition, oldest.offset(), () -> answerFrom(next, done));
         return;
       }
-      add(question, partition, behind ? question.knownMs(oldest) : OldestUnread.UNKNOWN);
+      add(question, partition, oldest);
     }
     done.accept(new Found(owner.number(), List.copyOf(lags), reads));
   }
 
-  /// Goes on by a message, so that records that are at hand don't make the stack grow.
+  /// Reads on while batches don't count, and leaves half of the reads for the first batches of
+  /// other questions. Goes on by a message, so that records that are at hand don't make the stack
+  /// grow.
   private void read(Question question, Partition partition, long offset, Runnable then) {
+    reads++;
+    Consumer<OldestUnread> goOn =
+        found -> {
+          boolean more = found.offset() > offset && found.offset() < partition.highWatermark();
+          if (more && reads < readsMax / 2) {
+            read(question, partition, found.offset(), then);
+          } else {
+            add(question, partition, found);
+            then.run();
+          }
+        };
     OldestUnread.find(
         owner,
         partition,
         offset,
-        timestampMs ->
-            owner
-                .loop()
-                .post(
-                    () ->
-                        owner.look(
-                            owner,
-                            () -> {
-                              add(question, partition, timestampMs);
-                              then.run();
-                            })));
+        found -> owner.loop().post(() -> owner.look(owner, () -> goOn.accept(found))));
   }
 
-  private void add(Question question, Partition partition, long oldestMs) {
+  private void add(Question question, Partition partition, OldestUnread found) {
     PartitionLog log = partition.log();
     if (log == null) {
       return;
     }
     long nowMs = owner.loop().wallMs();
-    long oldest = Math.max(question.committed, log.startOffset());
+    OldestUnread oldest =
+        found.offset() < log.startOffset() ? OldestUnread.at(log.startOffset()) : found;
     long appendedBytes = partition.counts().read().bytes();
-    boolean behind = oldest < partition.highWatermark();
-    Retaining retaining = new Retaining(log.fateOf(oldest), log.settings(), oldestMs);
+    boolean behind = oldest.offset() < partition.highWatermark();
+    Retaining retaining =
+        new Retaining(log.fateOf(oldest.offset()), log.settings(), oldest.timestampMs());
     Retaining.End end =
         behind
             ? retaining.end(nowMs, question.bytesPerSecond(appendedBytes, nanosSince()))
@@ -108,7 +111,7 @@ final class LagQuestions {
             question.committed,
             log.startOffset(),
             partition.highWatermark(),
-            oldestMs,
+            oldest,
             end.atMs(),
             end.reason(),
             behind && retaining.isSoon(nowMs),
@@ -122,10 +125,12 @@ final class LagQuestions {
   /// @param committed the next offset that the group wants
   private record Question(Lag.Place place, long committed, @Nullable Lag known) {
 
-    /// The timestamp at that offset if the last look found it out.
-    long knownMs(long oldest) {
-      boolean same = known != null && Math.max(known.committed(), known.startOffset()) == oldest;
-      return known != null && same ? known.oldestMs() : OldestUnread.UNKNOWN;
+    /// What the last look found out, if that still holds.
+    OldestUnread knownOldest(long startOffset) {
+      long first = Math.max(committed, startOffset);
+      return known != null && known.committed() <= first && first <= known.oldest().offset()
+          ? known.oldest()
+          : OldestUnread.at(first);
     }
 
     double bytesPerSecond(long appendedBytes, long nanosSince) {

@@ -52,7 +52,9 @@ final class LagWarnings {
   /// certain: it may have read them and not said so.
   private long lost(Lag lag, @Nullable Lag earlier) {
     long lost =
-        earlier != null && earlier.committed() == lag.committed() ? lag.lost() - earlier.lost() : 0;
+        earlier != null && earlier.committed() == lag.committed()
+            ? lag.startOffset() - earlier.oldest().offset()
+            : 0;
     if (lost > 0) {
       lines.accept(
           "%s has lost %d records: retention deleted those before %d, it had read those before %d"
@@ -95,7 +97,7 @@ final class LagWarnings {
                 lag.place(),
                 lag.records(),
                 lag.reason(),
-                Math.max(lag.committed(), lag.startOffset()),
+                lag.oldest().offset(),
                 byWhen(lag, nowMs)));
   }
 

@@ -6,4 +6,9 @@ import java.util.List;
 ///
 /// @param topics how many the cluster has
 public record NodeReading(
-    int brokerId, String clusterId, int topics, List<ShardReading> shards, LagReport lag) {}
+    int brokerId,
+    String clusterId,
+    int topics,
+    List<ShardReading> shards,
+    LagReport lag,
+    TransactionReport transactions) {}

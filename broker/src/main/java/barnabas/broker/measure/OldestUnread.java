@@ -1,31 +1,49 @@
 package barnabas.broker.measure;
 
 import barnabas.broker.Shard;
+import barnabas.log.producer.AbortedTransaction;
+import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
 import barnabas.replica.Partition;
 import barnabas.replica.ReadRequest;
 import barnabas.wire.Payload;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
-import java.util.function.LongConsumer;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
 
-/// Finds out how old a record is, by reading no more than the header of its batch.
-final class OldestUnread {
-  static final long UNKNOWN = -1;
+/// The oldest record that is kept and that a group has not read, as far as it is known. A value.
+///
+/// Consumers commit the offset behind the last record that they were given. Markers and aborted
+/// records may follow it, and nobody is behind for those.
+///
+/// @param offset nothing before it is left to read
+/// @param timestampMs that of its batch, -1 if there is none or nobody knows
+/// @param settled whether it is known to be a record that counts: one of an open transaction may
+///   yet be aborted
+public record OldestUnread(long offset, long timestampMs, boolean settled) {
 
-  private OldestUnread() {}
+  /// An offset that has not been looked at.
+  static OldestUnread at(long offset) {
+    return new OldestUnread(offset, -1, false);
+  }
 
-  /// @param timestampMs hears the timestamp of the batch's first record, or [#UNKNOWN]; on the
+  /// Looks at the batch at an offset, by reading no more than its header.
+  ///
+  /// @param found hears of that offset, or of the one behind the batch if it does not count; on the
   ///   shard's loop, perhaps before this call returns
-  static void find(Shard shard, Partition partition, long offset, LongConsumer timestampMs) {
+  static void find(Shard shard, Partition partition, long offset, Consumer<OldestUnread> found) {
+    boolean stable = offset < partition.lastStableOffset();
     partition.read(
-        new ReadRequest(offset, -1, -1, 1),
+        new ReadRequest(offset, -1, -1, 1, stable),
         answer -> {
           Payload records = answer.records();
           if (records.size() < RecordBatch.HEADER_BYTES) {
             records.release();
-            timestampMs.accept(UNKNOWN);
+            found.accept(at(offset));
             return;
           }
           Payload head = records instanceof FileSlice slice ? new Head(slice) : records;
@@ -35,9 +53,30 @@ final class OldestUnread {
                   partition.id(),
                   head,
                   Outcome.of(
-                      bytes -> timestampMs.accept(RecordBatch.firstTimestamp(bytes)),
-                      _ -> timestampMs.accept(UNKNOWN)));
+                      bytes ->
+                          found.accept(
+                              counts(bytes, answer.aborted())
+                                  ? new OldestUnread(
+                                      offset, RecordBatch.firstTimestamp(bytes), stable)
+                                  : at(answer.recordsEnd())),
+                      _ -> found.accept(at(offset))));
         });
+  }
+
+  private static boolean counts(ByteBuffer head, List<AbortedTransaction> aborted) {
+    if (!RecordBatch.isTransactional(head)
+        || RecordBatches.declaredSize(head, head.position()) < 0) {
+      return true;
+    }
+    BatchHeader batch = BatchHeader.headerAt(head, head.position());
+    return !batch.isControl()
+        && batch.recordCount() > 0
+        && aborted.stream()
+            .noneMatch(
+                each ->
+                    each.producerId() == batch.producerId()
+                        && each.firstOffset() <= batch.baseOffset()
+                        && batch.baseOffset() < each.lastOffset());
   }
 
   /// The header at the front of a slice.

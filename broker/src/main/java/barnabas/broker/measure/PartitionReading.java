@@ -1,14 +1,18 @@
 package barnabas.broker.measure;
 
 import barnabas.log.PartitionLog;
+import barnabas.replica.OpenTransaction;
 import barnabas.replica.Partition;
 import barnabas.replica.PartitionCounts;
+import java.util.List;
 
 /// How a partition on this broker stands at a moment.
 ///
 /// @param offline whether it serves nothing because of its log or its disk
 /// @param startOffset the first offset that is kept, -1 while its log is not open
 /// @param highWatermark the end of what is committed, -1 while this broker does not lead
+/// @param lastStableOffset the end of what no open transaction holds back, -1 likewise
+/// @param openTransactionMs the age of its oldest open transaction, -1 if there is none
 /// @param endOffset the end of what is written, -1 while its log is not open
 /// @param segments how many files the log has
 public record PartitionReading(
@@ -20,6 +24,8 @@ public record PartitionReading(
     int inSync,
     long startOffset,
     long highWatermark,
+    long lastStableOffset,
+    long openTransactionMs,
     long endOffset,
     long sizeBytes,
     int segments,
@@ -27,6 +33,7 @@ public record PartitionReading(
 
   static PartitionReading of(Partition partition) {
     PartitionLog log = partition.log();
+    List<OpenTransaction> open = partition.openTransactions();
     return new PartitionReading(
         partition.topic(),
         partition.id().partition(),
@@ -36,6 +43,8 @@ public record PartitionReading(
         partition.leadership().inSync().size(),
         log == null ? -1 : log.startOffset(),
         partition.highWatermark(),
+        partition.lastStableOffset(),
+        open.isEmpty() ? -1 : open.getFirst().openMs(),
         log == null ? -1 : log.endOffset(),
         log == null ? 0 : log.sizeBytes(),
         log == null ? 0 : log.segmentCount(),

@@ -1,5 +1,6 @@
 /// What a node tells of itself to those who watch it: counts that each loop keeps for its own, the
-/// survey that gathers them, and the watch over what retention takes from those who read late.
+/// survey that gathers them, and the watches over what retention takes from those who read late and
+/// over transactions that hold readers back.
 ///
 /// Counting costs a few plain additions on the loop where something happens. Nothing here is shared
 /// between loops: [barnabas.broker.Survey] asks each loop by a message, and each answers with

@@ -86,9 +86,12 @@ class LagWarningsTest {
   void whatIsLostIsToldAndSummedUp() {
     look(0, lag(7, 10, 9 * MINUTE_MS, true));
     LagReport report =
-        warnings.judge(report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, -1, -1, "", false, 0)));
+        warnings.judge(
+            report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0)));
     LagReport later =
-        warnings.judge(report(2 * MINUTE_MS, new Lag(PLACE, 7, 12, 12, -1, -1, "", false, 0)));
+        warnings.judge(
+            report(
+                2 * MINUTE_MS, new Lag(PLACE, 7, 12, 12, OldestUnread.at(12), -1, "", false, 0)));
 
     assertThat(lines.subList(1, 3))
         .containsExactly(
@@ -109,6 +112,15 @@ class LagWarningsTest {
   }
 
   private static Lag lag(long committed, long end, long deletedAtMs, boolean endangered) {
-    return new Lag(PLACE, committed, 0, end, 0, deletedAtMs, "retention.ms=3600000", endangered, 0);
+    return new Lag(
+        PLACE,
+        committed,
+        0,
+        end,
+        new OldestUnread(committed, 0, true),
+        deletedAtMs,
+        "retention.ms=3600000",
+        endangered,
+        0);
   }
 }

@@ -31,6 +31,12 @@ enum Metric {
       COUNTER, "topic", "Batches that were answered with an error before anything was written."),
   PARTITION_START_OFFSET(GAUGE, "topic partition", "The first offset that is kept."),
   PARTITION_HIGH_WATERMARK(GAUGE, "topic partition", "The end of what consumers can read."),
+  PARTITION_LAST_STABLE_OFFSET_LAG(
+      GAUGE,
+      "topic partition",
+      "Records that open transactions hold back from read_committed consumers."),
+  PARTITION_OPEN_TRANSACTION_SECONDS(
+      GAUGE, "topic partition", "The age of the oldest open transaction; only where there is one."),
   PARTITION_END_OFFSET(GAUGE, "topic partition", "The end of what is written."),
   PARTITION_SIZE_BYTES(GAUGE, "topic partition", "Bytes of the log's segments."),
   PARTITION_SEGMENTS(GAUGE, "topic partition", "Files of the log."),
@@ -88,6 +94,21 @@ enum Metric {
       GAUGE, "group", "Partitions of which retention is about to take what a group has not read."),
   GROUP_LOST_RECORDS(COUNTER, "Records that retention took before a group had read them."),
   GROUP_LAGS_LEFT_OUT(GAUGE, "Partitions of groups beyond 20,000, of which no lag is told."),
+  TRANSACTIONAL_IDS(GAUGE, "Transactional ids that the coordinators know."),
+  TRANSACTIONS_OPEN(GAUGE, "Transactions that have begun and are not complete."),
+  TRANSACTIONS_COMMITTED(COUNTER, "Transactions that were committed."),
+  TRANSACTIONS_ABORTED(COUNTER, "Transactions that were aborted, also by fencing or a timeout."),
+  TRANSACTIONS_TIMED_OUT(COUNTER, "Transactions that were aborted by their timeout."),
+  TRANSACTIONS_BLOCKING(GAUGE, "Transactions that have been open in a partition for 30 s or more."),
+  TRANSACTIONS_HANGING(GAUGE, "Blocking transactions that no coordinator knows. Must stay 0."),
+  TRANSACTION_BLOCKING_SECONDS(
+      GAUGE,
+      "transactional_id producer_id",
+      "The age of each of the 20 oldest blocking transactions; a hanging one has an empty id."),
+  TRANSACTION_BLOCKED_RECORDS(
+      GAUGE,
+      "transactional_id producer_id",
+      "Records that each of the 20 oldest blocking transactions holds back."),
   LOOP_TURN_SECONDS(METER_TIMING, "loop", "Turns of a loop; what waits for it waits as long."),
   LOOP_SLOW_TURNS(METER_COUNTER, "loop", "Turns of a loop that took more than 25 ms."),
   JOURNAL_WRITE_SECONDS(

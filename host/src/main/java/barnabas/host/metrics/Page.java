@@ -1,12 +1,15 @@
 package barnabas.host.metrics;
 
 import barnabas.broker.measure.ApiReading;
+import barnabas.broker.measure.BlockingTransaction;
 import barnabas.broker.measure.Lag;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.PartitionReading;
 import barnabas.broker.measure.ShardReading;
+import barnabas.broker.measure.TransactionReport;
 import barnabas.coordinator.GroupSurvey;
+import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.host.HostMeter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
@@ -16,6 +19,9 @@ import java.util.stream.Stream;
 /// Fills the metrics in from what a node and its meter say. Owned by the thread that makes it.
 final class Page {
   private static final String VERSION = version();
+
+  /// Each transaction that is named is a new series for whoever stores them.
+  private static final int NAMED_TRANSACTIONS_MAX = 20;
 
   private final Families families = new Families();
 
@@ -27,6 +33,7 @@ final class Page {
     node.shards().forEach(page::shard);
     page.partitions(node);
     page.lag(node.lag());
+    page.transactions(node.transactions());
     page.meter(meter);
     return page.families.snapshots();
   }
@@ -99,7 +106,33 @@ final class Page {
     }
     if (partition.highWatermark() >= 0) {
       families.add(Metric.PARTITION_HIGH_WATERMARK, partition.highWatermark(), topic, index);
+      long heldBack = partition.highWatermark() - partition.lastStableOffset();
+      families.add(Metric.PARTITION_LAST_STABLE_OFFSET_LAG, heldBack, topic, index);
     }
+    if (partition.openTransactionMs() >= 0) {
+      double seconds = partition.openTransactionMs() / 1_000.0;
+      families.add(Metric.PARTITION_OPEN_TRANSACTION_SECONDS, seconds, topic, index);
+    }
+  }
+
+  private void transactions(TransactionReport report) {
+    TransactionSurvey coordinated = report.coordinated();
+    families.add(Metric.TRANSACTIONAL_IDS, coordinated.ids());
+    families.add(Metric.TRANSACTIONS_OPEN, coordinated.open().size());
+    families.add(Metric.TRANSACTIONS_COMMITTED, coordinated.committed());
+    families.add(Metric.TRANSACTIONS_ABORTED, coordinated.aborted());
+    families.add(Metric.TRANSACTIONS_TIMED_OUT, coordinated.timedOut());
+    List<BlockingTransaction> blocking = report.blocking();
+    families.add(Metric.TRANSACTIONS_BLOCKING, blocking.size());
+    families.add(
+        Metric.TRANSACTIONS_HANGING, blocking.stream().filter(BlockingTransaction::hangs).count());
+    blocking.stream().limit(NAMED_TRANSACTIONS_MAX).forEach(this::blocking);
+  }
+
+  private void blocking(BlockingTransaction one) {
+    String[] labels = {one.printableId(), "" + one.producerId()};
+    families.add(Metric.TRANSACTION_BLOCKING_SECONDS, one.openMs() / 1_000.0, labels);
+    families.add(Metric.TRANSACTION_BLOCKED_RECORDS, one.records(), labels);
   }
 
   private void lag(LagReport report) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
+import barnabas.broker.measure.TransactionReport;
 import barnabas.host.HostMeter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,13 @@ class MetricsEndpointTest {
   @BeforeEach
   void start() throws IOException {
     NodeReading nothing =
-        new NodeReading(1, "cluster", 0, List.of(), new LagReport(List.of(), Map.of(), 0, 0, 0, 0));
+        new NodeReading(
+            1,
+            "cluster",
+            0,
+            List.of(),
+            new LagReport(List.of(), Map.of(), 0, 0, 0, 0),
+            TransactionReport.NONE);
     endpoint =
         MetricsEndpoint.start(
             new InetSocketAddress("127.0.0.1", 0),

@@ -1,0 +1,50 @@
+package barnabas.broker.measure;
+
+import barnabas.coordinator.membership.MembershipChanges;
+import barnabas.coordinator.transaction.TransactionSurvey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that has held `read_committed` consumers back for long. Immutable.
+///
+/// @param holder what its coordinator says of it, null if none on this broker knows it
+/// @param holds where it is open, oldest first; at least one
+public record BlockingTransaction(TransactionSurvey.@Nullable Open holder, List<Hold> holds) {
+
+  /// A transaction in one partition.
+  ///
+  /// @param records the offsets from its first one to the high watermark, whoever wrote them
+  /// @param openMs for how long it has been open there, at most since this process started
+  public record Hold(long producerId, Start start, long records, long openMs) {}
+
+  /// Where a transaction begins, which tells it from the next one of its producer.
+  public record Start(String topic, int partition, long offset) {
+    @Override
+    public String toString() {
+      return topic + "-" + partition + " from offset " + offset;
+    }
+  }
+
+  /// Its transactional id, shortened and fit for a log or a label; empty if it hangs.
+  public String printableId() {
+    return holder == null ? "" : MembershipChanges.printable(holder.transactionalId());
+  }
+
+  /// Whether no coordinator knows it, so that it never times out.
+  public boolean hangs() {
+    return holder == null;
+  }
+
+  public long producerId() {
+    return holds.getFirst().producerId();
+  }
+
+  public long openMs() {
+    return holds.getFirst().openMs();
+  }
+
+  /// How many records it holds back, in all its partitions.
+  public long records() {
+    return holds.stream().mapToLong(Hold::records).sum();
+  }
+}

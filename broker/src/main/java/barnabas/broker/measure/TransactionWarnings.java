@@ -1,0 +1,127 @@
+package barnabas.broker.measure;
+
+import barnabas.broker.measure.BlockingTransaction.Hold;
+import barnabas.broker.measure.BlockingTransaction.Start;
+import barnabas.coordinator.transaction.TransactionSurvey;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what the log says of transactions that hold readers back: one warning for each, another
+/// if it comes to hang, and one line when it has ended. Owned by its [TransactionWatch].
+///
+/// A period has a limited number of warnings. What is left out is told in a later one if it lasts.
+final class TransactionWarnings {
+  private static final int WARNINGS_MAX = 20;
+  private static final long PERIOD_MS = 600_000;
+  private static final int NAMED_PARTITIONS_MAX = 5;
+
+  private final Consumer<String> warnings;
+  private final Consumer<String> endings;
+  private List<BlockingTransaction> warned = List.of();
+  private long periodBeganMs;
+  private int inPeriod;
+
+  TransactionWarnings(Consumer<String> warnings, Consumer<String> endings) {
+    this.warnings = warnings;
+    this.endings = endings;
+  }
+
+  /// @param blocking all that there are now, oldest first
+  void judge(List<BlockingTransaction> blocking, long nowMs) {
+    if (inPeriod == 0 || Math.abs(nowMs - periodBeganMs) >= PERIOD_MS) {
+      periodBeganMs = nowMs;
+      inPeriod = 0;
+    }
+    Map<Start, BlockingTransaction> byStart = new HashMap<>();
+    warned.forEach(each -> each.holds().forEach(hold -> byStart.put(hold.start(), each)));
+    Set<BlockingTransaction> ended = new LinkedHashSet<>(warned);
+    warned = new ArrayList<>();
+    for (BlockingTransaction each : blocking) {
+      BlockingTransaction earlier = earlier(each, byStart);
+      ended.remove(earlier);
+      boolean told = earlier != null && (earlier.hangs() || !each.hangs());
+      if (told || warn(each, blocking.size(), nowMs)) {
+        warned.add(each);
+      } else if (earlier != null) {
+        warned.add(earlier);
+      }
+    }
+    for (BlockingTransaction each : ended) {
+      endings.accept(
+          "%s no longer holds readers back, after more than %d s"
+              .formatted(name(each), each.openMs() / 1_000));
+    }
+  }
+
+  private static @Nullable BlockingTransaction earlier(
+      BlockingTransaction now, Map<Start, BlockingTransaction> byStart) {
+    for (Hold hold : now.holds()) {
+      BlockingTransaction earlier = byStart.get(hold.start());
+      if (earlier != null) {
+        return earlier;
+      }
+    }
+    return null;
+  }
+
+  /// @return whether the period had room for it
+  private boolean warn(BlockingTransaction one, int count, long nowMs) {
+    inPeriod++;
+    if (inPeriod <= WARNINGS_MAX) {
+      warnings.accept(
+          "%s has been open for %d s and holds %d records back from read_committed consumers, in %s: %s"
+              .formatted(
+                  name(one),
+                  one.openMs() / 1_000,
+                  one.records(),
+                  places(one),
+                  outlook(one, nowMs)));
+    } else if (inPeriod == WARNINGS_MAX + 1) {
+      warnings.accept(
+          ("more transactions hold readers back (%d now), and none is named until %s:"
+                  + " see `barnabas transactions list` and `barnabas transactions find-hanging`")
+              .formatted(count, Instant.ofEpochMilli(periodBeganMs + PERIOD_MS)));
+    }
+    return inPeriod <= WARNINGS_MAX;
+  }
+
+  private static String name(BlockingTransaction one) {
+    return (one.hangs() ? "a transaction" : "transaction '" + one.printableId() + "'")
+        + " of producer "
+        + one.producerId();
+  }
+
+  private static String places(BlockingTransaction one) {
+    List<String> named =
+        one.holds().stream()
+            .limit(NAMED_PARTITIONS_MAX)
+            .map(hold -> hold.start().toString())
+            .toList();
+    int more = one.holds().size() - named.size();
+    return String.join(", ", named) + (more == 0 ? "" : " and " + more + " more");
+  }
+
+  /// The id is a client's text, and so is never part of a command that somebody may paste.
+  private static String outlook(BlockingTransaction one, long nowMs) {
+    TransactionSurvey.Open holder = one.holder();
+    if (holder == null) {
+      return "no coordinator knows it, so it does not time out; check with `barnabas transactions"
+          + " find-hanging`, end it with `barnabas transactions abort --topic "
+          + one.holds().getFirst().start().topic()
+          + "`";
+    }
+    if (!holder.state().equals("Ongoing")) {
+      return "it is in state " + holder.state() + " and ends when its markers are written";
+    }
+    long timeoutAtMs = holder.startMs() + holder.timeoutMs();
+    return "it times out at %s, in %d s; `barnabas transactions abort ID` ends it now"
+        .formatted(Instant.ofEpochMilli(timeoutAtMs), Math.max(0, timeoutAtMs - nowMs) / 1_000);
+  }
+}

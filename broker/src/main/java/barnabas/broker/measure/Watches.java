@@ -1,0 +1,73 @@
+package barnabas.broker.measure;
+
+import barnabas.broker.Coordinators;
+import barnabas.broker.Shard;
+import barnabas.world.Loop;
+import java.util.List;
+
+/// What a node looks at without being asked. All of it shares one timer, so that an idle node wakes
+/// up once. Owned by the first loop of its node.
+public final class Watches {
+  private static final long LOOK_MS = 30_000;
+
+  /// While a transaction is older than this, transactions are looked at this often.
+  private static final long CLOSE_LOOK_MS = 5_000;
+
+  private final Loop loop;
+  private final LagWatch lag;
+  private final TransactionWatch transactions;
+  private boolean closeLookIsDue;
+  private boolean stopped;
+
+  /// @param shard the first one
+  /// @param coordinators those of each loop
+  public Watches(Shard shard, List<Coordinators> coordinators) {
+    this.loop = shard.loop();
+    this.lag = new LagWatch(shard, coordinators);
+    this.transactions = new TransactionWatch(shard, coordinators);
+  }
+
+  public LagWatch lag() {
+    return lag;
+  }
+
+  public TransactionWatch transactions() {
+    return transactions;
+  }
+
+  /// Begins to look.
+  public void start() {
+    loop.after(LOOK_MS, this::tick);
+  }
+
+  /// Looks no more.
+  public void stop() {
+    stopped = true;
+  }
+
+  private void tick() {
+    if (!stopped) {
+      lag.look(_ -> {});
+      transactions.look(this::found);
+      loop.after(LOOK_MS, this::tick);
+    }
+  }
+
+  private void found(TransactionReport report) {
+    if (stopped) {
+      return;
+    }
+    transactions.warn(report);
+    if (report.oldestMs() >= CLOSE_LOOK_MS && !closeLookIsDue) {
+      closeLookIsDue = true;
+      loop.after(CLOSE_LOOK_MS, this::lookClosely);
+    }
+  }
+
+  private void lookClosely() {
+    closeLookIsDue = false;
+    if (!stopped) {
+      transactions.look(this::found);
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package barnabas.broker.measure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.broker.measure.BlockingTransaction.Hold;
+import barnabas.broker.measure.BlockingTransaction.Start;
+import barnabas.coordinator.transaction.TransactionSurvey;
+import barnabas.coordinator.transaction.TransactionSurvey.Open;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// What the log says of transactions that hold readers back.
+class TransactionWarningsTest {
+  private final List<String> lines = new ArrayList<>();
+  private final TransactionWarnings warnings = new TransactionWarnings(lines::add, lines::add);
+
+  @Test
+  void aTransactionIsToldOnceWhenItIsOldAndOnceWhenItHasEnded() {
+    look(29, ongoing("billing", 0), hold(0, 29));
+    look(31, ongoing("billing", 0), hold(1, 1), hold(0, 31));
+    look(61, ongoing("billing", 0), hold(1, 31));
+    look(66, List.of());
+    look(71, List.of());
+
+    assertThat(lines)
+        .containsExactly(
+            "transaction 'billing' of producer 7 has been open for 31 s and holds 6 records back"
+                + " from read_committed consumers, in flights-0 from offset 40, flights-1 from"
+                + " offset 40: it times out at 1970-01-01T00:01:00Z, in 29 s; `barnabas"
+                + " transactions abort ID` ends it now",
+            "transaction 'billing' of producer 7 no longer holds readers back, after more than 31 s");
+  }
+
+  @Test
+  void oneThatComesToHangIsToldAgainThoughItsProducerHasBegunAnother() {
+    look(31, ongoing("billing", 0), hold(0, 31));
+    look(61, ongoing("billing", 60), hold(0, 61), hold(1, 1));
+    look(66, List.of(), hold(0, 66));
+
+    assertThat(lines).hasSize(2);
+    assertThat(lines.getLast())
+        .contains("no coordinator knows it", "abort --topic flights")
+        .doesNotContain("flights-1");
+  }
+
+  @Test
+  void oneThatIsDecidedIsNotSaidToTimeOut() {
+    look(31, List.of(new Open("billing", 7, "PrepareCommit", 0, 60_000)), hold(0, 31));
+
+    assertThat(lines.getFirst()).contains("PrepareCommit").doesNotContain("times out", "abort");
+  }
+
+  @Test
+  void aLineIsOneShortLineWhateverTheClientSent() {
+    Hold[] holds = IntStream.range(0, 500).mapToObj(n -> hold(n, 31)).toArray(Hold[]::new);
+
+    look(31, ongoing("a\nb" + "x".repeat(30_000), 0), holds);
+
+    assertThat(lines.getFirst()).contains("'a?bx", "and 495 more").hasSizeLessThan(700);
+  }
+
+  @Test
+  void manyAreToldTwentyInTenMinutes() {
+    Hold[] holds =
+        IntStream.range(0, 30)
+            .mapToObj(n -> new Hold(n, new Start("flights", 0, n), 1, 31_000))
+            .toArray(Hold[]::new);
+
+    look(31, List.of(), holds);
+    look(600, List.of(), holds);
+    assertThat(lines).hasSize(21).last().asString().contains("(30 now)");
+
+    look(631, List.of(), holds);
+    assertThat(lines).hasSize(31).doesNotHaveDuplicates();
+  }
+
+  private void look(long atSeconds, List<Open> known, Hold... holds) {
+    long nowMs = atSeconds * 1_000;
+    var survey = new TransactionSurvey(known.size(), 0, 0, 0, known);
+    warnings.judge(TransactionReport.of(survey, List.of(holds), nowMs).blocking(), nowMs);
+  }
+
+  private static List<Open> ongoing(String id, long startSeconds) {
+    return List.of(new Open(id, 7, "Ongoing", startSeconds * 1_000, 60_000));
+  }
+
+  private static Hold hold(int partition, long openSeconds) {
+    return new Hold(7, new Start("flights", partition, 40), 3, openSeconds * 1_000);
+  }
+}
