@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Reads records of partitions that it is given ([#assign]) or that its group gives it
 /// ([#subscribe]). Any thread may call it; one poll at a time.
@@ -135,6 +136,12 @@ public final class Consumer implements AutoCloseable {
         promise -> records.seekToTime(barnabas.client.Admin.LATEST, Admin.reply(promise)));
   }
 
+  /// Goes back to the group's committed offsets, to read the input of an aborted transaction again.
+  /// A partition without one goes back to where the consumer began it, or sought last.
+  public void rewind() {
+    thread.loop().post(records::rewind);
+  }
+
   /// Gives no more records of these partitions until [#resume], or until they have gone to another
   /// member and come back.
   public void pause(Collection<TopicPartition> partitions) {
@@ -153,6 +160,12 @@ public final class Consumer implements AutoCloseable {
   public void close() {
     ClientThread.waitFor(
         thread.<Boolean>ask(promise -> records.close(() -> promise.complete(true))));
+  }
+
+  /// @param offsets null for those behind all that was polled
+  CompletableFuture<PolledOffsets> forTransaction(
+      @Nullable SortedMap<TopicPartition, Long> offsets) {
+    return thread.ask(promise -> records.forTransaction(offsets, Admin.reply(promise)));
   }
 
   private static Reply<SortedMap<TopicPartition, CommittedOffset>> plain(

@@ -43,6 +43,12 @@ final class PolledRecords implements ConsumerListener {
   /// Behind what it was given before the last poll, which it is done with.
   private SortedMap<TopicPartition, Long> done = new TreeMap<>();
 
+  /// Partitions of which it was given records whose offsets it has not passed on.
+  private final SortedSet<TopicPartition> unsettled = new TreeSet<>();
+
+  /// Those that went away in that state: whoever has them next reads these records again.
+  private final SortedSet<TopicPartition> forfeited = new TreeSet<>();
+
   /// What the group wants back while the application is at work on it.
   private final List<Leaving> leaving = new ArrayList<>();
 
@@ -132,7 +138,15 @@ final class PolledRecords implements ConsumerListener {
       poll = null;
       polledNanos = loop.nanos();
       current.timer.cancel();
+      passMarkers();
       current.promise.complete(records);
+    }
+  }
+
+  /// Counts markers and aborted records as given, so that a group that has read all has no lag.
+  private void passMarkers() {
+    if (leaving.isEmpty()) {
+      given.replaceAll((partition, offset) -> Math.max(offset, position(partition)));
     }
   }
 
@@ -153,6 +167,9 @@ final class PolledRecords implements ConsumerListener {
 
   private void take(TopicPartition partition, List<Received> taken) {
     WaitingRecords records = waiting.getOrDefault(partition, new WaitingRecords());
+    if (!records.isEmpty()) {
+      unsettled.add(partition);
+    }
     while (!records.isEmpty() && taken.size() < polls.recordsMax()) {
       Record record = records.remove();
       given.put(partition, record.offset() + 1);
@@ -244,7 +261,43 @@ final class PolledRecords implements ConsumerListener {
 
   /// Commits what the application was given.
   void commit(Reply<SortedMap<TopicPartition, CommittedOffset>> outcome) {
+    unsettled.clear();
     machine().commit(committed(given), outcome);
+  }
+
+  /// Gives offsets to a transaction, unless its results would be made a second time.
+  ///
+  /// @param chosen null for those behind what the application was given
+  void forTransaction(
+      @Nullable SortedMap<TopicPartition, Long> chosen, Reply<PolledOffsets> outcome) {
+    if (settings.groupId() == null || polls.autoCommitMs() > 0) {
+      outcome.failed(
+          ErrorCode.INVALID_CONFIG,
+          "offsets in a transaction need a consumer with group.id and enable.auto.commit=false");
+      return;
+    }
+    SortedMap<TopicPartition, Long> offsets = chosen == null ? given : chosen;
+    SortedSet<TopicPartition> gone = new TreeSet<>(offsets.keySet());
+    gone.removeAll(machine().assignment());
+    gone.addAll(forfeited);
+    if (gone.isEmpty()) {
+      unsettled.removeIf(one -> offsets.getOrDefault(one, -1L) >= given.getOrDefault(one, 0L));
+      outcome.answered(new PolledOffsets(machine().groupMember(), committed(offsets)));
+    } else {
+      outcome.failed(
+          ErrorCode.ILLEGAL_GENERATION,
+          "the consumer has lost " + gone + ": abort the transaction and rewind the consumer");
+    }
+  }
+
+  void rewind() {
+    waiting.clear();
+    given.clear();
+    done.clear();
+    unsettled.clear();
+    forfeited.clear();
+    machine().rewind();
+    resumeIfReady(machine().assignment());
   }
 
   void close(Runnable ended) {
@@ -308,6 +361,11 @@ final class PolledRecords implements ConsumerListener {
   }
 
   private void forget(SortedSet<TopicPartition> partitions) {
+    for (TopicPartition partition : partitions) {
+      if (unsettled.remove(partition)) {
+        forfeited.add(partition);
+      }
+    }
     waiting.keySet().removeAll(partitions);
     given.keySet().removeAll(partitions);
     done.keySet().removeAll(partitions);

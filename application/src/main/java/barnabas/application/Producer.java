@@ -3,13 +3,18 @@ package barnabas.application;
 import barnabas.client.Delivery;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
+import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
+import barnabas.client.Transactions;
 import barnabas.record.BatchBuilder;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes records to topics. Any thread may call it; records of one thread to one partition keep
@@ -17,19 +22,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A record that fails in a way that passes is sent again until `delivery.timeout.ms` is up;
 /// retries neither double records nor change their order.
+///
+/// With a `transactional.id` records are sent between [#begin] and [#commit] or [#abort]. Records
+/// and calls take effect in the order in which they were made, and a commit fails if any part of
+/// its transaction did, so only its future needs to be waited for. Without that setting the methods
+/// for transactions throw an [IllegalStateException].
 public final class Producer implements AutoCloseable {
 
   private final ClientThread thread;
   private final barnabas.client.Producer producer;
   private final ByteBudget budget;
 
-  /// Those that the state machine has no room for yet. Owned by the loop.
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  /// Records and calls that the state machine has not taken yet, in order. Owned by the loop.
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
-  /// What is to be done once those are taken. Owned by the loop.
-  private final ArrayDeque<Runnable> behind = new ArrayDeque<>();
-
-  /// Whether the state machine tells when it has room again. Owned by the loop.
+  /// Whether they wait for room, or for the answer to a transaction's call. Owned by the loop.
   private boolean held;
 
   Producer(ClientThread thread, ProducerSettings settings) {
@@ -70,7 +77,8 @@ public final class Producer implements AutoCloseable {
         return CompletableFuture.failedFuture(e);
       }
     }
-    CompletableFuture<Sent> sent = thread.ask(promise -> take(new Waiting(record, promise)));
+    CompletableFuture<Sent> sent =
+        thread.ask(promise -> whenTaken(() -> offer(new Waiting(record, promise))));
     sent.whenComplete((_, _) -> budget.give(bytes));
     return sent;
   }
@@ -81,7 +89,50 @@ public final class Producer implements AutoCloseable {
         promise -> whenTaken(() -> producer.flush(() -> promise.complete(null))));
   }
 
-  /// Sends what was taken, waits for its fate, and ends the connections.
+  /// Fences earlier producers with this `transactional.id` and ends their transaction. The first
+  /// [#begin] does that too, but a consumer may be waiting for the offsets in that transaction.
+  public CompletableFuture<@Nullable Void> initTransactions() {
+    return transact(Transactions::init);
+  }
+
+  /// Opens a transaction.
+  public CompletableFuture<@Nullable Void> begin() {
+    return transact(Transactions::begin);
+  }
+
+  /// Adds to the transaction the offsets behind all that the consumer has polled. Fails if it has
+  /// lost a partition of those records, since another member reads them again.
+  ///
+  /// @param consumer with a `group.id` and `enable.auto.commit=false`
+  public CompletableFuture<@Nullable Void> sendOffsets(Consumer consumer) {
+    return sendWhenTaken(consumer.forTransaction(null));
+  }
+
+  /// The same with these offsets, each the next one to read.
+  public CompletableFuture<@Nullable Void> sendOffsets(
+      Consumer consumer, Map<TopicPartition, Long> offsets) {
+    return sendWhenTaken(consumer.forTransaction(new TreeMap<>(offsets)));
+  }
+
+  /// Commits the transaction. If that fails, [#transactionState] says how to go on.
+  public CompletableFuture<@Nullable Void> commit() {
+    return transact(Transactions::commit);
+  }
+
+  /// Aborts the transaction, if there is one; [Consumer#rewind] reads its input again. Fails if the
+  /// producer can't go on, or if a commit may have happened.
+  public CompletableFuture<@Nullable Void> abort() {
+    return transact(Transactions::abort);
+  }
+
+  /// Where the transaction stands once the calls before this one are answered.
+  public CompletableFuture<Transactions.State> transactionState() {
+    Transactions transactions = producer.transactions();
+    return thread.ask(promise -> whenTaken(() -> promise.complete(transactions.state())));
+  }
+
+  /// Sends what was taken, waits for its fate, and ends the connections. An open transaction is
+  /// aborted.
   @Override
   public void close() {
     ClientThread.waitFor(
@@ -89,32 +140,71 @@ public final class Producer implements AutoCloseable {
             promise -> whenTaken(() -> producer.close(() -> promise.complete(true)))));
   }
 
+  private CompletableFuture<@Nullable Void> transact(
+      BiConsumer<Transactions, Reply<Transactions.Identity>> call) {
+    Transactions transactions = producer.transactions();
+    return thread.<@Nullable Void>ask(
+        promise ->
+            whenTaken(
+                () -> {
+                  held = true;
+                  // Posted, since the state machine may answer before the call has returned.
+                  call.accept(
+                      transactions,
+                      Reply.of(
+                          _ -> {
+                            thread.loop().post(this::release);
+                            promise.complete(null);
+                          },
+                          (code, words) -> {
+                            thread.loop().post(this::release);
+                            promise.completeExceptionally(new Refused(code, words));
+                          }));
+                }));
+  }
+
+  /// @param taken may come from the thread of another cluster
+  private CompletableFuture<@Nullable Void> sendWhenTaken(CompletableFuture<PolledOffsets> taken) {
+    return transact(
+        (transactions, reply) ->
+            taken.whenCompleteAsync(
+                (polled, failure) -> {
+                  if (failure == null) {
+                    transactions.sendOffsets(polled.member(), polled.offsets(), reply);
+                  } else {
+                    ErrorCode code =
+                        failure instanceof Refused refused
+                            ? refused.code()
+                            : ErrorCode.TRANSACTION_ABORTABLE;
+                    String words = String.valueOf(failure.getMessage());
+                    transactions.requireAbort(code, words);
+                    reply.failed(code, words);
+                  }
+                },
+                thread.loop()::post));
+  }
+
   private void whenTaken(Runnable deed) {
-    behind.add(deed);
+    waiting.add(deed);
     drain();
   }
 
-  private void take(Waiting one) {
-    waiting.add(one);
+  private void offer(Waiting one) {
+    if (!producer.send(one.record(), one)) {
+      held = true;
+      waiting.addFirst(() -> offer(one));
+      producer.onRoom(this::release);
+    }
+  }
+
+  private void release() {
+    held = false;
     drain();
   }
 
   private void drain() {
     while (!waiting.isEmpty() && !held) {
-      Waiting first = waiting.element();
-      if (producer.send(first.record(), first)) {
-        waiting.remove();
-      } else {
-        held = true;
-        producer.onRoom(
-            () -> {
-              held = false;
-              drain();
-            });
-      }
-    }
-    while (waiting.isEmpty() && !behind.isEmpty()) {
-      behind.remove().run();
+      waiting.remove().run();
     }
   }
 
