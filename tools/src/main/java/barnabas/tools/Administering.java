@@ -121,7 +121,10 @@ final class Administering implements AutoCloseable {
       case GROUP_SUBSCRIBED_TO_TOPIC ->
           "a member of the group reads that topic; './barnabas groups describe' names it";
       case POLICY_VIOLATION ->
-          said + "; a topic with cleanup.policy=compact alone can't be trimmed";
+          // DeleteRecords alone has no room for the broker's own reason.
+          words.contains(code.name())
+              ? words + "; a topic with cleanup.policy=compact alone can't be trimmed"
+              : said;
       case UNSUPPORTED_VERSION -> words + "; './barnabas cluster apis' shows what is served";
       case BROKER_NOT_AVAILABLE -> words;
       default -> said;

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
       "  ./barnabas consume flights --from -5 --partition 2    the last five of partition 2",
       "  ./barnabas consume orders --from 10m --key 17         of the last ten minutes, key 17",
       "  ./barnabas consume flights --from latest --follow --format '%%p %%o %%k: %%s\\n'",
+      "  ./barnabas consume invoices --isolation-level read_committed",
       "  ./barnabas consume flights --json | jq .value"
     },
     mixinStandardHelpOptions = true)
@@ -88,6 +89,14 @@ final class ConsumeCommand implements Callable<Integer> {
   boolean follow;
 
   @Option(
+      names = "--isolation-level",
+      paramLabel = "LEVEL",
+      description =
+          "read_committed leaves out aborted transactions and stops before open ones"
+              + " (default: read_uncommitted).")
+  @Nullable String isolation;
+
+  @Option(
       names = "--format",
       paramLabel = "TEXT",
       defaultValue = "%s\\n",
@@ -140,6 +149,9 @@ final class ConsumeCommand implements Callable<Integer> {
     if (until != null && (follow || group != null)) {
       throw ToolFailure.usage("--until ends the reading itself: leave out --follow and --group");
     }
+    if (isolation != null && !isolation.matches("(?i)read[-_](un)?committed")) {
+      throw ToolFailure.usage("--isolation-level: give read_committed or read_uncommitted");
+    }
     if (count < 1) {
       throw ToolFailure.usage("--count: " + count + " is less than 1");
     }
@@ -153,6 +165,9 @@ final class ConsumeCommand implements Callable<Integer> {
     settings.put("enable.auto.commit", "false");
     // So that the end is noticed soon.
     settings.put("fetch.max.wait.ms", follow ? "500" : "50");
+    if (isolation != null) {
+      settings.put("isolation.level", isolation);
+    }
     if (group != null) {
       settings.put("group.id", group);
     }

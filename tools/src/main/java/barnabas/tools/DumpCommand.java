@@ -5,6 +5,7 @@ import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
 import barnabas.log.recovery.LogInspection;
 import barnabas.record.BatchHeader;
+import barnabas.record.ControlMarker;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
@@ -136,6 +137,9 @@ final class DumpCommand implements Callable<Integer> {
       }
       count--;
       Map<String, @Nullable Object> facts = facts(position, batch);
+      if (batch.isControl()) {
+        addMarker(facts, batch, bytes);
+      }
       if (json) {
         if (records && !batch.isControl()) {
           facts.put("records", recordsOf(batch, bytes));
@@ -191,13 +195,29 @@ final class DumpCommand implements Callable<Integer> {
       boolean known = batch.hasProducerId();
       facts.put("producerId", known ? batch.producerId() : null);
       facts.put("producerEpoch", known ? batch.producerEpoch() : null);
-      facts.put("sequence", known ? batch.baseSequence() : null);
+      facts.put("sequence", known && !batch.isControl() ? batch.baseSequence() : null);
       facts.put("logAppendTime", batch.isLogAppendTime());
       facts.put("transactional", batch.isTransactional());
       facts.put("control", batch.isControl());
       facts.put("deleteHorizon", batch.hasDeleteHorizon());
       facts.put("crc", String.format(Locale.ROOT, "%08x", batch.crc()));
       return facts;
+    }
+
+    private void addMarker(
+        Map<String, @Nullable Object> facts, BatchHeader batch, RecordSource bytes) {
+      try {
+        for (Record record : RecordBatch.of(batch, bytes).records(DECOMPRESSED_BYTES_MAX)) {
+          ControlMarker.of(record)
+              .ifPresent(
+                  marker -> {
+                    facts.put("marker", marker.committed() ? "commit" : "abort");
+                    facts.put("coordinatorEpoch", marker.coordinatorEpoch());
+                  });
+        }
+      } catch (MalformedBatchException | UnusableCodecException e) {
+        facts.put("marker", "can't be read: " + e.getMessage());
+      }
     }
 
     private void print(BatchHeader batch, RecordSource bytes) {

@@ -72,6 +72,7 @@ public final class Main {
             .addSubcommand(
                 new CommandLine(new GroupsCommand(terminal))
                     .addSubcommand(new ResetCommand(terminal)))
+            .addSubcommand(new TransactionsCommand(terminal))
             .addSubcommand(new ConfigsCommand(terminal))
             .addSubcommand(new QuotasCommand(terminal))
             .addSubcommand(new ClusterCommand(terminal))

@@ -3,6 +3,7 @@ package barnabas.tools;
 import barnabas.application.Admin;
 import barnabas.application.Admin.GroupFacts;
 import barnabas.application.Cluster;
+import barnabas.wire.ListTransactionsResponse.TransactionState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// What a shell offers for the last word of a line that is being typed, where that is the name of a
-/// topic or a group: those of the broker that the line means. A broker that does not answer soon
-/// has none.
+/// topic, a group or a transactional id: those of the broker that the line means. A broker that
+/// does not answer soon has none.
 final class NameCompletion {
 
   private static final long PATIENCE_MS = 700;
@@ -81,8 +82,16 @@ final class NameCompletion {
       case "TOPIC" -> ask(admin -> admin.topics().thenApply(Map::keySet));
       case "GROUP" ->
           ask(admin -> admin.groups().thenApply(all -> all.stream().map(GroupFacts::id).toList()));
+      case TransactionsCommand.ID -> ask(NameCompletion::transactionalIds);
       default -> List.of();
     };
+  }
+
+  private static CompletableFuture<List<String>> transactionalIds(Admin admin) {
+    return admin
+        .<List<TransactionState>>ask(
+            (one, reply) -> one.transactions().list(List.of(), List.of(), reply))
+        .thenApply(all -> all.stream().map(TransactionState::transactionalId).toList());
   }
 
   private Collection<String> ask(

@@ -35,7 +35,6 @@ final class OtherTools {
       barnabas consume  | --offset                | --from=%s
       barnabas consume  | -o                      | --from=%s
       barnabas consume  | --partitions            | --partition=%s
-      barnabas consume  | --isolation-level       | --property=isolation.level=%s
       barnabas consume  | --timeout-ms            | !stops at the end of the topic by itself, unless --follow is given
       barnabas consume  | --formatter             | !--format TEXT or --json says how records are printed
       barnabas produce  | --topic                 | %s
@@ -57,6 +56,9 @@ final class OtherTools {
       barnabas groups   | --dry-run               | !only './barnabas groups reset' has a dry run
       barnabas groups   | --verbose               |
       barnabas groups   | --all-groups            | !name the groups, which './barnabas groups list' does
+      barnabas transactions | --transactional-id  | %s
+      barnabas transactions | --transactionalId   | %s
+      barnabas transactions | --broker-id         | !all brokers are asked; --topic TOPIC narrows the search
       barnabas configs  | --entity-type           | !--topic TOPIC, --broker ID or --group GROUP says whose
       barnabas configs  | --entity-name           | !--topic TOPIC, --broker ID or --group GROUP says whose
       barnabas configs  | --add-config            | !'./barnabas configs set' takes KEY=VALUE
@@ -80,6 +82,8 @@ final class OtherTools {
           "group", "groups",
           "config", "configs",
           "quota", "quotas",
+          "txn", "transactions",
+          "forceTerminateTransaction", "abort",
           "--reset-offsets", "reset",
           "--delete-offsets", "forget");
 

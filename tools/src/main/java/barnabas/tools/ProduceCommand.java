@@ -36,10 +36,18 @@ import picocli.CommandLine.Parameters;
       "  ./barnabas produce flights --fields timestamp,key,value --csv --file flights.csv",
       "  echo '{}' | ./barnabas produce jobs -k 17 -H source=hand -H try=1 --timestamp 2h",
       "  echo '{\"key\":\"17\",\"value\":{\"state\":\"done\"}}' | ./barnabas produce jobs --json",
+      "  ./barnabas produce invoices --file invoices.txt --transactional-id import",
       "  ./barnabas consume jobs --json | ./barnabas produce jobs-copy --json"
     },
     mixinStandardHelpOptions = true)
 final class ProduceCommand implements Callable<Integer> {
+
+  @Option(
+      names = "--transactional-id",
+      paramLabel = TransactionsCommand.ID,
+      description =
+          "Write all lines in one transaction, or none. Fences other producers of this id.")
+  @Nullable String transactionalId;
 
   /// An escaped record in JSON takes up to six times its bytes.
   private static final long LINE_PER_REQUEST = 8;
@@ -146,6 +154,9 @@ final class ProduceCommand implements Callable<Integer> {
     if (compression != null) {
       own.put("compression.type", compression);
     }
+    if (transactionalId != null) {
+      own.put("transactional.id", transactionalId);
+    }
     ProducerSettings settings =
         connecting.settings(own, ProducerSettings::of, ProducerSettings::unknownKeys);
     long lineBytesMax = LINE_PER_REQUEST * settings.requestBytesMax();
@@ -164,7 +175,8 @@ final class ProduceCommand implements Callable<Integer> {
         terminal.err().println("produce: " + lines.doubt());
       }
     }
-    terminal.err().println(Writing.acknowledged(acknowledged));
+    String committed = settings.transactional() == null ? "" : " and committed";
+    terminal.err().println(Writing.acknowledged(acknowledged) + committed);
     return 0;
   }
 

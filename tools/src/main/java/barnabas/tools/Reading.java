@@ -43,9 +43,15 @@ final class Reading implements ConsumerListener {
   private final @Nullable ByteBuffer key;
   private final SortedMap<TopicPartition, Long> printed = new TreeMap<>();
   private final SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+  private final SortedMap<TopicPartition, Long> highWatermarks = new TreeMap<>();
+
+  /// How many records of a partition are still to be passed over.
+  private final SortedMap<TopicPartition, Long> surplus = new TreeMap<>();
+
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final Progress progress;
   private final Outage outage;
+  private @Nullable LastRecords search;
   private long left;
   private long taken;
   private long looks;
@@ -148,10 +154,64 @@ final class Reading implements ConsumerListener {
         partitions.add(new TopicPartition(wish.topic(), one.index()));
       }
     }
+    at(
+        partitions,
+        Admin.LATEST,
+        end -> {
+          highWatermarks.putAll(end);
+          if (settings.readCommitted()) {
+            findStableEnds(partitions);
+          } else {
+            findEnds(partitions, end);
+          }
+        });
+  }
+
+  private void findStableEnds(List<TopicPartition> partitions) {
+    var latest = new TreeMap<TopicPartition, Long>();
+    partitions.forEach(one -> latest.put(one, Admin.LATEST));
+    consumer.offsetsFor(
+        latest,
+        Reply.of(
+            stable -> {
+              tellOfOpenTransactions(stable);
+              findEnds(partitions, stable);
+            },
+            this::failed));
+  }
+
+  private void tellOfOpenTransactions(SortedMap<TopicPartition, Long> stable) {
+    List<TopicPartition> held =
+        stable.keySet().stream()
+            .filter(one -> stable.getOrDefault(one, 0L) < highWatermarks.getOrDefault(one, 0L))
+            .toList();
+    if (!held.isEmpty() && !wish.follow()) {
+      String line = "consume: stops before open transactions in " + held;
+      terminal.err().println(line + "; './barnabas transactions list' names them");
+    }
+  }
+
+  /// @param end how far this consumer can read now
+  private void findEnds(List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
+    ends.putAll(end);
+    if (wish.untilMs() == Admin.LATEST) {
+      findStarts(partitions, end);
+      return;
+    }
+    at(
+        partitions,
+        wish.untilMs(),
+        later -> {
+          later.forEach((one, offset) -> ends.put(one, within(offset, end.getOrDefault(one, 0L))));
+          findStarts(partitions, end);
+        });
+  }
+
+  private void findStarts(List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
     if (wish.start() instanceof StartingPoint.Since since) {
       at(partitions, since.timeMs(), found -> consumeFrom(partitions, found));
     } else if (wish.start() instanceof StartingPoint.BeforeEnd last) {
-      at(partitions, Admin.LATEST, end -> fromBefore(partitions, end, last.records()));
+      fromBefore(partitions, end, last.records());
     } else if (wish.start() instanceof StartingPoint.At at) {
       var offsets = new TreeMap<TopicPartition, Long>();
       partitions.forEach(one -> offsets.put(one, at.offset()));
@@ -163,16 +223,19 @@ final class Reading implements ConsumerListener {
 
   private void fromBefore(
       List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end, long records) {
-    at(
-        partitions,
-        Admin.EARLIEST,
-        first -> {
-          var offsets = new TreeMap<TopicPartition, Long>();
-          end.forEach(
-              (one, last) ->
-                  offsets.put(one, Math.max(first.getOrDefault(one, 0L), last - records)));
-          consumeFrom(partitions, offsets);
-        });
+    Reply<SortedMap<TopicPartition, LastRecords.Start>> counted =
+        Reply.of(
+            starts -> {
+              search = null;
+              var offsets = new TreeMap<TopicPartition, Long>();
+              starts.forEach((one, start) -> offsets.put(one, start.offset()));
+              starts.forEach((one, start) -> surplus.put(one, start.surplus()));
+              consumeFrom(partitions, offsets);
+            },
+            this::failed);
+    var last = new LastRecords(loop, settings, records, counted);
+    search = last;
+    at(partitions, Admin.EARLIEST, first -> last.find(first, end));
   }
 
   private void at(
@@ -188,40 +251,9 @@ final class Reading implements ConsumerListener {
   /// @param offsets where to begin; -1 for the end, nothing for what the settings say
   private void consumeFrom(
       List<TopicPartition> partitions, SortedMap<TopicPartition, Long> offsets) {
-    at(
-        partitions,
-        Admin.LATEST,
-        end -> {
-          ends.putAll(end);
-          if (wish.untilMs() == Admin.LATEST) {
-            consumeTo(partitions, offsets, end);
-          } else {
-            at(partitions, wish.untilMs(), later -> stopAt(partitions, offsets, later));
-          }
-        });
-  }
-
-  /// @param later where to stop; -1 for the end
-  private void stopAt(
-      List<TopicPartition> partitions,
-      SortedMap<TopicPartition, Long> offsets,
-      SortedMap<TopicPartition, Long> later) {
-    SortedMap<TopicPartition, Long> end = new TreeMap<>(ends);
-    later.forEach(
-        (one, offset) -> {
-          if (offset >= 0) {
-            ends.merge(one, offset, Math::min);
-          }
-        });
-    consumeTo(partitions, offsets, end);
-  }
-
-  private void consumeTo(
-      List<TopicPartition> partitions,
-      SortedMap<TopicPartition, Long> offsets,
-      SortedMap<TopicPartition, Long> end) {
     consumer.assign(partitions);
-    offsets.forEach((one, offset) -> consumer.seek(one, within(offset, end.getOrDefault(one, 0L))));
+    offsets.forEach(
+        (one, offset) -> consumer.seek(one, within(offset, highWatermarks.getOrDefault(one, 0L))));
     look();
   }
 
@@ -243,7 +275,9 @@ final class Reading implements ConsumerListener {
 
   @Override
   public void records(TopicPartition partition, List<Record> records) {
-    for (Record record : records) {
+    int passed = (int) Math.min(records.size(), surplus.getOrDefault(partition, 0L));
+    surplus.computeIfPresent(partition, (_, count) -> count - passed);
+    for (Record record : records.subList(passed, records.size())) {
       if (left == 0 || stopping || behindTheEnd(partition, record)) {
         break;
       }
@@ -281,7 +315,8 @@ final class Reading implements ConsumerListener {
     if (stopping) {
       return;
     }
-    boolean hopeless = outage.isHopeless(null, consumer.cluster(), admin.cluster());
+    Consumer active = search == null ? consumer : search.consumer();
+    boolean hopeless = outage.isHopeless(null, active.cluster(), admin.cluster());
     String trouble = outage.trouble();
     if (trouble != null && (hopeless || outage.lasted() > OUTAGE_NANOS_MAX && !wish.follow())) {
       fail(hopeless ? trouble : "no broker answers any more (" + trouble + ")");
@@ -294,6 +329,7 @@ final class Reading implements ConsumerListener {
     if (stopping) {
       return;
     }
+    printed.replaceAll(this::pastMarkers);
     if (!wish.follow() && (idle || atEnd())) {
       stop();
     } else {
@@ -302,6 +338,18 @@ final class Reading implements ConsumerListener {
         commitPrinted();
       }
       loop.loop().after(LOOK_MS, this::look);
+    }
+  }
+
+  /// Markers and aborted records count as printed, so that a group that has read all has no lag.
+  private long pastMarkers(TopicPartition partition, long offset) {
+    long end = wish.follow() ? Long.MAX_VALUE : ends.getOrDefault(partition, Long.MAX_VALUE);
+    return Math.max(offset, Math.min(end, consumer.position(partition)));
+  }
+
+  private void endSearch() {
+    if (search != null) {
+      search.close();
     }
   }
 
@@ -353,6 +401,7 @@ final class Reading implements ConsumerListener {
     }
     stopping = true;
     progress.close();
+    endSearch();
     admin.close();
     if (settings.groupId() == null || printed.isEmpty()) {
       consumer.close(() -> ended.complete(true));
@@ -368,6 +417,7 @@ final class Reading implements ConsumerListener {
   private void fail(String line) {
     stopping = true;
     progress.close();
+    endSearch();
     consumer.abandon();
     admin.close();
     ended.completeExceptionally(new ToolFailure(line));

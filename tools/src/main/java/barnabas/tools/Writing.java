@@ -6,6 +6,8 @@ import barnabas.client.Delivery;
 import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
+import barnabas.client.Reply;
+import barnabas.client.Transactions;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +23,13 @@ final class Writing {
   private final ToolLoop loop;
   private final Terminal terminal;
   private final Producer producer;
+  private final @Nullable Transactions transactions;
   private final Outage outage;
   private long taken;
   private long delivered;
   private long deliveredBefore;
   private long progressNanos;
+  private boolean committing;
   private boolean interrupted;
   private @Nullable String refusal;
 
@@ -38,7 +42,23 @@ final class Writing {
             promise ->
                 promise.complete(
                     new Producer(loop.loop(), loop.network(), loop.randomness(), settings)));
+    this.transactions = settings.transactional() == null ? null : producer.transactions();
     loop.loop().post(this::look);
+    if (transactions != null) {
+      begin(transactions);
+    }
+  }
+
+  private void begin(Transactions first) {
+    loop.<Transactions.Identity>await(
+        promise ->
+            first.begin(
+                Reply.of(
+                    promise::complete,
+                    (code, words) ->
+                        promise.completeExceptionally(
+                            new ToolFailure(
+                                refusal == null ? Administering.line(code, words) : refusal)))));
   }
 
   private void look() {
@@ -73,21 +93,45 @@ final class Writing {
   /// @throws ToolFailure that says how many, if that is not all of them or there was trouble
   long finish(@Nullable String trouble) {
     return loop.await(
-        promise ->
-            producer.close(
-                () -> {
-                  String why = refusal == null ? trouble : refusal;
-                  if (interrupted) {
-                    // The farewell tells, and the process ends with it.
-                    return;
-                  }
-                  if (why == null) {
-                    promise.complete(delivered);
-                  } else {
-                    promise.completeExceptionally(
-                        new ToolFailure("%s (%s)".formatted(why, acknowledged(delivered))));
-                  }
-                }));
+        promise -> {
+          Runnable close = () -> producer.close(() -> tell(trouble, promise));
+          if (transactions == null || trouble != null || refusal != null || interrupted) {
+            close.run();
+            return;
+          }
+          committing = true;
+          transactions.commit(
+              Reply.of(
+                  _ -> close.run(),
+                  (code, words) -> {
+                    committing = false;
+                    failed(code, words);
+                    close.run();
+                  }));
+        });
+  }
+
+  private void tell(@Nullable String trouble, CompletableFuture<Long> promise) {
+    String why = refusal == null ? trouble : refusal;
+    if (interrupted) {
+      // The farewell tells, and the process ends with it.
+      return;
+    }
+    if (why == null) {
+      promise.complete(delivered);
+    } else {
+      promise.completeExceptionally(new ToolFailure("%s (%s)".formatted(why, kept())));
+    }
+  }
+
+  /// What remains of a run that did not come to its end.
+  private String kept() {
+    if (transactions == null) {
+      return acknowledged(delivered);
+    }
+    return committing || transactions.inDoubt()
+        ? "the transaction may have committed"
+        : "nothing is committed";
   }
 
   /// On any other thread: takes no more records, waits a little for those under way, and says how
@@ -98,7 +142,11 @@ final class Writing {
         .post(
             () -> {
               interrupted = true;
-              producer.flush(() -> told.complete(soFar()));
+              if (transactions == null) {
+                producer.flush(() -> told.complete(soFar()));
+              } else {
+                producer.close(() -> told.complete(soFar()));
+              }
               loop.loop().after(FAREWELL_MS, () -> told.complete(soFar()));
             });
     // Longer only if the loop itself hangs.
@@ -112,9 +160,9 @@ final class Writing {
   }
 
   private String soFar() {
-    long open = taken - delivered;
+    long open = transactions == null ? taken - delivered : 0;
     return "interrupted; "
-        + acknowledged(delivered)
+        + kept()
         + (open == 0 ? "" : ", %d sent without an answer".formatted(open));
   }
 

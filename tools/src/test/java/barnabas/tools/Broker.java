@@ -12,12 +12,22 @@ final class Broker implements AutoCloseable {
   private final Server server;
 
   Broker(Path folder) throws StartRefused {
+    this(folder, Map.of());
+  }
+
+  Broker(Path folder, Map<String, String> settings) throws StartRefused {
     var keys =
         new TreeMap<>(
             Map.of(
-                "listeners", "PLAINTEXT://127.0.0.1:0",
-                "log.dirs", folder.toString(),
-                "num.partitions", "2"));
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0",
+                "log.dirs",
+                folder.toString(),
+                "transaction.state.log.num.partitions",
+                "1",
+                "num.partitions",
+                "2"));
+    keys.putAll(settings);
     server = Server.start(keys, reason -> {});
     address = server.listeners().getFirst().replaceFirst(".*//", "");
   }

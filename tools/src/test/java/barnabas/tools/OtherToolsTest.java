@@ -16,7 +16,7 @@ class OtherToolsTest {
           """
           consume --topic t --from-beginning --max-messages 5 | consume t --count=5
           consume --topic=t --offset=7 --partition 1          | consume t --from=7 --partition 1
-          consume --topic t --isolation-level read_committed  | consume t --property=isolation.level=read_committed
+          txn describe --transactional-id x                   | transactions describe x
           consume -t t -o beginning -e -c 3 -J                | consume t --from=beginning --count=3 --json
           consume t -f %k:%s                                  | consume t --format=%k:%s
           topic consume t --num 3                             | consume t --count=3

@@ -2,6 +2,7 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.application.Cluster;
 import barnabas.host.Server;
 import barnabas.host.StartRefused;
 import java.io.IOException;
@@ -50,10 +51,16 @@ class SurfaceTest {
   static void start() throws StartRefused {
     Map<String, String> keys =
         Map.of(
-            "listeners", "PLAINTEXT://127.0.0.1:0",
-            "metrics.listener", "127.0.0.1:0",
-            "log.dirs", folder.resolve("data").toString(),
-            "offsets.topic.num.partitions", "1");
+            "listeners",
+            "PLAINTEXT://127.0.0.1:0",
+            "metrics.listener",
+            "127.0.0.1:0",
+            "log.dirs",
+            folder.resolve("data").toString(),
+            "transaction.state.log.num.partitions",
+            "1",
+            "offsets.topic.num.partitions",
+            "1");
     server = Server.start(new TreeMap<>(keys), reason -> {});
     address = server.listeners().getFirst().replaceFirst(".*//", "");
     run("topics create flights --partitions 2 --config cleanup.policy=compact,delete");
@@ -108,6 +115,13 @@ class SurfaceTest {
     }
     try (var _ = new GroupsCommandTest.Member(address, "busy", "consumer")) {
       found.addAll(fields("groups describe", run("groups describe busy --json").out()));
+    }
+    try (var cluster = Cluster.at(address);
+        var _ = TransactionsCommandTest.open(cluster, "open", "flights", "v")) {
+      for (String command : List.of("list", "describe open", "abort open --dry-run")) {
+        String json = run("transactions " + command + " --json").out();
+        found.addAll(fields("transactions " + command.replaceAll(" .*", ""), json));
+      }
     }
 
     holds("json.txt", found);

@@ -18,7 +18,7 @@ class ImageScriptsTest {
       root=$1 server=$2
       printf '#!/bin/sh\\nexec "%s/barnabas" "$@"\\n' "$root" >barnabas
       chmod +x barnabas
-      for name in topics console-producer console-consumer consumer-groups configs cluster; do
+      for name in topics console-producer console-consumer consumer-groups configs cluster transactions; do
         cp "$root/packaging/image/kafka" kafka-$name.sh
       done
       PATH=$PWD:$PATH
@@ -46,6 +46,7 @@ class ImageScriptsTest {
         --add-config 'cleanup.policy=[compact,delete], retention.ms=-1' --delete-config segment.ms
       kafka-configs.sh --bootstrap-server $server --alter --entity-type brokers --entity-default \\
         --add-config log.retention.ms=900000
+      kafka-transactions.sh --bootstrap-server $server find-hanging --broker-id 1
       """;
 
   @TempDir Path folder;
@@ -86,7 +87,8 @@ class ImageScriptsTest {
             "cleanup.policy is compact,delete",
             "retention.ms is -1",
             "segment.ms is the default again",
-            "log.retention.ms is 900000");
+            "log.retention.ms is 900000",
+            "no transaction hangs");
     assertThat(ended.code()).isZero();
   }
 }
