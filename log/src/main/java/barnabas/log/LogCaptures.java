@@ -127,7 +127,7 @@ public final class LogCaptures {
       if (stored) {
         pending.table.stored(pending.blocks);
         checkpointed = pending.capture.entry();
-        state.producers().ended().storedBefore(checkpointed.point().offset());
+        state.producers().ended().stored(pending.capture.aborted());
         LOG.debug("log {}: checkpointed up to {}", state.id(), checkpointed.point().offset());
         if (!pending.capture.epochs().isEmpty()) {
           storedEpochs = pending.capture.epochs();

@@ -185,7 +185,7 @@ public final class Partition {
       case Role.Leading(Leader leader) ->
           leader.transactions().enter(producerId, epoch, verifier, then);
       case Role.NotLeading other ->
-          other.defer(() -> inTransaction(producerId, epoch, verifier, then), then::accept);
+          other.defer(() -> inTransaction(producerId, epoch, verifier, then), then);
     }
   }
 

@@ -18,7 +18,7 @@ sealed interface Role {
     Refusal refusal();
 
     /// Keeps a call for the time when it leads, if that comes soon; else refuses it.
-    default void defer(Waiting call, Consumer<Refusal> refused) {
+    default void defer(Waiting call, Consumer<? super Refusal> refused) {
       refused.accept(refusal());
     }
   }
@@ -41,7 +41,7 @@ sealed interface Role {
 
     /// Once one was refused all that follow are, or batches would overtake each other.
     @Override
-    public void defer(Waiting call, Consumer<Refusal> refused) {
+    public void defer(Waiting call, Consumer<? super Refusal> refused) {
       overflowed |= waiting.size() >= WAITING_MAX;
       if (overflowed) {
         refused.accept(CROWDED);

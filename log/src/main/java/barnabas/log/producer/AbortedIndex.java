@@ -135,14 +135,15 @@ public final class AbortedIndex {
     return new AbortedIndex(floor, more, EMPTY.newest);
   }
 
-  /// The same once the pages that end before an offset have their files.
-  AbortedIndex storedBefore(long offset) {
-    if (unstoredPages() == 0) {
+  /// The same once the pages of an earlier index have their files.
+  AbortedIndex stored(AbortedIndex written) {
+    if (written.unstoredPages() == 0) {
       return this;
     }
+    long last = written.pages.getLast().lastOffset();
     return new AbortedIndex(
         floor,
-        pages.stream().map(page -> page.lastOffset() < offset ? page.stored() : page).toList(),
+        pages.stream().map(page -> page.lastOffset() <= last ? page.stored() : page).toList(),
         newest);
   }
 

@@ -43,9 +43,9 @@ public final class EndedTransactions {
     aborted = aborted.withPageClosed();
   }
 
-  /// Gives back the memory of the pages that end before an offset: they have their files.
-  public void storedBefore(long offset) {
-    aborted = aborted.storedBefore(offset);
+  /// Gives back the memory of the pages that [AbortedIndex#store] has written.
+  public void stored(AbortedIndex written) {
+    aborted = aborted.stored(written);
   }
 
   void abort(AbortedTransaction transaction) {

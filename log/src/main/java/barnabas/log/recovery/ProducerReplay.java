@@ -75,7 +75,7 @@ final class ProducerReplay {
     if (hasRoom && aborted.unstoredPages() > 0) {
       hasRoom = aborted.store(folder, log);
       if (hasRoom) {
-        states.ended().storedBefore(nextOffset);
+        states.ended().stored(aborted);
       }
     }
   }

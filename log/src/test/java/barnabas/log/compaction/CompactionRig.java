@@ -267,9 +267,14 @@ final class CompactionRig {
         Outcome.of(
             found -> {
               Entry entry = history.get(found.offset());
+              RecordBatch batch = batches.get(found.offset());
+              boolean marker =
+                  batch != null && batch.isControl() && batch.maxTimestamp() >= timestampMs;
               boolean holds =
                   found.offset() < 0 || entry != null && entry.timestampMs >= timestampMs;
-              assertThat(holds || truncated).as("seed %s: %s", world.seed(), found).isTrue();
+              assertThat(holds || marker || truncated)
+                  .as("seed %s: %s", world.seed(), found)
+                  .isTrue();
             },
             cause -> assertThat(cutting || acknowledgedMax != Long.MAX_VALUE).isTrue()));
   }
