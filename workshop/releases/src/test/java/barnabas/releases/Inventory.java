@@ -48,6 +48,7 @@ final class Inventory {
     Map<String, Object> reading = new HashMap<>(settings);
     reading.put("enable.auto.commit", false);
     reading.put("auto.offset.reset", "none");
+    reading.put("isolation.level", "read_committed");
     // A fetch ahead of a partition's end would hold up the next partition's.
     reading.put("fetch.max.wait.ms", 1);
     try (Admin admin = Admin.create(settings);

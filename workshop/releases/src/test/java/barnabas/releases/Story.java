@@ -79,6 +79,14 @@ final class Story {
       commit("classic", 7);
       commit("consumer", 11);
       commit("forgotten", 3);
+      if (admin
+          .describeFeatures()
+          .featureMetadata()
+          .get()
+          .finalizedFeatures()
+          .containsKey("transaction.version")) {
+        transact();
+      }
       fillMetadata(admin);
     }
   }
@@ -149,6 +157,27 @@ final class Story {
         producer
             .send(new ProducerRecord<>("compacted", key % 2, time, bytes("k" + key), value))
             .get();
+      }
+    }
+  }
+
+  /// Commits every other one of some transactions, and aborts the rest.
+  private void transact() {
+    Map<String, Object> writing = new HashMap<>(settings);
+    writing.put("transactional.id", "bookkeeper");
+    try (var producer =
+        new KafkaProducer<>(writing, new ByteArraySerializer(), new ByteArraySerializer())) {
+      producer.initTransactions();
+      for (int number = 0; number < 5; number++) {
+        producer.beginTransaction();
+        producer.send(
+            new ProducerRecord<>("trimmed", 0, BEGUN_MS, null, bytes("transaction " + number)));
+        producer.flush();
+        if (number % 2 == 0) {
+          producer.commitTransaction();
+        } else {
+          producer.abortTransaction();
+        }
       }
     }
   }
