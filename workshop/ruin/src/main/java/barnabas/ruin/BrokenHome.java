@@ -30,6 +30,9 @@ final class BrokenHome {
       throws IOException, InterruptedException {
     Path dist = Files.createDirectories(folder.resolve(DIST));
     Files.copy(home.resolve("barnabas"), folder.resolve("barnabas"));
+    Files.copy(
+        home.resolve("packaging/launch.sh"),
+        Files.createDirectories(folder.resolve("packaging")).resolve("launch.sh"));
     Command.run("cp", "-r", home.resolve(DIST) + "/.", "" + dist);
     Files.deleteIfExists(dist.resolve("broker.aot"));
     Map<String, byte[]> broken = new LinkedHashMap<>();
