@@ -41,6 +41,8 @@ interface Row {
         new PerformanceRow("producer-perf-test, six partitions, lz4", 6, "lz4"),
         new PerformanceRow("producer-perf-test, 1,000 partitions", 1_000, "none"),
         new ClientsRow("ten groups, 5,000 records/s of 1 KiB", 5_000, 10),
+        new TransactionRow("transactions of ten records, one producer", 1),
+        new TransactionRow("transactions of ten records, twenty producers", 20),
         new CompactionRow(),
         new IdleRow(),
         new StopRow());
