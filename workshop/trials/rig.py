@@ -48,6 +48,7 @@ def apache(settings, port):
     settings.update({"process.roles": "broker,controller", "node.id": "1", "controller.listener.names": "CONTROLLER",
                      "listeners": f"{settings['listeners']},CONTROLLER://127.0.0.1:{port + 1}",
                      "controller.quorum.voters": f"1@127.0.0.1:{port + 1}", "offsets.topic.replication.factor": "1",
+                     "transaction.state.log.replication.factor": "1", "transaction.state.log.min.isr": "1",
                      "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
                      "advertised.listeners": f"PLAINTEXT://127.0.0.1:{port}"})
     properties = pathlib.Path(f"{data}.properties")
