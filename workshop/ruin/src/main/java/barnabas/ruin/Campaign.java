@@ -1,5 +1,6 @@
 package barnabas.ruin;
 
+import barnabas.sim.Checkers;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +60,13 @@ final class Campaign {
     KILLS,
     FULL,
     POWER,
-    DAMAGE
+    DAMAGE,
+    TRANSACTIONS,
+    TRANSACTIONS_POWER;
+
+    boolean isTransactional() {
+      return this == TRANSACTIONS || this == TRANSACTIONS_POWER;
+    }
   }
 
   Campaign(Plan plan, PrintStream out) throws IOException, InterruptedException {
@@ -73,11 +80,13 @@ final class Campaign {
     if (!mounts) {
       out.println("mounting is not permitted here: no full disks and no power cuts");
     }
-    try (InputStream script = Campaign.class.getResourceAsStream(ClientProcess.SCRIPT)) {
-      Files.copy(
-          Objects.requireNonNull(script),
-          plan.folder().resolve(ClientProcess.SCRIPT),
-          StandardCopyOption.REPLACE_EXISTING);
+    for (String name : List.of(ClientProcess.SCRIPT, ClientProcess.TRANSACTIONS_SCRIPT)) {
+      try (InputStream script = Campaign.class.getResourceAsStream(name)) {
+        Files.copy(
+            Objects.requireNonNull(script),
+            plan.folder().resolve(name),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
     }
   }
 
@@ -90,7 +99,7 @@ final class Campaign {
     long end = System.nanoTime() + plan.seconds() * 1_000_000_000;
     do {
       SplittableRandom fate = chance.split();
-      Kind kind = kind(fate.nextInt(10));
+      Kind kind = kind(fate.nextInt(14));
       number++;
       schedule.println("story " + number + ": " + kind);
       try (Ground ground = ground(kind)) {
@@ -108,6 +117,9 @@ final class Campaign {
     if (!plan.only().isEmpty()) {
       return Kind.valueOf(plan.only());
     }
+    if (draw >= 10) {
+      return mounts && draw >= 12 ? Kind.TRANSACTIONS_POWER : Kind.TRANSACTIONS;
+    }
     if (draw < 5 || (!mounts && draw < 9)) {
       return Kind.KILLS;
     }
@@ -116,10 +128,10 @@ final class Campaign {
 
   private Ground ground(Kind kind) throws IOException, InterruptedException {
     return switch (kind) {
-      case KILLS -> new Ground.Folder(plan.folder().resolve("data"));
+      case KILLS, TRANSACTIONS -> new Ground.Folder(plan.folder().resolve("data"));
       case DAMAGE -> new Ground.Folder(plan.folder().resolve("data-" + number));
       case FULL -> Ground.SmallDisk.mount(plan.folder(), SMALL_MEBIBYTES);
-      case POWER -> Ground.PoweredDisk.make(plan.folder(), POWERED_MEBIBYTES);
+      case POWER, TRANSACTIONS_POWER -> Ground.PoweredDisk.make(plan.folder(), POWERED_MEBIBYTES);
     };
   }
 
@@ -130,6 +142,9 @@ final class Campaign {
         "offsets.topic.num.partitions=" + (1 + chance.nextInt(4)),
         "offsets.topic.segment.bytes=1048576",
         "log.cleaner.backoff.ms=" + (200 + chance.nextInt(2_000)),
+        "transaction.state.log.num.partitions=" + (1 + chance.nextInt(4)),
+        "transaction.state.log.segment.bytes=1048576",
+        "group.min.session.timeout.ms=" + TransactionalPlayer.TIMEOUT_MS,
         "group.initial.rebalance.delay.ms=100",
         "log.segment.delete.delay.ms=1000");
   }
@@ -140,9 +155,11 @@ final class Campaign {
     int port = freePort();
     int brokerPort = freePort();
     String bootstrap = "127.0.0.1:" + port;
-    List<String> overrides = kind == Kind.KILLS ? lasting : overrides(fate.split());
+    List<String> overrides =
+        kind == Kind.KILLS || kind == Kind.TRANSACTIONS ? lasting : overrides(fate.split());
     Path printed = plan.folder().resolve("broker.log");
-    try (Witness witness = new Witness(plan.folder().resolve("events.log"), schedule, figures);
+    TransactionEnds ends = new TransactionEnds(figures);
+    try (Witness witness = witness(kind, ends);
         BrokerProcess broker =
             new BrokerProcess(plan.home(), ground.data(), brokerPort, port, overrides, printed);
         Wiretap wiretap = new Wiretap(witness, port, brokerPort);
@@ -155,9 +172,15 @@ final class Campaign {
               witness,
               figures,
               bootstrap,
-              Cast.topics(prefix, fate),
+              kind.isTransactional()
+                  ? TransactionStory.topics(prefix, fate)
+                  : Cast.topics(prefix, fate),
               plan.folder(),
               plan.pauseMs());
+      if (kind.isTransactional()) {
+        Story story = new TransactionStory(stage, killer, calamities, look, ends, fate.split());
+        return outcome(kind, witness, killer, story);
+      }
       Cast cast = new Cast(stage, look, prefix, fate.split());
       Story story =
           kind == Kind.DAMAGE
@@ -175,6 +198,16 @@ final class Campaign {
     }
   }
 
+  /// The simulator's checkers must know of each record before it is sent, which clients that make
+  /// their own records in other processes can't give them.
+  private Witness witness(Kind kind, TransactionEnds ends) throws IOException {
+    return new Witness(
+        plan.folder().resolve("events.log"),
+        schedule,
+        figures,
+        topics -> kind.isTransactional() ? List.of(ends) : Checkers.all(topics));
+  }
+
   private @Nullable Violation outcome(Kind kind, Witness witness, Killer killer, Story played)
       throws IOException, InterruptedException {
     long kills = figures.counted(Killer.KILLS);
@@ -186,18 +219,22 @@ final class Campaign {
     }
     Violation violation = witness.violation();
     if (violation == null) {
-      count(kind, witness, figures.counted(Killer.KILLS) - kills);
+      count(kind, played, witness, figures.counted(Killer.KILLS) - kills);
       return null;
     }
-    played.cast().abandon();
     witness.lastEvents().forEach(out::println);
     out.println("FAILED in story " + number + " (" + kind + "): " + violation.getMessage());
     out.println("kept: " + plan.folder());
+    played.abandon();
     return violation;
   }
 
-  private void count(Kind kind, Witness witness, long kills) {
+  private void count(Kind kind, Story played, Witness witness, long kills) {
     figures.count("stories: " + kind);
+    if (played instanceof TransactionStory story) {
+      out.printf("story %d, %s: %d kills; %s: holds%n", number, kind, kills, story.summary());
+      return;
+    }
     figures.count("records given to producers", witness.recordsSent());
     figures.count("records acknowledged", witness.recordsAcknowledged());
     figures.count("batches acknowledged", witness.batchesAcknowledged());

@@ -124,31 +124,17 @@ final class Cast {
     end(writers);
     List<String> names = stage.topics().stream().map(Stage.Topic::name).toList();
     SortedMap<TopicPartition, Long> ends = look.ends(names);
-    await("readers have read all", () -> readers.stream().allMatch(reader -> reader.done(ends)));
+    stage.await(
+        "readers have read all", () -> readers.stream().allMatch(reader -> reader.done(ends)));
     for (Map.Entry<String, List<String>> group : groups.entrySet()) {
       SortedMap<TopicPartition, Long> wanted = new TreeMap<>(ends);
       wanted.entrySet().removeIf(e -> !group.getValue().contains(e.getKey().topic()));
       wanted.values().removeIf(end -> end == 0);
-      await(group.getKey() + " has read all", () -> look.committed(group.getKey()).equals(wanted));
+      stage.await(
+          group.getKey() + " has read all", () -> look.committed(group.getKey()).equals(wanted));
     }
     end(readers);
     groups.forEach(stage.witness()::caughtUp);
-  }
-
-  /// What may turn true while one waits.
-  private interface Condition {
-    boolean holds() throws InterruptedException;
-  }
-
-  private void await(String what, Condition condition) throws InterruptedException {
-    long deadline = System.nanoTime() + DRAIN_TIMEOUT_MS * 1_000_000;
-    stage.witness().say("RUIN  waits until " + what);
-    while (stage.witness().violation() == null && !condition.holds()) {
-      if (System.nanoTime() > deadline) {
-        throw new Violation("a healed broker serves", "not in two minutes: " + what);
-      }
-      Pause.ms(200);
-    }
   }
 
   private void end(List<Player> players) throws InterruptedException {

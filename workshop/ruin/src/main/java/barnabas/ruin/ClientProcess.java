@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A client of librdkafka in a process of its own, spoken with in lines. Owned by its player.
+/// A client in a process of its own, spoken with in lines. Owned by its player.
 final class ClientProcess implements AutoCloseable {
   static final String PYTHON = "/usr/bin/python3";
   static final String SCRIPT = "librdkafka.py";
+  static final String TRANSACTIONS_SCRIPT = "transactions.py";
 
   private final Process process;
   private final BufferedWriter input;
   private final Thread listener;
 
-  /// @param script what it runs
+  /// @param program see [#python] and [#java]
   /// @param topics what it is about
   /// @param heard takes each line that it prints, cut at its blanks, on a thread of its own
   ClientProcess(
-      Path script,
+      List<String> program,
       String role,
       String name,
       Map<String, String> settings,
@@ -31,7 +32,8 @@ final class ClientProcess implements AutoCloseable {
       Path errors,
       Consumer<String[]> heard)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(PYTHON, script.toString(), role, name));
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of(role, name));
     settings.forEach((key, value) -> command.add(key + "=" + value));
     command.add("--");
     command.addAll(topics);
@@ -42,6 +44,24 @@ final class ClientProcess implements AutoCloseable {
     this.input = process.outputWriter();
     BufferedReader output = process.inputReader();
     this.listener = Thread.ofPlatform().daemon().name(name).start(() -> listen(output, heard));
+  }
+
+  static List<String> python(Path script) {
+    return List.of(PYTHON, script.toString());
+  }
+
+  static List<String> java(Class<?> main) {
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx128m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:-UsePerfData",
+        "--enable-native-access=ALL-UNNAMED",
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
+        "-cp",
+        System.getProperty("java.class.path"),
+        main.getName());
   }
 
   private static void listen(BufferedReader output, Consumer<String[]> heard) {
@@ -70,6 +90,13 @@ final class ClientProcess implements AutoCloseable {
       input.flush();
     } catch (IOException gone) {
       // Its end is seen by who listens to it.
+    }
+  }
+
+  /// @param name such as STOP; a process that has ended gets none
+  void signal(String name) throws IOException, InterruptedException {
+    if (process.isAlive()) {
+      new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
     }
   }
 

@@ -52,6 +52,11 @@ record DamageStory(
     Command.run("rm", "-rf", "" + backup);
   }
 
+  @Override
+  public void abandon() {
+    cast.abandon();
+  }
+
   private void restore() throws IOException, InterruptedException {
     Command.run("rm", "-rf", "" + data);
     Command.run("cp", "-a", "" + backup, "" + data);

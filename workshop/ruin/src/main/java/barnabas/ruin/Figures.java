@@ -20,6 +20,11 @@ final class Figures {
     counts.merge(what, times, Long::sum);
   }
 
+  /// Adds the counts of others, which no longer change.
+  synchronized void countAll(Figures others) {
+    others.counts.forEach(this::count);
+  }
+
   synchronized long counted(String what) {
     return counts.getOrDefault(what, 0L);
   }

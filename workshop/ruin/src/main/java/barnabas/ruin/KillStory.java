@@ -27,6 +27,11 @@ record KillStory(
     }
   }
 
+  @Override
+  public void abandon() {
+    cast.abandon();
+  }
+
   private void lastLook() throws IOException, InterruptedException {
     stage.witness().say("RUIN  the last look");
     Inventory before = look.take(cast.groups());

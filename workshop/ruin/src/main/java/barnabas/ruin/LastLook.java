@@ -207,7 +207,7 @@ final class LastLook implements AutoCloseable {
     return admin;
   }
 
-  private static <T> T got(KafkaFuture<T> future) throws InterruptedException {
+  static <T> T got(KafkaFuture<T> future) throws InterruptedException {
     try {
       return future.get();
     } catch (ExecutionException e) {

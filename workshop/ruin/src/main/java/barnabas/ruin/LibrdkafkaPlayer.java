@@ -77,7 +77,7 @@ final class LibrdkafkaPlayer extends Life {
   private ClientProcess process(String session) throws IOException {
     Map<Long, Place> own = open;
     return new ClientProcess(
-        stage.folder().resolve(ClientProcess.SCRIPT),
+        ClientProcess.python(stage.folder().resolve(ClientProcess.SCRIPT)),
         switch (role) {
           case Writer _ -> "writer";
           case Reader _ -> "reader";

@@ -45,6 +45,10 @@ abstract class Life implements Player {
     return stopping || (!settling && System.nanoTime() > untilNanos);
   }
 
+  final boolean isSettling() {
+    return settling;
+  }
+
   final boolean isStopping() {
     return stopping;
   }

@@ -1,5 +1,6 @@
 package barnabas.ruin;
 
+import barnabas.sim.check.Violation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,6 +19,7 @@ record Stage(
     List<Topic> topics,
     Path folder,
     int pauseMs) {
+  private static final long AWAIT_TIMEOUT_MS = 120_000;
 
   /// A topic that players write and read.
   ///
@@ -37,6 +39,22 @@ record Stage(
       return 70_000 + chance.nextInt(200_000);
     }
     return draw < 100 ? 1_000 + chance.nextInt(9_000) : 8 + chance.nextInt(400);
+  }
+
+  /// What may turn true while one waits.
+  interface Condition {
+    boolean holds() throws InterruptedException;
+  }
+
+  void await(String what, Condition condition) throws InterruptedException {
+    long deadline = System.nanoTime() + AWAIT_TIMEOUT_MS * 1_000_000;
+    witness.say("RUIN  waits until " + what);
+    while (witness.violation() == null && !condition.holds()) {
+      if (System.nanoTime() > deadline) {
+        throw new Violation("a healed broker serves", "not in two minutes: " + what);
+      }
+      Pause.ms(200);
+    }
   }
 
   void rest(SplittableRandom chance) {

@@ -33,6 +33,7 @@ final class TappedConnection {
           ApiKey.FETCH,
           ApiKey.METADATA,
           ApiKey.INIT_PRODUCER_ID,
+          ApiKey.END_TXN,
           ApiKey.JOIN_GROUP,
           ApiKey.SYNC_GROUP,
           ApiKey.HEARTBEAT,

@@ -1,7 +1,6 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.Checkers;
 import barnabas.sim.History;
 import barnabas.sim.check.Change;
 import barnabas.sim.check.Checker;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +43,12 @@ final class Witness implements AutoCloseable {
 
   /// @param events the file that takes every event, in words
   /// @param schedule takes what befalls the broker
-  Witness(Path events, PrintStream schedule, Figures figures) throws IOException {
+  /// @param chosen gives the checkers
+  Witness(
+      Path events, PrintStream schedule, Figures figures, Function<Topics, List<Checker>> chosen)
+      throws IOException {
     this.raised = new RaisedEpochs(topics, figures);
-    this.checkers = new ArrayList<>(Checkers.all(topics));
+    this.checkers = new ArrayList<>(chosen.apply(topics));
     checkers.addFirst(raised);
     this.history = new History(topics, checkers);
     this.events = Files.newBufferedWriter(events);

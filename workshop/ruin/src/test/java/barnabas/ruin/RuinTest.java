@@ -6,27 +6,42 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Proves on the real process, in a short story, what `./check ruin` proves in long ones.
+/// Proves on the real process, in short stories, what `./check ruin` proves in long ones.
 class RuinTest {
   private static final Path HOME = Path.of(System.getProperty("barnabas.home", "../.."));
   private static final Path TARGET = Path.of(System.getProperty("ruin.target", "target"));
 
-  /// Some ten as a rule, but a busy machine may take most of the time for one start.
+  /// Several as a rule, but a busy machine may take most of the time for one start.
   private static final int KILLS_MIN = 1;
 
   @Test
   void aBrokerThatIsKilledAgainAndAgainKeepsItsPromisesToStockClients() throws Exception {
+    Figures figures = holds("KILLS", 20);
+
+    assertThat(figures.counted(Killer.KILLS)).isGreaterThanOrEqualTo(KILLS_MIN);
+  }
+
+  @Test
+  void transactionsOfBothProtocolsHoldWhileBrokerAndClientsAreKilled() throws Exception {
+    Figures figures = holds("TRANSACTIONS", 5);
+
+    assertThat(figures.counted(Killer.KILLS)).isGreaterThanOrEqualTo(KILLS_MIN);
+    assertThat(figures.counted(TransactionEnds.VERSION_2)).isPositive();
+    assertThat(figures.counted(TransactionEnds.OLDER)).isPositive();
+  }
+
+  private static Figures holds(String kind, int seconds) throws Exception {
     Files.createDirectories(TARGET);
     Path folder = Files.createTempDirectory(TARGET.toAbsolutePath(), "ruin");
     var plan =
-        new Campaign.Plan(HOME, folder, Long.getLong("ruin.seed", 3), "KILLS", 1, 30, 1_500, 60);
+        new Campaign.Plan(HOME, folder, Long.getLong("ruin.seed", 3), kind, 1, seconds, 1_500, 60);
     var campaign = new Campaign(plan, System.out);
 
     var violation = campaign.play();
 
     campaign.figures().lines().forEach(System.out::println);
     assertThat(violation).as("what is left lies in %s", folder).isNull();
-    assertThat(campaign.figures().counted(Killer.KILLS)).isGreaterThanOrEqualTo(KILLS_MIN);
     campaign.clean();
+    return campaign.figures();
   }
 }
