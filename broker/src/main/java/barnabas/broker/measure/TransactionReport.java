@@ -20,7 +20,7 @@ public record TransactionReport(
     TransactionSurvey coordinated, List<BlockingTransaction> blocking, long oldestMs) {
   /// That of a node without transactions.
   public static final TransactionReport NONE =
-      new TransactionReport(TransactionSurvey.sum(List.of()), List.of(), 0);
+      new TransactionReport(new TransactionSurvey(0, 0, 0, 0, List.of()), List.of(), 0);
 
   /// Half of the clients' default timeout.
   private static final long BLOCKING_MS = 30_000;

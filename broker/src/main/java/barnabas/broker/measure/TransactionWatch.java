@@ -6,6 +6,7 @@ import barnabas.broker.Shard;
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
 import barnabas.coordinator.transaction.TransactionSurvey;
+import barnabas.metadata.TopicNames;
 import barnabas.replica.OpenTransaction;
 import barnabas.replica.Partition;
 import java.util.ArrayList;
@@ -32,6 +33,10 @@ public final class TransactionWatch {
   /// Looks now. Coordinators are asked before partitions: the other way round, a transaction that
   /// ends in between would seem to hang.
   public void look(Consumer<TransactionReport> report) {
+    if (asking.image().topic(TopicNames.TRANSACTION_STATE) == null) {
+      report.accept(TransactionReport.NONE);
+      return;
+    }
     askAll(
         shard -> coordinators.get(shard.number()).surveyTransactions(),
         surveys -> askPartitions(TransactionSurvey.sum(surveys), report));
