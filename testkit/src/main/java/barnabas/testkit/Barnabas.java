@@ -95,9 +95,9 @@ public final class Barnabas implements AutoCloseable {
     create(List.of(wanted(name, partitions, configs)));
   }
 
-  /// Takes everything back to how it was when the broker had started: topics, groups and faults are
-  /// gone but for the topics that it was built with, which are empty. Connections stay, the clock
-  /// stays, and what was set on the broker itself stays.
+  /// Takes everything back to how it was when the broker had started: topics, groups, transactions
+  /// and faults are gone but for the topics that it was built with, which are empty. Connections
+  /// stay, the clock stays, and what was set on the broker itself stays.
   ///
   /// Clients of the test before are best closed by then: a consumer that goes on joins its group
   /// anew.
@@ -124,8 +124,8 @@ public final class Barnabas implements AutoCloseable {
   }
 
   /// Lets time pass for the broker, as if all clients were silent meanwhile: sessions of members
-  /// end that sent no heartbeat, records fall due for retention, delayed requests go on. When it
-  /// returns, what was due has been begun; in memory it is done.
+  /// end that sent no heartbeat, transactions time out, records fall due for retention, delayed
+  /// requests go on. When it returns, what was due has been begun; in memory it is done.
   ///
   /// The clients' own clocks know nothing of it: a record that a producer stamps afterwards is as
   /// old as the clock was turned.
@@ -155,7 +155,17 @@ public final class Barnabas implements AutoCloseable {
   /// broker.on(ApiKey.PRODUCE).nth(3).disconnect();
   /// ```
   public FaultPlan on(ApiKey api) {
-    return new FaultPlan(faults, api);
+    return new FaultPlan(faults, api, false);
+  }
+
+  /// Plans a fault of the requests that commit a transaction. Those that abort one pass, so that
+  /// the application can recover.
+  ///
+  /// ```java
+  /// broker.onCommit().answer(ErrorCode.TRANSACTION_ABORTABLE);
+  /// ```
+  public FaultPlan onCommit() {
+    return new FaultPlan(faults, ApiKey.END_TXN, true);
   }
 
   /// Stops the broker. Its data is gone, unless it lies in a folder that was given. Closing it

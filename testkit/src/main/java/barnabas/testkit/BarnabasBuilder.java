@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - `group.initial.rebalance.delay.ms` is 0: the first member of a group need not wait for others.
 /// - `offsets.topic.num.partitions` is 1: one coordinator serves all groups.
+/// - `transaction.state.log.num.partitions` is 1, so that the first transaction is quick.
 /// - `connections.max.idle.ms` is ten years, so that a test can turn the clock and keep its
 ///   connections.
 public final class BarnabasBuilder {
@@ -35,6 +36,7 @@ public final class BarnabasBuilder {
   BarnabasBuilder() {
     keys.put("group.initial.rebalance.delay.ms", "0");
     keys.put("offsets.topic.num.partitions", "1");
+    keys.put("transaction.state.log.num.partitions", "1");
     keys.put("connections.max.idle.ms", Long.toString(TEN_YEARS_MS));
     port(0);
   }
@@ -99,7 +101,7 @@ public final class BarnabasBuilder {
     SortedMap<String, String> given = new TreeMap<>(keys);
     given.put("log.dirs", where == null ? "memory" : where.toString());
     TestClock clock = new TestClock();
-    Faults faults = new Faults();
+    Faults faults = new Faults(clock);
     Runnable afterwards = where != null && temporary ? () -> delete(where) : () -> {};
     Embedded embedded;
     try {

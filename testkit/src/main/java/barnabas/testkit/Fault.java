@@ -2,7 +2,10 @@ package barnabas.testkit;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.ApiKey;
+import barnabas.wire.EndTxnRequest;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Reader;
 import org.jspecify.annotations.Nullable;
 
 /// Something that goes wrong with some requests, until it is [removed][#remove] or the broker is
@@ -16,12 +19,24 @@ public final class Fault {
 
   /// The requests that are meant.
   ///
+  /// @param commits only requests of EndTxn that commit
   /// @param clientId whose, or null for anybody's
   /// @param first the first of them that it happens to, counted from 1
   /// @param times how many after that, itself included
-  record Which(ApiKey api, @Nullable String clientId, long first, long times) {
+  record Which(ApiKey api, boolean commits, @Nullable String clientId, long first, long times) {
     boolean means(RequestContext request) {
-      return request.key() == api && (clientId == null || clientId.equals(request.clientId()));
+      return request.key() == api
+          && (clientId == null || clientId.equals(request.clientId()))
+          && (!commits || isCommit(request));
+    }
+
+    private static boolean isCommit(RequestContext request) {
+      Reader body = request.bodyAgain();
+      try {
+        return body != null && EndTxnRequest.read(body, request.version()).committed();
+      } catch (MalformedMessageException leftToItsHandler) {
+        return false;
+      }
     }
 
     boolean has(long number) {
@@ -34,6 +49,9 @@ public final class Fault {
 
   /// It is handled so much later, by the broker's clock.
   record Delay(long ms) implements Deed {}
+
+  /// The broker's clock is turned by so much, and it is handled behind what fell due.
+  record Advance(long nanos) implements Deed {}
 
   /// It is answered with an error, and not handled.
   record Answer(ErrorCode error) implements Deed {}

@@ -15,6 +15,11 @@ final class Faults implements Interception {
   private static final String WORDS = "a fault of the test";
 
   private final List<Fault> faults = new CopyOnWriteArrayList<>();
+  private final TestClock clock;
+
+  Faults(TestClock clock) {
+    this.clock = clock;
+  }
 
   Fault add(Fault.Which which, Deed deed) {
     Fault fault = new Fault(this, which, deed);
@@ -64,6 +69,10 @@ final class Faults implements Interception {
     private void happen(Deed deed, RequestContext request) {
       switch (deed) {
         case Fault.Delay(long ms) -> loop.after(ms, () -> handlers.handle(request));
+        case Fault.Advance(long nanos) -> {
+          clock.advance(nanos);
+          loop.after(1, () -> handlers.handle(request));
+        }
         case Fault.Answer(ErrorCode error) -> handlers.refuse(request, error, WORDS);
         case Fault.Disconnect _ -> request.close(WORDS);
         case Fault.LoseAnswer _ -> {
