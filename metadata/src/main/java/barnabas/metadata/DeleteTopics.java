@@ -56,11 +56,15 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
         timesNamed.merge(topic.id(), 1, Integer::sum);
       }
     }
+    boolean deletesAll =
+        timesNamed.size() == image.topics().size()
+            && timesNamed.values().stream().allMatch(times -> times == 1)
+            && topics.stream().allMatch(wanted -> wanted.name() == null);
     List<Event> events = new ArrayList<>();
     Set<Deleted> answers = new LinkedHashSet<>();
     for (Wanted wanted : topics) {
       Topic topic = find(image, wanted);
-      Verdict refusal = refusal(wanted, topic, timesNamed);
+      Verdict refusal = refusal(wanted, topic, timesNamed, deletesAll);
       answers.add(
           topic == null
               ? new Deleted(wanted.name(), wanted.topicId(), refusal)
@@ -79,8 +83,12 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
     return wanted.topicId().isZero() ? image.topic(wanted.name()) : null;
   }
 
+  /// @param deletesAll whether every topic goes, by its id, so that no transaction can stay open
   private static Verdict refusal(
-      Wanted wanted, @Nullable Topic topic, SortedMap<Uuid, Integer> timesNamed) {
+      Wanted wanted,
+      @Nullable Topic topic,
+      SortedMap<Uuid, Integer> timesNamed,
+      boolean deletesAll) {
     boolean byId = !wanted.topicId().isZero();
     if (byId && wanted.name() != null) {
       return Verdict.of(ErrorCode.INVALID_REQUEST, "Give a topic's name or its id, not both.");
@@ -95,7 +103,7 @@ public record DeleteTopics(List<Wanted> topics) implements Command<DeleteTopics.
           : Verdict.of(
               ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic.");
     }
-    if (topic.name().equals(TopicNames.TRANSACTION_STATE)) {
+    if (topic.name().equals(TopicNames.TRANSACTION_STATE) && !deletesAll) {
       return Verdict.of(
           ErrorCode.POLICY_VIOLATION, "Without this topic, open transactions would never end.");
     }
