@@ -117,7 +117,7 @@ class SurfaceTest {
       found.addAll(fields("groups describe", run("groups describe busy --json").out()));
     }
     try (var cluster = Cluster.at(address);
-        var _ = TransactionsCommandTest.open(cluster, "open", "flights", "v")) {
+        var _ = TransactionsCommandTest.open(cluster, "open", "t", "v")) {
       for (String command : List.of("list", "describe open", "abort open --dry-run")) {
         String json = run("transactions " + command + " --json").out();
         found.addAll(fields("transactions " + command.replaceAll(" .*", ""), json));
