@@ -11,6 +11,11 @@
   </parent>
   <artifactId>sim</artifactId>
   <description>Whole clusters with their clients in one thread, from one seed</description>
+
+  <properties>
+    <!-- These tests compute for minutes: the optimizing compiler and a large young generation pay. -->
+    <test.argLine>-XX:+UseSerialGC -Xmx768m -Xmn256m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>
@@ -19,6 +24,8 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>log</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>replica</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>coordinator</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -49,7 +49,7 @@ abstract class Client {
   ///
   /// @return the record's id
   long read(TopicPartition partition, Record record) {
-    String where = "%s: %s %d".formatted(node.name(), partition, record.offset());
+    String where = node.name() + ": " + partition + " " + record.offset();
     long id = Values.id(record, where);
     stage.chronicle().say(() -> where + " is record " + id);
     stage.history().read(node.name(), partition, record.offset(), id);

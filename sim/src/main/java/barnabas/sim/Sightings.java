@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// and then, and passes on what the weather makes of it. Owned by its machine.
 final class Sightings implements DiskFaults {
   private static final Pattern SEGMENT = Pattern.compile(".*\\.\\d+/\\d+\\.log");
-  private static final Pattern COMPACTED = Pattern.compile(".*\\.\\d+/\\d+\\.log\\.cleaned");
+
   private static final Pattern SNAPSHOT = Pattern.compile("metadata/.*\\.snapshot");
   private static final Pattern LOG_FOLDER = Pattern.compile(".*\\.\\d+");
   private static final String JOURNAL = "journal.ring";
@@ -71,9 +71,9 @@ final class Sightings implements DiskFaults {
   private void see(Operation operation) {
     if (operation.path().equals(JOURNAL)) {
       seeJournal(operation);
-    } else if (SEGMENT.matcher(operation.path()).matches()) {
+    } else if (operation.path().endsWith(".log") && SEGMENT.matcher(operation.path()).matches()) {
       seeSegment(operation);
-    } else if (COMPACTED.matcher(operation.path()).matches()) {
+    } else if (operation.path().endsWith(".log.cleaned")) {
       seeCompaction(operation.kind());
     } else if (!installed
         && operation.kind() == Kind.READ

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The bytes of a file, in pages that take no memory while they are zero. Owned by its file.
 final class SparseBytes {
   private static final int PAGE_BYTES = 4096;
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
   private byte[] @Nullable [] pages = new byte[4][];
   private long size;
@@ -21,13 +22,7 @@ final class SparseBytes {
       int inPage = (int) ((position + done) % PAGE_BYTES);
       int piece = Math.min(count - done, PAGE_BYTES - inPage);
       byte[] page = page(position + done);
-      if (page == null) {
-        for (int i = 0; i < piece; i++) {
-          target.put((byte) 0);
-        }
-      } else {
-        target.put(page, inPage, piece);
-      }
+      target.put(page == null ? ZEROS : page, inPage, piece);
       done += piece;
     }
     return count;
@@ -96,11 +91,6 @@ final class SparseBytes {
   }
 
   private static boolean isZero(byte[] bytes, int from, int length) {
-    for (int i = from; i < from + length; i++) {
-      if (bytes[i] != 0) {
-        return false;
-      }
-    }
-    return true;
+    return Arrays.equals(bytes, from, from + length, ZEROS, 0, length);
   }
 }
