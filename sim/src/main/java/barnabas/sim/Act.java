@@ -1,5 +1,6 @@
 package barnabas.sim;
 
+import barnabas.client.TopicPartition;
 import barnabas.sim.ports.DiskFaults;
 import java.util.Arrays;
 import java.util.List;
@@ -21,9 +22,13 @@ public sealed interface Act {
       return getClass().getSimpleName();
     }
 
-    /// The labels of all kinds.
-    static List<String> labels() {
-      return kinds(Fault.class).map(Class::getSimpleName).sorted().toList();
+    /// The labels of the kinds that only stories with transactions have, or of all the others.
+    static List<String> labels(boolean transactional) {
+      return kinds(Fault.class)
+          .filter(kind -> OfTransactions.class.isAssignableFrom(kind) == transactional)
+          .map(Class::getSimpleName)
+          .sorted()
+          .toList();
     }
   }
 
@@ -41,6 +46,9 @@ public sealed interface Act {
 
   /// What lies between machines goes wrong, or a client's process does.
   sealed interface OfLink extends Fault {}
+
+  /// Something goes wrong between the coordinator of transactions and partitions.
+  sealed interface OfTransactions extends Fault {}
 
   /// A clock goes wrong.
   sealed interface OfClock extends Fault {}
@@ -163,6 +171,29 @@ public sealed interface Act {
   /// A client's wall clock jumps, and with it the timestamps of the records that it sends.
   record JumpClientClock(int broker, String client, long ms) implements OfClock {}
 
+  /// For a while a share of all markers, verifications and their answers is delayed, doubled or
+  /// lost.
+  record UnsteadyTransactionLink(int broker, int percent, long delayMsMax, long ms)
+      implements OfTransactions {}
+
+  /// The process ends when so many markers and answers to them have set out.
+  record EndAtMarker(int broker, int steps, Ending ending, long downMs) implements OfTransactions {}
+
+  /// A transactor writes a record to each of these partitions, perhaps commits an offset, waits,
+  /// and ends the transaction.
+  record Transact(
+      int transactor, List<TopicPartition> partitions, boolean offset, long openMs, Finish finish)
+      implements Deed {}
+
+  /// One more instance of a pipeline starts.
+  record StartTransformer(int pipeline) implements Deed {}
+
+  /// One of its instances is killed.
+  record KillTransformer(int pipeline) implements Deed {}
+
+  /// One of them gets no time in its next transaction, before or after it sends its offsets.
+  record StallTransformer(int pipeline, boolean afterOffsets, long ms) implements Deed {}
+
   /// A writer is given some records.
   record Write(int writer, String topic, int count, int valueBytes, boolean keyed)
       implements Deed {}
@@ -208,6 +239,26 @@ public sealed interface Act {
     BOTH,
     TO_BROKER,
     FROM_BROKER
+  }
+
+  /// How a transaction ends.
+  enum Finish {
+    COMMIT,
+    /// The commit is sent again after its answer.
+    COMMIT_TWICE,
+    /// The commit arrives about when the transaction times out.
+    COMMIT_AT_TIMEOUT,
+    /// The whole transaction is repeated until it commits.
+    COMMIT_AT_LAST,
+    ABORT,
+    /// A batch is under way during the abort.
+    ABORT_DURING_WRITE,
+    /// A batch is under way while another producer takes the transactional id.
+    FENCE_DURING_WRITE,
+    /// The producer goes on after another has taken its transactional id.
+    ZOMBIE,
+    /// Nobody uses its transactional id again.
+    ABANDON
   }
 
   /// How a process ends.

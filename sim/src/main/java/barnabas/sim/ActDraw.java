@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Draws acts into a story. Used once.
-abstract sealed class ActDraw permits DeedDraw, FaultDraw, CoincidenceDraw, PlotDraw, SequenceDraw {
+abstract sealed class ActDraw
+    permits DeedDraw, FaultDraw, CoincidenceDraw, PlotDraw, SequenceDraw, TransactionDraw {
   protected final SimRandomness chance;
   protected final StoryDraw story;
   protected final long safetyMs;

@@ -35,6 +35,7 @@ final class BrokerMachine {
   private final Director director;
   private final Chronicle chronicle;
   private final DiskWeather weather;
+  private final TransactionWeather transactions;
   private final List<Sightings> sightings = new ArrayList<>();
   private final Topics topics;
   private @Nullable Node node;
@@ -67,6 +68,7 @@ final class BrokerMachine {
     this.director = new Director(world);
     this.chronicle = chronicle;
     this.weather = new DiskWeather(world.chance(), build.lies());
+    this.transactions = new TransactionWeather(world);
     machine.jumpWall(shape.skewMs());
     for (SimMedium medium : media()) {
       Sightings seen = new Sightings(world, medium, weather);
@@ -81,6 +83,10 @@ final class BrokerMachine {
 
   DiskWeather weather() {
     return weather;
+  }
+
+  TransactionWeather transactions() {
+    return transactions;
   }
 
   Network.Address address() {
@@ -128,6 +134,7 @@ final class BrokerMachine {
         new Node(
             build.ports().apply(outfit.ports()), outfit.settings(), reason -> failed(life, reason));
     node = made;
+    made.interceptTransactions(transactions::around);
     made.start(
         Outcome.of(
             _ -> {

@@ -12,6 +12,8 @@ final class Cast {
   private final List<ReaderClient> readers = new ArrayList<>();
   private final List<GroupCrowd> groups = new ArrayList<>();
   private final List<RepeaterClient> repeaters = new ArrayList<>();
+  private final List<TransactorClient> transactors = new ArrayList<>();
+  private final List<TransformerCrowd> pipelines = new ArrayList<>();
   private final List<AdminClient> admins = new ArrayList<>();
 
   Cast(Stage stage, Story story) {
@@ -42,6 +44,10 @@ final class Cast {
     for (Story.Repeater repeater : story.repeaters()) {
       repeaters.add(new RepeaterClient(stage, repeaters.size(), repeater));
     }
+    for (Story.Transactor transactor : story.transactors()) {
+      transactors.add(new TransactorClient(stage, transactors.size(), transactor));
+    }
+    story.pipelines().forEach(pipeline -> pipelines.add(new TransformerCrowd(stage, pipeline)));
   }
 
   private void create(Story.Topic topic) {
@@ -59,6 +65,10 @@ final class Cast {
       case Act.Die(int group) -> groups.get(group).die();
       case Act.CommitLate(int group) -> groups.get(group).commitLate();
       case Act.Send(int repeater, boolean again) -> repeaters.get(repeater).send(again);
+      case Act.Transact transact -> transactors.get(transact.transactor()).transact(transact);
+      case Act.StartTransformer(int pipeline) -> pipelines.get(pipeline).start();
+      case Act.KillTransformer(int pipeline) -> pipelines.get(pipeline).kill();
+      case Act.StallTransformer stall -> pipelines.get(stall.pipeline()).stall(stall);
       case Act.CreateTopic(Story.Topic topic) -> create(topic);
       case Act.DeleteTopic(int broker, String topic) -> admins.get(broker).delete(topic);
       case Act.Grow(int broker, String topic, int partitions) ->
@@ -76,14 +86,19 @@ final class Cast {
     return List.copyOf(groups);
   }
 
+  List<TransformerCrowd> pipelines() {
+    return List.copyOf(pipelines);
+  }
+
   boolean adminsIdle() {
     return admins.stream().allMatch(AdminClient::idle);
   }
 
-  /// Whether nothing that writers, repeaters and administrators were told is under way.
+  /// Whether nothing that producers and administrators were told is under way.
   boolean changesAreOver() {
     return adminsIdle()
         && writers.stream().allMatch(writer -> writer.undelivered() == 0)
+        && transactors.stream().allMatch(TransactorClient::idle)
         && repeaters.stream().allMatch(RepeaterClient::idle);
   }
 
@@ -94,7 +109,7 @@ final class Cast {
         && groups.stream().allMatch(group -> group.settled(ends));
   }
 
-  /// Has every writer and repeater write once more, to a topic that stays.
+  /// Has every producer write once more, to a topic that stays.
   void writeOnceMore(Story story) {
     for (int i = 0; i < writers.size(); i++) {
       int broker = story.writers().get(i).broker();
@@ -106,6 +121,11 @@ final class Cast {
     }
     repeaters.forEach(repeater -> repeater.send(true));
     repeaters.forEach(repeater -> repeater.send(false));
+    for (int i = 0; i < transactors.size(); i++) {
+      act(
+          new Act.Transact(
+              i, story.transactors().get(i).partitions(), true, 0, Act.Finish.COMMIT_AT_LAST));
+    }
   }
 
   /// What is still under way, in words.
@@ -116,6 +136,8 @@ final class Cast {
         .filter(w -> w.undelivered() > 0)
         .forEach(w -> words.add(w.session() + " has " + w.undelivered() + " undelivered"));
     repeaters.stream().filter(r -> !r.idle()).forEach(r -> words.add(r.session() + " is busy"));
+    transactors.stream().filter(x -> !x.idle()).forEach(x -> words.add(x.session() + " is busy"));
+    pipelines.forEach(pipeline -> words.add(pipeline.state()));
     readers.forEach(reader -> words.add(reader.state()));
     groups.forEach(group -> words.add(group.state()));
     return String.join(", ", words);

@@ -1,6 +1,7 @@
 package barnabas.sim;
 
 import barnabas.sim.check.AcknowledgedIsReadable;
+import barnabas.sim.check.AllOrNothing;
 import barnabas.sim.check.AnswersInOrder;
 import barnabas.sim.check.Checker;
 import barnabas.sim.check.CommittedOffsets;
@@ -14,13 +15,16 @@ import barnabas.sim.check.MetadataIsKept;
 import barnabas.sim.check.NoDuplicates;
 import barnabas.sim.check.NoStaleGeneration;
 import barnabas.sim.check.NothingReadVanishes;
+import barnabas.sim.check.OffsetsGoWithRecords;
 import barnabas.sim.check.OneOwner;
 import barnabas.sim.check.OneReader;
 import barnabas.sim.check.OneValuePerOffset;
+import barnabas.sim.check.OnlyCommittedIsRead;
 import barnabas.sim.check.OnlyReadersCommit;
 import barnabas.sim.check.OrderPerProducer;
 import barnabas.sim.check.ReadersGoForward;
 import barnabas.sim.check.StateSurvivesRestart;
+import barnabas.sim.check.SumsAreConserved;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.WatermarksRise;
 import java.util.List;
@@ -31,6 +35,10 @@ public final class Checkers {
 
   public static List<Checker> all(Topics topics) {
     return List.of(
+        new OnlyCommittedIsRead(),
+        new AllOrNothing(topics),
+        new SumsAreConserved(),
+        new OffsetsGoWithRecords(topics),
         new OneValuePerOffset(topics),
         new NoDuplicates(topics),
         new OrderPerProducer(topics),

@@ -69,6 +69,7 @@ final class Cluster {
       case Act.OfDisk of -> disks.befall(of, broker);
       case Act.OfLink of -> links.befall(of, broker);
       case Act.OfClock of -> befall(of, broker);
+      case Act.OfTransactions of -> broker.transactions().befall(of, broker);
       case Act.SwapDisk swap -> swaps.befall(swap, broker);
       case Act.Rot of -> {
         if (!swaps.underWay()) {
@@ -137,6 +138,7 @@ final class Cluster {
         broker.end(broker.machine()::kill, 0);
       }
       broker.weather().calm();
+      broker.transactions().calm();
     }
   }
 }

@@ -36,6 +36,11 @@ final class FaultDraw extends ActDraw {
     }
   }
 
+  /// A fault of any kind.
+  Act.Fault any(int broker) {
+    return anyOf(kinds()).apply(broker);
+  }
+
   /// One entry for each kind; what hurts most has two.
   private List<IntFunction<Act.Fault>> kinds() {
     return List.of(
@@ -118,7 +123,7 @@ final class FaultDraw extends ActDraw {
     };
   }
 
-  private Act.Ending ending() {
+  Act.Ending ending() {
     Act.Ending[] all = Act.Ending.values();
     return all[chance.nextInt(all.length)];
   }
@@ -150,6 +155,12 @@ final class FaultDraw extends ActDraw {
     }
     for (int i = 0; i < story.repeaters().size(); i++) {
       names.add("d" + i);
+    }
+    for (int i = 0; i < story.transactors().size(); i++) {
+      names.add("x" + i);
+    }
+    for (Story.Pipeline pipeline : story.pipelines()) {
+      names.add(pipeline.group().name() + "m" + chance.nextInt(3));
     }
     return anyOf(names);
   }

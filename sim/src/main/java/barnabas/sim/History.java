@@ -8,6 +8,7 @@ import barnabas.sim.check.Exchange;
 import barnabas.sim.check.Inventory;
 import barnabas.sim.check.SentRecord;
 import barnabas.sim.check.Topics;
+import barnabas.sim.check.TransactionFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -40,6 +41,26 @@ public final class History {
     sent.add(record);
     checkers.forEach(checker -> checker.sent(record));
     return record;
+  }
+
+  /// The same inside a transaction.
+  SentRecord send(String session, TransactionFacts transaction, String topic) {
+    topics.of(topic).takeTransactions();
+    SentRecord record = send(session, true, topic);
+    checkers.forEach(checker -> checker.wrote(transaction, record));
+    return record;
+  }
+
+  void derived(String group, long inputId, SentRecord output, int cents) {
+    checkers.forEach(checker -> checker.derived(group, inputId, output, cents));
+  }
+
+  /// A producer heard that its transaction is committed.
+  void committed(TransactionFacts transaction) {
+    transaction.become(TransactionFacts.State.COMMITTED);
+    transaction
+        .written()
+        .forEach(each -> acknowledged(each.record(), each.partition(), each.offset()));
   }
 
   /// The topic that a record was sent to; null if it is none of ours.

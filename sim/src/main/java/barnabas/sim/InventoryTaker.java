@@ -1,6 +1,7 @@
 package barnabas.sim;
 
 import barnabas.client.TopicPartition;
+import barnabas.record.ControlMarker;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
@@ -19,6 +20,8 @@ import barnabas.wire.ListGroupsRequest;
 import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
+import barnabas.wire.ListTransactionsRequest;
+import barnabas.wire.ListTransactionsResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.OffsetFetchRequest;
@@ -29,14 +32,17 @@ import barnabas.wire.ResponseMessage;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Takes down all that a broker shows of itself, by asking it. Owned by the run, which lets nothing
 /// else happen meanwhile.
 final class InventoryTaker {
   private static final String PROMISE = "a healed cluster answers";
-  private static final String OFFSETS_TOPIC = "__consumer_offsets";
+  private static final byte READ_COMMITTED = 1;
+  private static final long STABLE_PAUSE_MS = 2_000;
 
   /// As much as a broker gives at once.
   static final int BYTES_MAX = 1 << 20;
@@ -89,16 +95,51 @@ final class InventoryTaker {
     return ends;
   }
 
+  /// Waits until no coordinator and no partition knows of an open transaction.
+  void awaitStable(long ms) {
+    long leftMs = ms;
+    for (List<?> open = open(); !open.isEmpty(); open = open()) {
+      if (leftMs <= 0) {
+        throw new Violation("every transaction ends", "still open: " + open);
+      }
+      world.runFor(STABLE_PAUSE_MS);
+      leftMs -= STABLE_PAUSE_MS;
+    }
+  }
+
+  private List<?> open() {
+    ListTransactionsRequest request =
+        ListTransactionsRequest.DEFAULT.withStateFilters(
+            List.of("Ongoing", "PrepareCommit", "PrepareAbort"));
+    ListTransactionsResponse listed = ask(request, 0, ListTransactionsResponse.class);
+    if (listed.errorCode() != 0 || !listed.transactionStates().isEmpty()) {
+      return List.of(listed);
+    }
+    List<String> open = new ArrayList<>();
+    ends()
+        .forEach(
+            (name, end) -> {
+              ListOffsetsRequest latest =
+                  new OnePartition(name.topic(), name.partition()).offset(OnePartition.LATEST);
+              long stable =
+                  offset(name.topic(), name.partition(), latest.withIsolationLevel(READ_COMMITTED));
+              if (stable < end) {
+                open.add("%s is stable up to %d of %d".formatted(name, stable, end));
+              }
+            });
+    return open;
+  }
+
   private MetadataResponse metadata() {
     return ask(MetadataRequest.DEFAULT.withTopics(null), 12, MetadataResponse.class);
   }
 
-  /// All of it.
+  /// All of it that `read_committed` shows.
   Inventory take() {
     SortedMap<String, Inventory.Topic> topics = new TreeMap<>();
     for (MetadataResponse.MetadataResponseTopic topic : metadata().topics()) {
       String name = String.valueOf(topic.name());
-      if (!name.equals(OFFSETS_TOPIC)) {
+      if (!topic.isInternal()) {
         topics.put(name, topic(name, topic));
       }
     }
@@ -163,7 +204,10 @@ final class InventoryTaker {
   }
 
   private long offset(String topic, int index, long timestamp) {
-    ListOffsetsRequest request = new OnePartition(topic, index).offset(timestamp);
+    return offset(topic, index, new OnePartition(topic, index).offset(timestamp));
+  }
+
+  private long offset(String topic, int index, ListOffsetsRequest request) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       ListOffsetsResponse.ListOffsetsPartitionResponse answer =
           ask(request, 7, ListOffsetsResponse.class).topics().getFirst().partitions().getFirst();
@@ -177,7 +221,8 @@ final class InventoryTaker {
 
   /// Reads some records; the offset behind them is the result, or that the log begins later now.
   private long read(String topic, int index, long from, SortedMap<Long, Long> values) {
-    FetchRequest request = new OnePartition(topic, index).fetch(from, fetchBytes);
+    FetchRequest request =
+        new OnePartition(topic, index).fetch(from, fetchBytes).withIsolationLevel(READ_COMMITTED);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       FetchResponse.PartitionData answer =
           ask(request, 12, FetchResponse.class).responses().getFirst().partitions().getFirst();
@@ -210,9 +255,18 @@ final class InventoryTaker {
       String where, long from, FetchResponse.PartitionData answer, SortedMap<Long, Long> values) {
     long next = from;
     if (answer.records() instanceof Payload.Memory memory) {
+      List<FetchResponse.AbortedTransaction> aborted =
+          new ArrayList<>(Objects.requireNonNullElse(answer.abortedTransactions(), List.of()));
       for (RecordBatch batch : RecordBatches.in(memory.bytes())) {
+        Predicate<FetchResponse.AbortedTransaction> hasIt =
+            each ->
+                each.producerId() == batch.producerId() && each.firstOffset() <= batch.lastOffset();
+        boolean hidden =
+            batch.isControl() || (batch.isTransactional() && aborted.stream().anyMatch(hasIt));
         for (Record record : sound(batch, where + " has a damaged batch at " + next)) {
-          if (record.offset() >= from) {
+          if (batch.isControl() && !ControlMarker.of(record).orElseThrow().committed()) {
+            aborted.removeIf(hasIt);
+          } else if (!hidden && record.offset() >= from) {
             values.put(record.offset(), ids.id(record, where + " " + record.offset()));
           }
         }

@@ -3,7 +3,6 @@ package barnabas.sim;
 import barnabas.sim.broken.KillTable;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.LongStream;
 
 /// The simulator's command line.
@@ -13,7 +12,7 @@ public final class Main {
   private static final int ALL_LINES = 1_000_000;
   private static final int SHRINK_PLAYS_MAX = 150;
 
-  /// So many seeds have to meet everything that has to happen now and then.
+  /// So many seeds of a kind have to meet everything that has to happen now and then.
   private static final int SEEDS_THAT_MEET_ALL = 200;
 
   private static final String USAGE =
@@ -24,11 +23,14 @@ public final class Main {
              barnabas sim --spread COUNT [SEED]
                                           play so many seeds from all over their range, the first
                                           one drawn from the clock or given
+             barnabas sim --transactions COUNT [SEED]
+                                          the same with seeds that have transactions:
+                                          those from 1000000000 on
              barnabas sim --told SEED     play a seed and tell all that happens
              barnabas sim --defences [WORDS [STARTS]]
                                           take away one defence of the product after the other,
                                           or those with these words, until a checker notices;
-                                          from seeds 0, 1000, 2000 ... on
+                                          with STARTS, from seeds 0, 1000, 2000 ... on
       """;
 
   private final PrintStream out;
@@ -47,24 +49,28 @@ public final class Main {
         case 0 -> one(drawn());
         case 1 ->
             arguments.getFirst().equals("--defences")
-                ? defences("", KillTable.STARTS)
+                ? defences(KillTable.of(""))
                 : one(Long.parseLong(arguments.getFirst()));
         case 2 ->
             switch (arguments.getFirst()) {
               case "--told" -> told(Long.parseLong(arguments.getLast()));
-              case "--defences" -> defences(arguments.getLast(), KillTable.STARTS);
+              case "--defences" -> defences(KillTable.of(arguments.getLast()));
+              case "--transactions" -> transactions(Integer.parseInt(arguments.getLast()), drawn());
               case "--spread" -> spread(Integer.parseInt(arguments.getLast()), drawn());
               default -> {
                 long from = Long.parseLong(arguments.getFirst());
                 int count = Integer.parseInt(arguments.getLast());
                 out.printf("seeds %d to %d%n", from, from + count - 1);
-                yield many(LongStream.range(from, from + count), count);
+                yield many(LongStream.range(from, from + count));
               }
             };
         case 3 ->
             switch (arguments.getFirst()) {
               case "--defences" ->
-                  defences(arguments.get(1), Integer.parseInt(arguments.getLast()));
+                  defences(KillTable.of(arguments.get(1), Integer.parseInt(arguments.getLast())));
+              case "--transactions" ->
+                  transactions(
+                      Integer.parseInt(arguments.get(1)), Long.parseLong(arguments.getLast()));
               case "--spread" ->
                   spread(Integer.parseInt(arguments.get(1)), Long.parseLong(arguments.getLast()));
               default -> usage();
@@ -81,8 +87,8 @@ public final class Main {
     return 2;
   }
 
-  private int defences(String words, int starts) {
-    return KillTable.of(words, starts).print(out) ? 0 : 1;
+  private int defences(KillTable table) {
+    return table.print(out) ? 0 : 1;
   }
 
   private int one(long seed) {
@@ -131,10 +137,15 @@ public final class Main {
 
   private int spread(int count, long first) {
     out.printf("%d seeds from all over their range, the first %d%n", count, first);
-    return many(Seeds.spread(first, count), count);
+    return many(Seeds.spread(first, count));
   }
 
-  private int many(LongStream seeds, int count) {
+  private int transactions(int count, long first) {
+    out.printf("%d seeds with transactions, drawn from %d%n", count, first);
+    return many(Seeds.transactional(first, count));
+  }
+
+  private int many(LongStream seeds) {
     Tally tally = new Tally();
     long beganNanos = System.nanoTime();
     seeds
@@ -143,16 +154,18 @@ public final class Main {
         .peek(this::tellFailure)
         .forEachOrdered(tally::add);
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(out::println);
-    Set<Sometimes> missing = Sometimes.missing(tally.counts());
-    missing.forEach(each -> out.println("never happened: " + each.words()));
-    List<String> unmet = tally.faultsUnmet();
-    unmet.forEach(each -> out.println("never befell anybody: " + each));
+    boolean metAll = true;
+    for (boolean transactional : new boolean[] {false, true}) {
+      long stories = tally.stories(transactional);
+      List<String> unmet = stories == 0 ? List.of() : tally.unmet(transactional);
+      unmet.forEach(each -> out.println("never happened: " + each));
+      metAll &= unmet.isEmpty() || stories < SEEDS_THAT_MEET_ALL;
+    }
     if (!tally.failed().isEmpty()) {
       out.println("play one of them alone to have it shrunk and told: " + tally.failed());
       return 1;
     }
-    boolean all = missing.isEmpty() && unmet.isEmpty();
-    return count >= SEEDS_THAT_MEET_ALL && !all ? 1 : 0;
+    return metAll ? 0 : 1;
   }
 
   private void tellFailure(Verdict verdict) {

@@ -37,12 +37,7 @@ final class MemberClient extends Client implements ConsumerListener {
     this.slot = slot;
     this.commitsByHand = stage.world().chance().chance(40) || shape.membership().byHand();
     this.handoverMs = shape.membership().handoverMs();
-    boolean classic =
-        switch (shape.membership().speech()) {
-          case CLASSIC -> true;
-          case CONSUMER -> false;
-          case MIXED -> stage.world().chance().chance(50);
-        };
+    boolean classic = shape.membership().speech().isClassic(stage.world().chance());
     boolean byExpression = !classic && shape.membership().byExpression();
     ConsumerSettings all = ConsumerSettings.of(settings(own(shape, classic, slot)));
     String protocol = all.protocol().toString();
@@ -61,7 +56,8 @@ final class MemberClient extends Client implements ConsumerListener {
             });
   }
 
-  private static SortedMap<String, String> own(Story.Group shape, boolean classic, int slot) {
+  /// The settings of a member.
+  static SortedMap<String, String> own(Story.Group shape, boolean classic, int slot) {
     TreeMap<String, String> settings = new TreeMap<>(shape.settings());
     settings.put("group.id", shape.name());
     if (shape.membership().byHand()) {

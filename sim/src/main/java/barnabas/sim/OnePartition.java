@@ -2,6 +2,9 @@ package barnabas.sim;
 
 import barnabas.wire.FetchRequest;
 import barnabas.wire.ListOffsetsRequest;
+import barnabas.wire.Payload;
+import barnabas.wire.ProduceRequest;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /// What a client asks about one partition.
@@ -12,6 +15,7 @@ record OnePartition(String topic, int index) {
   static final long EARLIEST = -2;
 
   private static final int CONSUMER = -1;
+  private static final short ALL = -1;
 
   /// The first offset of a time or later.
   ///
@@ -46,5 +50,21 @@ record OnePartition(String topic, int index) {
                                 .withPartition(index)
                                 .withFetchOffset(from)
                                 .withPartitionMaxBytes(bytes)))));
+  }
+
+  /// An append that is answered once it is committed.
+  ProduceRequest produce(ByteBuffer batch) {
+    return ProduceRequest.DEFAULT
+        .withAcks(ALL)
+        .withTimeoutMs(5_000)
+        .withTopicData(
+            List.of(
+                ProduceRequest.TopicProduceData.DEFAULT
+                    .withName(topic)
+                    .withPartitionData(
+                        List.of(
+                            ProduceRequest.PartitionProduceData.DEFAULT
+                                .withIndex(index)
+                                .withRecords(Payload.of(batch.duplicate()))))));
   }
 }

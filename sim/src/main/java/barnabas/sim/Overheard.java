@@ -10,6 +10,7 @@ import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.TxnOffsetCommitResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Answers from which it is seen that a broker met something that it has to meet now and then.
@@ -32,6 +33,10 @@ final class Overheard {
               .forEach(partition -> count(world, group(partition.errorCode())));
       case OffsetFetchResponse fetched ->
           fetched.groups().forEach(group -> count(world, group(group.errorCode())));
+      case TxnOffsetCommitResponse committed ->
+          committed.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .forEach(partition -> count(world, inTransaction(partition.errorCode())));
       case JoinGroupResponse joined -> count(world, loading(joined.errorCode()));
       case ConsumerGroupHeartbeatResponse beat -> count(world, member(beat.errorCode()));
       case HeartbeatResponse beat -> count(world, loading(beat.errorCode()));
@@ -58,6 +63,14 @@ final class Overheard {
       case STALE_MEMBER_EPOCH -> Sometimes.COMMIT_OF_STALE_EPOCH;
       case UNKNOWN_MEMBER_ID -> Sometimes.COMMIT_OF_STRANGER;
       default -> loading(code);
+    };
+  }
+
+  private static @Nullable Sometimes inTransaction(short code) {
+    return switch (ErrorCode.of(code)) {
+      case ILLEGAL_GENERATION, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID ->
+          Sometimes.OFFSETS_OF_FORMER_MEMBER;
+      default -> null;
     };
   }
 

@@ -10,7 +10,6 @@ import barnabas.sim.ports.SimRandomness;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.InitProducerIdRequest;
 import barnabas.wire.InitProducerIdResponse;
-import barnabas.wire.Payload;
 import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.ResponseMessage;
@@ -29,7 +28,7 @@ final class RepeaterClient extends Client {
 
   private static final short INIT_VERSION = 4;
   private static final short PRODUCE_VERSION = 9;
-  private static final short ALL = -1;
+
   private static final int VALUE_BYTES = 40;
   private static final long PAUSE_MS = 300;
   private static final short NO_EPOCH = -1;
@@ -159,11 +158,9 @@ final class RepeaterClient extends Client {
     if (nextSequence == 0) {
       stage.world().count("sequence numbers begin again at 0");
     }
-    ByteBuffer key =
-        record.key() == SentRecord.NO_KEY
-            ? null
-            : ByteBuffer.allocate(1).put(0, (byte) record.key());
-    builder.append(node.wallMs(), key, Values.of(record, VALUE_BYTES), Values.headers(record));
+
+    builder.append(
+        node.wallMs(), Values.key(record), Values.of(record, VALUE_BYTES), Values.headers(record));
     RecordBatch built = builder.build();
     return new Batch(record, built.bytes().slice(), -1, brokerStarts());
   }
@@ -267,18 +264,7 @@ final class RepeaterClient extends Client {
   /// A batch with the offset that it was answered with, or -1, and in which of the broker's lives.
   private record Batch(SentRecord record, ByteBuffer bytes, long offset, int brokerStarts) {
     ProduceRequest request(TopicPartition to) {
-      return ProduceRequest.DEFAULT
-          .withAcks(ALL)
-          .withTimeoutMs(5_000)
-          .withTopicData(
-              List.of(
-                  ProduceRequest.TopicProduceData.DEFAULT
-                      .withName(to.topic())
-                      .withPartitionData(
-                          List.of(
-                              ProduceRequest.PartitionProduceData.DEFAULT
-                                  .withIndex(to.partition())
-                                  .withRecords(Payload.of(bytes.duplicate()))))));
+      return new OnePartition(to.topic(), to.partition()).produce(bytes);
     }
   }
 }

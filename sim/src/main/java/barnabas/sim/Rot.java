@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 final class Rot {
   /// What a start makes anew from other files: nothing that was promised may depend on them.
   static final Pattern MADE_ANEW =
-      Pattern.compile("checkpoint|[^/]{22}\\.\\d+/(epochs|.*\\.blocks|.*\\.producers)");
+      Pattern.compile(
+          "checkpoint|[^/]{22}\\.\\d+/(epochs|.*\\.blocks|.*\\.producers|.*\\.aborted)");
 
   /// A partition's folder is named by the topic's id and the partition's number, a segment by its
   /// first offset.

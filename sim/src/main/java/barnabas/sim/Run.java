@@ -81,6 +81,9 @@ public final class Run {
     restart(inventory);
     writeOnceMore();
     await(SETTLE_MS, cast::changesAreOver, cast::state);
+    if (story.transactional()) {
+      awaitStable();
+    }
     history.ended(inventory());
     cast.closeWriters();
     world.runFor(REST_MS);
@@ -125,15 +128,40 @@ public final class Run {
     writeOnceMore();
     cast.groups().stream().filter(GroupCrowd::isEmpty).forEach(GroupCrowd::join);
     await(SETTLE_MS, cast::changesAreOver, cast::state);
-    SortedMap<TopicPartition, Long> ends = new TreeMap<>();
-    for (int i = 0; i < story.brokers().size(); i++) {
-      ends.putAll(taker(i, InventoryTaker.BYTES_MAX).ends());
+    if (story.transactional()) {
+      endTransactions();
     }
+    SortedMap<TopicPartition, Long> ends = ends();
     await(SETTLE_MS, () -> cast.haveRead(ends), cast::state);
     cast.groups().forEach(group -> history.caughtUp(group.shape().name(), group.shape().topics()));
     var overdue = lines.overdue(world.nanos(), ANSWER_NANOS_MAX);
     if (!overdue.isEmpty()) {
       throw new Violation(LIVENESS, "not answered: " + overdue);
+    }
+  }
+
+  private SortedMap<TopicPartition, Long> ends() {
+    SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+    for (int i = 0; i < story.brokers().size(); i++) {
+      ends.putAll(taker(i, InventoryTaker.BYTES_MAX).ends());
+    }
+    return ends;
+  }
+
+  /// Pipelines finish their input, and whatever is left open times out.
+  private void endTransactions() {
+    awaitStable();
+    SortedMap<TopicPartition, Long> ends = ends();
+    for (TransformerCrowd pipeline : cast.pipelines()) {
+      await(SETTLE_MS, () -> pipeline.hasDone(ends), cast::state);
+      pipeline.close();
+    }
+    awaitStable();
+  }
+
+  private void awaitStable() {
+    for (int i = 0; i < story.brokers().size(); i++) {
+      taker(i, InventoryTaker.BYTES_MAX).awaitStable(SETTLE_MS);
     }
   }
 

@@ -52,7 +52,23 @@ enum Sometimes {
   FRAME_SPLIT("a byte stream arrives in pieces"),
   HELD_BACK("a cut link holds something back"),
   HALF_OPEN("something arrives at an end that forgot its connection"),
-  WINDOW_FULL("a sender waits for its window");
+  WINDOW_FULL("a sender waits for its window"),
+
+  // From here on, only in stories with transactions.
+  COMMITTED_IN_OLDER_PROTOCOL("a transaction of the older protocol commits"),
+  COMMITTED_IN_VERSION_2("a transaction of version 2 commits"),
+  COMMIT_REPEATED("a repeated EndTxn gets the same answer"),
+  COMMIT_TOO_LATE("a transaction is aborted before its commit comes"),
+  TRANSACTION_ABANDONED("a transaction is abandoned"),
+  LATE_BATCH_REFUSED("a batch is refused behind its transaction's end"),
+  LATE_REQUEST("a request comes in a later transaction"),
+  ZOMBIE_REFUSED("a zombie is refused"),
+  TRANSFORMED("a pipeline commits records and offsets"),
+  OFFSETS_OF_FORMER_MEMBER("a transaction's offsets are refused by their group"),
+  ENDED_AMONG_MARKERS("a process ends while it writes markers"),
+  LINK_DELAYS("the link of transactions delays a message"),
+  LINK_DOUBLES("the link of transactions doubles a message"),
+  LINK_LOSES("the link of transactions loses a message");
 
   private final String words;
 
@@ -64,9 +80,10 @@ enum Sometimes {
     return words;
   }
 
-  /// Those that did not happen.
-  static Set<Sometimes> missing(SortedMap<String, Long> counts) {
+  /// Those that did not happen, of stories with transactions or of the others.
+  static Set<Sometimes> missing(SortedMap<String, Long> counts, boolean transactional) {
     Set<Sometimes> missing = EnumSet.allOf(Sometimes.class);
+    missing.removeIf(each -> (each.compareTo(COMMITTED_IN_OLDER_PROTOCOL) >= 0) != transactional);
     missing.removeIf(each -> counts.getOrDefault(each.words, 0L) > 0);
     return missing;
   }

@@ -1,7 +1,9 @@
 package barnabas.sim;
 
+import barnabas.client.TopicPartition;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.quorum.QuorumSettings;
+import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ public record Story(
     List<Reader> readers,
     List<Group> groups,
     List<Repeater> repeaters,
+    List<Transactor> transactors,
+    List<Pipeline> pipelines,
     List<Timed> acts,
     long safetyMs) {
 
@@ -117,11 +121,31 @@ public record Story(
     CLASSIC,
     CONSUMER,
     /// Each one or the other: the group goes from one to the other and back while it runs.
-    MIXED
+    MIXED;
+
+    /// Whether the next member speaks the classic protocol.
+    boolean isClassic(SimRandomness chance) {
+      return this == CLASSIC || (this == MIXED && chance.chance(50));
+    }
   }
 
   /// A client that repeats batches which were answered already.
   public record Repeater(int broker, String topic) {}
+
+  /// A transactional producer that also does what no client should.
+  ///
+  /// @param partitions those that it may write to
+  /// @param version2Percent how often it speaks transaction.version 2 when it starts
+  public record Transactor(
+      int broker, List<TopicPartition> partitions, int timeoutMs, int version2Percent) {}
+
+  /// An application that consumes, transforms and produces in transactions.
+  ///
+  /// @param output the topic of its results, which keeps all its records
+  /// @param changelog a topic of any kind, which gets one record of each transaction
+  /// @param producer settings
+  public record Pipeline(
+      Group group, String output, String changelog, SortedMap<String, String> producer) {}
 
   /// An act and when it happens.
   public record Timed(long atMs, Act act) {}
@@ -137,6 +161,8 @@ public record Story(
         readers,
         groups,
         repeaters,
+        transactors,
+        pipelines,
         List.copyOf(others),
         safetyMs);
   }
@@ -144,7 +170,23 @@ public record Story(
   /// The same story in a calm world.
   Story withTuning(SimTuning other) {
     return new Story(
-        seed, other, brokers, topics, writers, readers, groups, repeaters, acts, safetyMs);
+        seed,
+        other,
+        brokers,
+        topics,
+        writers,
+        readers,
+        groups,
+        repeaters,
+        transactors,
+        pipelines,
+        acts,
+        safetyMs);
+  }
+
+  /// Whether anybody writes in transactions.
+  boolean transactional() {
+    return !transactors.isEmpty() || !pipelines.isEmpty();
   }
 
   /// How many faults there are.
@@ -179,6 +221,14 @@ public record Story(
     for (int i = 0; i < repeaters.size(); i++) {
       names.add("d" + i);
     }
+    for (int i = 0; i < transactors.size(); i++) {
+      names.add("x" + i);
+    }
+    for (Pipeline pipeline : pipelines) {
+      for (int member = 0; member < MEMBERS_NAMED; member++) {
+        names.add(pipeline.group().name() + "m" + member);
+      }
+    }
     return names;
   }
 
@@ -191,6 +241,8 @@ public record Story(
     readers.forEach(each -> lines.add(each.toString()));
     groups.forEach(each -> lines.add(each.toString()));
     repeaters.forEach(each -> lines.add(each.toString()));
+    transactors.forEach(each -> lines.add(each.toString()));
+    pipelines.forEach(each -> lines.add(each.toString()));
     acts.forEach(each -> lines.add("at %.3f s %s".formatted(each.atMs() / 1000.0, each.act())));
     return lines;
   }

@@ -23,6 +23,9 @@ public final class StoryDraw {
   private static final long SAFETY_MS_MIN = 180_000;
   private static final int SAFETY_MS_SPAN = 900_000;
 
+  /// Stories with transactions are short and dense: from this long to twice as long.
+  private static final long TRANSACTIONS_MS = 45_000;
+
   private final long seed;
   private final SimRandomness chance;
   private final SpeechDraw speech;
@@ -32,6 +35,8 @@ public final class StoryDraw {
   private final List<Story.Reader> readers = new ArrayList<>();
   private final List<Story.Group> groups = new ArrayList<>();
   private final List<Story.Repeater> repeaters = new ArrayList<>();
+  private final List<Story.Transactor> transactors = new ArrayList<>();
+  private final List<Story.Pipeline> pipelines = new ArrayList<>();
   private final List<Story.Timed> acts = new ArrayList<>();
 
   private StoryDraw(long seed) {
@@ -42,7 +47,8 @@ public final class StoryDraw {
 
   /// The story of a seed, the same each time.
   public static Story draw(long seed) {
-    return new StoryDraw(seed).draw();
+    StoryDraw draw = new StoryDraw(seed);
+    return seed >= Seeds.TRANSACTIONAL ? draw.drawTransactions() : draw.draw();
   }
 
   private Story draw() {
@@ -58,6 +64,17 @@ public final class StoryDraw {
     new CoincidenceDraw(chance, this, safetyMs).draw();
     new PlotDraw(new SimRandomness(seed ^ 0x504c_4f54L), this, safetyMs).draw();
     new SequenceDraw(new SimRandomness(seed ^ 0x5345_5155L), this, safetyMs).draw();
+    return story(safetyMs);
+  }
+
+  private Story drawTransactions() {
+    long safetyMs = TRANSACTIONS_MS + chance.upTo(TRANSACTIONS_MS);
+    brokers.add(broker(0));
+    new TransactionDraw(chance, this, safetyMs).draw();
+    return story(safetyMs);
+  }
+
+  private Story story(long safetyMs) {
     acts.sort(Comparator.comparingLong(Story.Timed::atMs));
     return new Story(
         seed,
@@ -68,6 +85,8 @@ public final class StoryDraw {
         List.copyOf(readers),
         List.copyOf(groups),
         List.copyOf(repeaters),
+        List.copyOf(transactors),
+        List.copyOf(pipelines),
         List.copyOf(acts),
         safetyMs);
   }
@@ -94,6 +113,14 @@ public final class StoryDraw {
 
   List<Story.Repeater> repeaters() {
     return repeaters;
+  }
+
+  List<Story.Transactor> transactors() {
+    return transactors;
+  }
+
+  List<Story.Pipeline> pipelines() {
+    return pipelines;
   }
 
   void add(long atMs, Act act) {
@@ -228,7 +255,7 @@ public final class StoryDraw {
     }
   }
 
-  private SortedMap<String, String> writerSettings() {
+  SortedMap<String, String> writerSettings() {
     TreeMap<String, String> settings = new TreeMap<>(patience());
     settings.put("linger.ms", "" + chance.nextInt(30));
     settings.put("batch.size", "" + (50 + chance.nextInt(chance.chance(80) ? 1_000 : 20_000)));
@@ -245,7 +272,7 @@ public final class StoryDraw {
     return settings;
   }
 
-  private SortedMap<String, String> readerSettings() {
+  SortedMap<String, String> readerSettings() {
     TreeMap<String, String> settings = new TreeMap<>(patience());
     settings.put("auto.offset.reset", "earliest");
     settings.put("allow.auto.create.topics", "false");
@@ -258,7 +285,7 @@ public final class StoryDraw {
     return settings;
   }
 
-  private SortedMap<String, String> memberSettings() {
+  SortedMap<String, String> memberSettings() {
     SortedMap<String, String> settings = readerSettings();
     settings.put("session.timeout.ms", "" + (6_000 + chance.nextInt(6_000)));
     settings.put("heartbeat.interval.ms", "" + (500 + chance.nextInt(1_500)));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// The figures of many runs. Owned by whoever counts.
 public final class Tally {
@@ -22,11 +23,21 @@ public final class Tally {
     return Collections.unmodifiableSortedMap(counts);
   }
 
-  /// The kinds of faults that befell nobody.
-  public List<String> faultsUnmet() {
-    return Act.Fault.labels().stream()
-        .filter(each -> !counts.containsKey("fault " + each))
+  /// What never happened, faults among it, of all that stories with transactions, or the others,
+  /// have to meet.
+  public List<String> unmet(boolean transactional) {
+    Stream<String> faults =
+        Act.Fault.labels(transactional).stream()
+            .map(label -> "fault " + label)
+            .filter(each -> !counts.containsKey(each));
+    return Stream.concat(
+            Sometimes.missing(counts, transactional).stream().map(Sometimes::words), faults)
         .toList();
+  }
+
+  /// How many stories with transactions were played, or without.
+  long stories(boolean transactional) {
+    return verdicts.stream().filter(each -> each.story().transactional() == transactional).count();
   }
 
   /// The seeds of runs that failed.

@@ -31,6 +31,13 @@ public final class Values {
     return (int) (id * 7 % KEYS);
   }
 
+  /// The same as it is sent; none in other topics.
+  static @Nullable ByteBuffer key(SentRecord record) {
+    return record.key() == SentRecord.NO_KEY
+        ? null
+        : ByteBuffer.allocate(1).put(0, (byte) record.key());
+  }
+
   /// What a tombstone says of itself, which has no value.
   static List<Header> headers(SentRecord record) {
     ByteBuffer id = ByteBuffer.allocate(ID_BYTES).putLong(0, record.id());

@@ -2,10 +2,15 @@ package barnabas.sim;
 
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
+import barnabas.wire.AddPartitionsToTxnRequest;
+import barnabas.wire.AddPartitionsToTxnResponse;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
+import barnabas.wire.EndTxnRequest;
+import barnabas.wire.EndTxnResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.HeartbeatResponse;
+import barnabas.wire.InitProducerIdRequest;
 import barnabas.wire.InitProducerIdResponse;
 import barnabas.wire.JoinGroupRequest;
 import barnabas.wire.JoinGroupResponse;
@@ -17,6 +22,8 @@ import barnabas.wire.ProduceRequest;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.SyncGroupRequest;
 import barnabas.wire.SyncGroupResponse;
+import barnabas.wire.TxnOffsetCommitRequest;
+import barnabas.wire.TxnOffsetCommitResponse;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +38,23 @@ public final class Words {
       case ProduceResponse response -> of(response);
       case InitProducerIdResponse r ->
           "%s id %d epoch %d".formatted(code(r.errorCode()), r.producerId(), r.producerEpoch());
+      case InitProducerIdRequest r when r.transactionalId() != null ->
+          "%s id %d epoch %d".formatted(r.transactionalId(), r.producerId(), r.producerEpoch());
+      case EndTxnRequest r ->
+          "%s id %d epoch %d"
+              .formatted(r.committed() ? "commit" : "abort", r.producerId(), r.producerEpoch());
+      case EndTxnResponse r -> code(r.errorCode());
+      case AddPartitionsToTxnRequest r -> r.v3AndBelowTopics().toString();
+      case AddPartitionsToTxnResponse r -> r.resultsByTopicV3AndBelow().toString();
+      case TxnOffsetCommitRequest r ->
+          "%s generation %d id %d epoch %d %s"
+              .formatted(
+                  r.groupId(),
+                  r.generationIdOrMemberEpoch(),
+                  r.producerId(),
+                  r.producerEpoch(),
+                  r.topics());
+      case TxnOffsetCommitResponse r -> r.topics().toString();
       case JoinGroupRequest r -> "%s member '%s'".formatted(r.groupId(), r.memberId());
       case JoinGroupResponse r ->
           "%s generation %d member %s leader %s"

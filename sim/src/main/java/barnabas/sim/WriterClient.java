@@ -76,7 +76,7 @@ final class WriterClient extends Client {
 
   private static @Nullable ByteBuffer key(SentRecord record, boolean keyed) {
     if (record.key() != SentRecord.NO_KEY) {
-      return ByteBuffer.allocate(1).put(0, (byte) record.key());
+      return Values.key(record);
     }
     return keyed ? ByteBuffer.allocate(1).put(0, (byte) (record.id() % KEYS)) : null;
   }

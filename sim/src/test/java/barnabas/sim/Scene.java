@@ -259,9 +259,10 @@ final class Scene {
     serves();
     cast.writeOnceMore(story);
     settled();
-    SortedMap<TopicPartition, Long> ends =
-        new InventoryTaker(world, broker().address(), history.topics(), InventoryTaker.BYTES_MAX)
-            .ends();
+    InventoryTaker taker =
+        new InventoryTaker(world, broker().address(), history.topics(), InventoryTaker.BYTES_MAX);
+    taker.awaitStable(WAIT_MS);
+    SortedMap<TopicPartition, Long> ends = taker.ends();
     await("readers", () -> cast.haveRead(ends));
     cast.closeReaders();
     run(15_000);

@@ -4,6 +4,7 @@ import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.journal.JournalSettings;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimTuning;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -29,6 +30,7 @@ final class Scenery {
               "offsets.topic.num.partitions", "1",
               "group.initial.rebalance.delay.ms", "0"));
   final SortedMap<String, String> topic = new TreeMap<>();
+  final List<Story.Transactor> transactors = new ArrayList<>();
   int loops = 2;
   int directories = 1;
   int partitions = 2;
@@ -40,6 +42,9 @@ final class Scenery {
     TreeMap<String, String> reading = new TreeMap<>(patience);
     reading.put("auto.offset.reset", "earliest");
     reading.put("allow.auto.create.topics", "false");
+    if (!transactors.isEmpty()) {
+      reading.put("isolation.level", "read_committed");
+    }
     TreeMap<String, String> membership = new TreeMap<>(reading);
     membership.put("session.timeout.ms", "6000");
     membership.put("heartbeat.interval.ms", "500");
@@ -54,6 +59,8 @@ final class Scenery {
         List.of(
             new Story.Group(0, "g0", List.of(Scene.TOPIC), membership, Story.Membership.CLASSIC)),
         List.of(new Story.Repeater(0, Scene.TOPIC)),
+        transactors,
+        List.of(),
         List.of(),
         0);
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,7 @@ final class SimTest {
   void everyPromiseHoldsAndEveryFaultIsMet() {
     Tally tally = new Tally();
     long beganNanos = System.nanoTime();
-    LongStream first = LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS));
+    LongStream first = LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed);
     LongStream others = Seeds.spread(System.nanoTime(), Math.max(0, SEEDS - FIRST_SEEDS));
     LongStream.concat(first, others)
         .parallel()
@@ -33,13 +32,14 @@ final class SimTest {
               tally.add(verdict);
             });
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(System.out::println);
-    assertThat(tally.counts().keySet()).containsAll(faults());
-    assertThat(Sometimes.missing(tally.counts())).isEmpty();
+    assertThat(tally.unmet(false)).isEmpty();
+    assertThat(tally.unmet(true)).isEmpty();
   }
 
   @Test
   void theSameSeedGivesTheSameTrace() {
-    for (long seed = 100; seed < 105; seed++) {
+    for (int index = 200; index < 206; index++) {
+      long seed = seed(index);
       Verdict first = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
       Verdict second = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
       assertThat(second.hash()).isEqualTo(first.hash());
@@ -48,14 +48,16 @@ final class SimTest {
 
   @Test
   void theSameSeedGivesTheSameTraceInAnotherProcess() throws IOException {
-    for (long seed = 105; seed < 107; seed++) {
+    for (int index = 210; index < 212; index++) {
+      long seed = seed(index);
       Verdict here = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
       assertThat(elsewhere(seed)).contains("trace %016x".formatted(here.hash()));
     }
   }
 
-  private static List<String> faults() {
-    return Act.Fault.labels().stream().map(label -> "fault " + label).toList();
+  /// Every second one has transactions.
+  private static long seed(long index) {
+    return index / 2 + index % 2 * Seeds.TRANSACTIONAL;
   }
 
   /// What a process of its own says of a seed.
@@ -64,6 +66,8 @@ final class SimTest {
     Process process =
         new ProcessBuilder(
                 java.toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-cp",

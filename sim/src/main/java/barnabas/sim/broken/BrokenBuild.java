@@ -2,10 +2,14 @@ package barnabas.sim.broken;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Product and simulator loaded anew with one defence taken away. Owned by whoever plays it.
 final class BrokenBuild extends ClassLoader {
+  private static final Map<Long, Boolean> HOLDS = new ConcurrentHashMap<>();
+
   private final Defence defence;
 
   BrokenBuild(Defence defence) {
@@ -25,14 +29,19 @@ final class BrokenBuild extends ClassLoader {
   }
 
   /// Plays seeds until a checker notices.
-  Notice play(long from, int seedsMax) {
-    for (int seeds = 1; seeds <= seedsMax; seeds++) {
-      String promise = brokenPromise(from + seeds - 1);
+  Notice play(long[] seeds) {
+    for (int index = 0; index < seeds.length; index++) {
+      String promise = brokenPromise(seeds[index]);
       if (promise != null) {
-        return new Notice(seeds, promise);
+        return new Notice(index + 1, seeds[index], holdsUnbroken(seeds[index]) ? promise : null);
       }
     }
-    return new Notice(seedsMax, null);
+    return new Notice(seeds.length, -1, null);
+  }
+
+  /// A seed that fails with all defences in place proves nothing.
+  private static boolean holdsUnbroken(long seed) {
+    return HOLDS.computeIfAbsent(seed, _ -> Player.brokenPromise(seed, "") == null);
   }
 
   private @Nullable String brokenPromise(long seed) {
@@ -76,6 +85,7 @@ final class BrokenBuild extends ClassLoader {
   /// What became of some seeds.
   ///
   /// @param seeds how many were played, the one that showed it included
+  /// @param seed the one that failed; -1 if none did
   /// @param promise the one that was seen to be broken; null if none was
-  record Notice(int seeds, @Nullable String promise) {}
+  record Notice(int seeds, long seed, @Nullable String promise) {}
 }

@@ -1,5 +1,6 @@
 package barnabas.sim.broken;
 
+import barnabas.sim.Seeds;
 import java.util.List;
 
 /// Something that the product does so that a promise holds, and how it is taken away.
@@ -8,20 +9,27 @@ import java.util.List;
 /// @param few whether so few seeds show it that the test command plays them
 /// @param off what is changed in the product's class files
 /// @param unsynced syncs of files whose path matches do nothing; empty for none
-public record Defence(String words, boolean few, List<Defect> off, String unsynced) {
+/// @param firstSeed where the seeds begin whose stories can show it
+public record Defence(
+    String words, boolean few, List<Defect> off, String unsynced, long firstSeed) {
 
   /// One that is seen soon to be gone.
   static Defence soon(String words, Defect... off) {
-    return new Defence(words, true, List.of(off), "");
+    return new Defence(words, true, List.of(off), "", 0);
   }
 
   /// One that takes more seeds.
   static Defence late(String words, Defect... off) {
-    return new Defence(words, false, List.of(off), "");
+    return new Defence(words, false, List.of(off), "", 0);
   }
 
   /// The syncs of some files.
   static Defence unsynced(String words, String paths) {
-    return new Defence(words, true, List.of(), paths);
+    return new Defence(words, true, List.of(), paths, 0);
+  }
+
+  /// The same for stories with transactions.
+  Defence ofTransactions() {
+    return new Defence("transactions: " + words, few, off, unsynced, Seeds.TRANSACTIONAL);
   }
 }

@@ -116,7 +116,7 @@ public final class Defences {
               gives("coordinator.engine.Engine", "isCommitted", 1)),
           late(
               "load groups again after a load that failed",
-              leavesOut("broker.Coordinators$Following", "load", "after", null)),
+              leavesOut("broker.CoordinatorHost", "load", "after", null)),
           late(
               "watch the sessions of members",
               gives("coordinator.classic.Rebalances$Watch", "expired", 1)),
@@ -162,7 +162,14 @@ public final class Defences {
   private Defences() {}
 
   public static List<Defence> all() {
-    return Stream.of(STORAGE, COMPACTION, PRODUCERS, GROUPS, CONSUMER_GROUPS, METADATA)
+    return Stream.of(
+            STORAGE,
+            COMPACTION,
+            PRODUCERS,
+            GROUPS,
+            CONSUMER_GROUPS,
+            METADATA,
+            TransactionDefences.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -1,6 +1,7 @@
 package barnabas.sim.broken;
 
 import barnabas.broker.session.RequestContext;
+import barnabas.coordinator.engine.Machine;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Loop;
@@ -44,5 +45,11 @@ public final class Instead {
         owner,
         file,
         Outcome.of(outcome::done, believedToPass -> synced.sync(owner, file, outcome)));
+  }
+
+  /// Lets an event of a transaction count without its marker.
+  @SuppressWarnings("unchecked")
+  public static void applyAtOnce(Object machine, long producerId, Object event) {
+    ((Machine<Object>) machine).apply(event);
   }
 }

@@ -11,7 +11,14 @@ public interface Checker {
   /// A producer took a record.
   default void sent(SentRecord record) {}
 
-  /// A producer heard that the cluster has a record.
+  /// A record that was sent belongs to a transaction. All who read its topic do so with
+  /// `read_committed`.
+  default void wrote(TransactionFacts transaction, SentRecord record) {}
+
+  /// A member of a group has made a record of one that it read, with a share of its worth.
+  default void derived(String group, long inputId, SentRecord output, int cents) {}
+
+  /// A producer heard that the cluster has a record; of one in a transaction, that it is committed.
   ///
   /// @param offset where, or -1 if the broker no longer knew
   default void acknowledged(SentRecord record, TopicPartition partition, long offset) {}

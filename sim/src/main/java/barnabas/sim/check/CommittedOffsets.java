@@ -5,12 +5,13 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchResponse;
+import barnabas.wire.TxnOffsetCommitRequest;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// A group's committed offset is a register: whoever asks gets the last one that was acknowledged
 /// before he asked, or one that was under way or open since. It never goes back by itself, and a
@@ -24,6 +25,10 @@ public final class CommittedOffsets implements Checker {
   private static final long ASKING_NANOS_MAX = 200_000_000_000L;
 
   private final Map<String, Map<TopicPartition, List<Write>>> groups = new TreeMap<>();
+
+  /// Groups that are left to [OffsetsGoWithRecords].
+  private final Set<String> transactional = new HashSet<>();
+
   private long nowNanos;
 
   @Override
@@ -35,6 +40,8 @@ public final class CommittedOffsets implements Checker {
       } else if (exchange.response() instanceof OffsetCommitResponse response) {
         end(exchange, request, response);
       }
+    } else if (exchange.request() instanceof TxnOffsetCommitRequest request) {
+      transactional.add(request.groupId());
     } else if (exchange.response() instanceof OffsetFetchResponse response) {
       for (OffsetFetchResponse.OffsetFetchResponseGroup group : response.groups()) {
         if (group.errorCode() == ErrorCode.NONE.code()) {
@@ -126,14 +133,10 @@ public final class CommittedOffsets implements Checker {
   @Override
   public void ended(Inventory inventory) {
     groups.forEach(
-        (group, partitions) -> {
-          SortedMap<TopicPartition, Long> found = inventory.groups().get(group);
-          partitions.keySet().forEach(name -> check(group, name, offset(found, name), nowNanos));
-        });
-  }
-
-  private static long offset(@Nullable SortedMap<TopicPartition, Long> found, TopicPartition name) {
-    return found == null ? NONE : found.getOrDefault(name, NONE);
+        (group, partitions) ->
+            partitions
+                .keySet()
+                .forEach(name -> check(group, name, inventory.committed(group, name), nowNanos)));
   }
 
   /// Whether an offset may be seen by somebody who asked at that time.
@@ -147,7 +150,7 @@ public final class CommittedOffsets implements Checker {
                     write ->
                         write.offset == offset
                             && writes.stream().noneMatch(w -> hides(w, write, askedNanos)));
-    if (!legal) {
+    if (!legal && !transactional.contains(group)) {
       throw new Violation(
           PROMISE, "group %s at %s is %d, and may be %s".formatted(group, name, offset, writes));
     }

@@ -37,6 +37,12 @@ public record Inventory(
                     }));
   }
 
+  /// A group's committed offset, or -1 if it has none.
+  long committed(String group, TopicPartition name) {
+    SortedMap<TopicPartition, Long> offsets = groups.get(group);
+    return offsets == null ? -1 : offsets.getOrDefault(name, -1L);
+  }
+
   /// The partition, or null if there is none.
   public @Nullable Content partition(TopicPartition name) {
     Topic topic = topics.get(name.topic());

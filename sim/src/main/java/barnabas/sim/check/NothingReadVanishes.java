@@ -38,7 +38,7 @@ public final class NothingReadVanishes implements Checker {
         .topics()
         .forEach(
             (topic, all) -> {
-              if (!topics.of(topic).compacted()) {
+              if (!topics.of(topic).hasGaps()) {
                 all.partitions()
                     .forEach((index, found) -> checkWhole(new TopicPartition(topic, index), found));
               }

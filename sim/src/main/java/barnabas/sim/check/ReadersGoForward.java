@@ -1,16 +1,19 @@
 package barnabas.sim.check;
 
 import barnabas.client.TopicPartition;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// A reader that was given a partition gets its records one after the other; it skips only what was
-/// deleted or compacted meanwhile, or damaged at rest.
+/// deleted or compacted meanwhile, damaged at rest, or not committed by its transaction.
 public final class ReadersGoForward implements Checker {
   private static final String PROMISE = "readers go forward";
 
   private final Topics topics;
   private final Map<String, Map<TopicPartition, Long>> nextOffsets = new HashMap<>();
+  private final List<Gap> gaps = new ArrayList<>();
 
   public ReadersGoForward(Topics topics) {
     this.topics = topics;
@@ -29,8 +32,11 @@ public final class ReadersGoForward implements Checker {
     if (next == null || !topic.durable() || topic.deletionAsked()) {
       return;
     }
+    if (topic.hasGaps() && !topic.hasRot() && offset > next) {
+      gaps.add(new Gap(reader, partition, next, offset));
+    }
     boolean skipped =
-        !topic.compacted()
+        !topic.hasGaps()
             && offset > topic.rotEnd(partition.partition(), next)
             && offset > topic.startMax(partition.partition());
     if (offset < next || skipped) {
@@ -38,4 +44,18 @@ public final class ReadersGoForward implements Checker {
           PROMISE, "%s got %s %d when %d was next".formatted(reader, partition, offset, next));
     }
   }
+
+  /// What is there in the end was there when a reader came by.
+  @Override
+  public void ended(Inventory inventory) {
+    for (Gap gap : gaps) {
+      Inventory.Content found = inventory.partition(gap.partition);
+      if (found != null && !found.values().subMap(gap.from, gap.to).isEmpty()) {
+        throw new Violation(PROMISE, gap + " has records");
+      }
+    }
+  }
+
+  /// The offsets from `from` to before `to`, at which a reader got nothing.
+  private record Gap(String reader, TopicPartition partition, long from, long to) {}
 }

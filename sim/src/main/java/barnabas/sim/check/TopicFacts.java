@@ -11,6 +11,7 @@ public final class TopicFacts {
   private boolean compacted;
   private boolean tombstonesStay;
   private boolean deletionAsked;
+  private boolean transactional;
   private final Map<Integer, Long> startAsked = new TreeMap<>();
   private final Map<Integer, NavigableMap<Long, Long>> rotten = new TreeMap<>();
 
@@ -41,6 +42,16 @@ public final class TopicFacts {
   /// Whether a tombstone stays until a later record supersedes it.
   public boolean tombstonesStay() {
     return tombstonesStay;
+  }
+
+  /// Has it known that transactions write to the topic.
+  public void takeTransactions() {
+    transactional = true;
+  }
+
+  /// Whether readers may find nothing at some offsets: compacted or aborted records, or markers.
+  boolean hasGaps() {
+    return compacted || transactional;
   }
 
   public boolean durable() {

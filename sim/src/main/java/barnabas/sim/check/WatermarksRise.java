@@ -6,14 +6,15 @@ import barnabas.wire.FetchResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What clients hear of a partition's start and of its high watermark never goes back: an answer to
-/// a fetch says no less than the answers that had come before it was sent.
+/// What clients hear of a partition's start, last stable offset and high watermark never goes back:
+/// an answer to a fetch says no less than the answers that had come before it was sent.
 public final class WatermarksRise implements Checker {
   private static final String PROMISE = "watermarks rise";
 
   private final Topics topics;
   private final Map<TopicPartition, TreeMap<Long, Long>> ends = new TreeMap<>();
   private final Map<TopicPartition, TreeMap<Long, Long>> starts = new TreeMap<>();
+  private final Map<TopicPartition, TreeMap<Long, Long>> stables = new TreeMap<>();
 
   public WatermarksRise(Topics topics) {
     this.topics = topics;
@@ -34,6 +35,7 @@ public final class WatermarksRise implements Checker {
     if (answer.errorCode() == ErrorCode.NONE.code()) {
       TopicPartition name = new TopicPartition(topic, answer.partitionIndex());
       check("the high watermark", ends, exchange, name, answer.highWatermark());
+      check("the last stable offset", stables, exchange, name, answer.lastStableOffset());
       check("the start", starts, exchange, name, answer.logStartOffset());
     }
   }

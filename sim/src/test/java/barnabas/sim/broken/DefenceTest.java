@@ -12,7 +12,7 @@ final class DefenceTest {
 
   @Test
   void everyMissingDefenceIsNoticed() {
-    KillTable few = new KillTable(Defence::few, List.of(0L), FEW);
+    KillTable few = new KillTable(Defence::few, List.of(0L), FEW, KillTable.knownSeeds());
 
     assertThat(few.print(System.out)).isTrue();
   }
@@ -22,5 +22,10 @@ final class DefenceTest {
     for (Defence defence : Defences.all()) {
       new BrokenBuild(defence).require();
     }
+  }
+
+  @Test
+  void everyKnownSeedNamesADefence() {
+    assertThat(Defences.all()).map(Defence::words).containsAll(KillTable.knownSeeds().keySet());
   }
 }

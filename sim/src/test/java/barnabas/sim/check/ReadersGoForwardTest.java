@@ -10,6 +10,14 @@ final class ReadersGoForwardTest extends CheckerTest {
   @Override
   List<Told> good() {
     return List.of(
+        told(
+            "a gap between transactions",
+            s -> {
+              s.transacts(3, TransactionFacts.State.COMMIT_ASKED);
+              s.reads(0);
+              s.reads(2);
+              s.endsAt(-1, 0, 2);
+            }),
         told("one after the other", s -> reads(s, 0, 1, 2)),
         told("from anywhere", s -> reads(s, 7, 8)),
         told(
@@ -36,6 +44,14 @@ final class ReadersGoForwardTest extends CheckerTest {
   @Override
   List<Told> bad() {
     return List.of(
+        told(
+            "a committed record is passed over",
+            s -> {
+              s.transacts(3, TransactionFacts.State.COMMIT_ASKED);
+              s.reads(0);
+              s.reads(2);
+              s.endsAt(-1, 0, 1, 2);
+            }),
         told("it gets a record twice", s -> reads(s, 0, 1, 1)),
         told("it goes back", s -> reads(s, 4, 5, 3)),
         told("it skips one", s -> reads(s, 0, 2)),

@@ -60,6 +60,36 @@ final class Scene {
     return record;
   }
 
+  /// A transaction has its next records acknowledged, each at the offset that is its id.
+  TransactionFacts transacts(int count, TransactionFacts.State state) {
+    TransactionFacts transaction = new TransactionFacts("x");
+    topic().takeTransactions();
+    for (int left = count; left > 0; left--) {
+      SentRecord record = sends("x");
+      checker.wrote(transaction, record);
+      transaction.add(new TransactionFacts.Written(record, PARTITION, record.id()));
+    }
+    transaction.become(state);
+    return transaction;
+  }
+
+  /// Somebody reads the record whose id is its offset.
+  void reads(long id) {
+    checker.read("r", PARTITION, id, id);
+  }
+
+  /// The run ends with such records and a committed offset, -1 for none.
+  void endsAt(long committed, long... ids) {
+    SortedMap<Long, Long> values = new TreeMap<>();
+    for (long id : ids) {
+      values.put(id, id);
+    }
+    checker.ended(
+        new Inventory(
+            inventory(new Inventory.Content(0, records, values)).topics(),
+            committed < 0 ? new TreeMap<>() : committed(committed).groups()));
+  }
+
   void acknowledged(SentRecord record, long offset) {
     checker.acknowledged(record, PARTITION, offset);
   }

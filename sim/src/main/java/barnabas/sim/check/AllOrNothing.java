@@ -1,0 +1,37 @@
+package barnabas.sim.check;
+
+import barnabas.client.TopicPartition;
+import java.util.List;
+
+/// All records of a transaction are there if any was seen, or if its producer heard of the commit.
+public final class AllOrNothing implements Checker {
+  private static final String PROMISE = "all of a transaction or nothing";
+
+  private final Topics topics;
+  private final Outcomes outcomes = new Outcomes();
+
+  public AllOrNothing(Topics topics) {
+    this.topics = topics;
+  }
+
+  @Override
+  public void wrote(TransactionFacts transaction, SentRecord record) {
+    outcomes.wrote(transaction, record);
+  }
+
+  @Override
+  public void read(String reader, TopicPartition partition, long offset, long id) {
+    outcomes.see(id);
+  }
+
+  @Override
+  public void ended(Inventory inventory) {
+    outcomes.see(inventory);
+    for (TransactionFacts transaction : outcomes.committed()) {
+      List<TransactionFacts.Written> missing = Outcomes.missing(transaction, inventory, topics);
+      if (!missing.isEmpty()) {
+        throw new Violation(PROMISE, transaction + " lacks " + missing);
+      }
+    }
+  }
+}

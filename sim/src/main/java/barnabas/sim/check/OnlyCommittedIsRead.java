@@ -1,0 +1,35 @@
+package barnabas.sim.check;
+
+import barnabas.client.TopicPartition;
+
+/// Nobody with `read_committed` gets a record before its producer has asked for the commit, nor one
+/// of a transaction that is said to be aborted, then or later.
+public final class OnlyCommittedIsRead implements Checker {
+  private static final String PROMISE = "nothing aborted or undecided is read";
+
+  private final Outcomes outcomes = new Outcomes();
+
+  @Override
+  public void wrote(TransactionFacts transaction, SentRecord record) {
+    outcomes.wrote(transaction, record);
+  }
+
+  @Override
+  public void read(String reader, TopicPartition partition, long offset, long id) {
+    TransactionFacts transaction = outcomes.see(id);
+    if (transaction != null && !transaction.mayHaveCommitted()) {
+      throw new Violation(
+          PROMISE, "%s got %s %d of %s".formatted(reader, partition, offset, transaction));
+    }
+  }
+
+  @Override
+  public void ended(Inventory inventory) {
+    inventory.forEachValue((partition, offset, id) -> read("the last look", partition, offset, id));
+    for (TransactionFacts transaction : outcomes.committed()) {
+      if (!transaction.mayHaveCommitted()) {
+        throw new Violation(PROMISE, transaction + " was read");
+      }
+    }
+  }
+}

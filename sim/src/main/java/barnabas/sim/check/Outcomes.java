@@ -1,0 +1,65 @@
+package barnabas.sim.check;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Which transactions are known to have committed: their producer was told so, or one of their
+/// records was seen. Owned by its checker.
+final class Outcomes {
+  private final Map<Long, TransactionFacts> byRecord = new HashMap<>();
+  private final Set<TransactionFacts> all = new LinkedHashSet<>();
+  private final Set<TransactionFacts> seen = new HashSet<>();
+
+  void wrote(TransactionFacts transaction, SentRecord record) {
+    byRecord.put(record.id(), transaction);
+    all.add(transaction);
+  }
+
+  /// Notes that a record was read, and gives its transaction, if it has one.
+  @Nullable TransactionFacts see(long id) {
+    TransactionFacts transaction = byRecord.get(id);
+    if (transaction != null) {
+      seen.add(transaction);
+    }
+    return transaction;
+  }
+
+  void see(Inventory inventory) {
+    inventory.forEachValue((_, _, id) -> see(id));
+  }
+
+  Set<TransactionFacts> all() {
+    return Collections.unmodifiableSet(all);
+  }
+
+  List<TransactionFacts> committed() {
+    return all.stream()
+        .filter(each -> each.state() == TransactionFacts.State.COMMITTED || seen.contains(each))
+        .toList();
+  }
+
+  /// The records of a transaction that are not there, although their topics must have kept them.
+  /// Transactions are synced in every topic. Compacted topics are left to [CompactionKeeps].
+  static List<TransactionFacts.Written> missing(
+      TransactionFacts transaction, Inventory inventory, Topics topics) {
+    List<TransactionFacts.Written> missing = new ArrayList<>();
+    for (TransactionFacts.Written each : transaction.written()) {
+      String topic = each.partition().topic();
+      Inventory.Content found = inventory.partition(each.partition());
+      boolean gone =
+          found == null
+              || (each.offset() >= found.start() && !found.values().containsKey(each.offset()));
+      if (gone && !topics.of(topic).deletionAsked() && !topics.of(topic).compacted()) {
+        missing.add(each);
+      }
+    }
+    return missing;
+  }
+}

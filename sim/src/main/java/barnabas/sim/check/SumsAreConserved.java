@@ -1,0 +1,51 @@
+package barnabas.sim.check;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// In consume-transform-produce each input is worth [#CENTS], which are shared out among its
+/// outputs. The outputs that can be read add up to that for each input before the group's committed
+/// offset, and to nothing for the others.
+public final class SumsAreConserved implements Checker {
+  public static final int CENTS = 100;
+
+  private static final String PROMISE = "sums are conserved";
+
+  /// By group and the output's id.
+  private final Map<String, Map<Long, Share>> shares = new TreeMap<>();
+
+  @Override
+  public void derived(String group, long inputId, SentRecord output, int cents) {
+    shares.computeIfAbsent(group, _ -> new HashMap<>()).put(output.id(), new Share(inputId, cents));
+  }
+
+  @Override
+  public void ended(Inventory inventory) {
+    shares.forEach((group, outputs) -> check(group, outputs, inventory));
+  }
+
+  private static void check(String group, Map<Long, Share> outputs, Inventory inventory) {
+    Map<Long, Integer> sums = new HashMap<>();
+    inventory.forEachValue(
+        (_, _, id) -> {
+          Share share = outputs.get(id);
+          if (share != null) {
+            sums.merge(share.inputId, share.cents, Integer::sum);
+          }
+        });
+    inventory.forEachValue(
+        (partition, offset, id) -> {
+          long committed = inventory.committed(group, partition);
+          int sum = sums.getOrDefault(id, 0);
+          if (sum != (offset < committed ? CENTS : 0)) {
+            throw new Violation(
+                PROMISE,
+                "group %s is at %d of %s, and has made %d cents of record %d at %d"
+                    .formatted(group, committed, partition, sum, id, offset));
+          }
+        });
+  }
+
+  private record Share(long inputId, int cents) {}
+}

@@ -1,0 +1,68 @@
+package barnabas.sim.check;
+
+import barnabas.client.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// What a producer has done in one transaction, and what it has heard of it. Owned by the run.
+public final class TransactionFacts {
+  private final String name;
+  private final List<Written> written = new ArrayList<>();
+  private final List<Offset> offsets = new ArrayList<>();
+  private State state = State.OPEN;
+
+  public TransactionFacts(String name) {
+    this.name = name;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  public void become(State next) {
+    state = next;
+  }
+
+  /// Whether its producer has asked for the commit, and has not heard that there was none.
+  boolean mayHaveCommitted() {
+    return state == State.COMMIT_ASKED || state == State.COMMITTED;
+  }
+
+  /// A partition has acknowledged one of its records.
+  public void add(Written record) {
+    written.add(record);
+  }
+
+  /// A group's coordinator has acknowledged one of its offsets.
+  public void add(Offset offset) {
+    offsets.add(offset);
+  }
+
+  public List<Written> written() {
+    return Collections.unmodifiableList(written);
+  }
+
+  List<Offset> offsets() {
+    return Collections.unmodifiableList(offsets);
+  }
+
+  @Override
+  public String toString() {
+    return name + " (" + state + ")";
+  }
+
+  /// What its producer knows.
+  public enum State {
+    OPEN,
+    COMMIT_ASKED,
+    COMMITTED,
+    ABORTED
+  }
+
+  /// A record and its place.
+  public record Written(SentRecord record, TopicPartition partition, long offset) {}
+
+  /// An offset of a group, and when it was acknowledged.
+  public record Offset(String group, TopicPartition partition, long offset, long heardNanos) {}
+}

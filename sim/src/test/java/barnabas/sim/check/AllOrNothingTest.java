@@ -1,0 +1,62 @@
+package barnabas.sim.check;
+
+import static barnabas.sim.check.TransactionFacts.State.COMMITTED;
+import static barnabas.sim.check.TransactionFacts.State.COMMIT_ASKED;
+
+import java.util.List;
+
+final class AllOrNothingTest extends CheckerTest {
+  AllOrNothingTest() {
+    super("all of a transaction or nothing", AllOrNothing::new);
+  }
+
+  @Override
+  List<Told> good() {
+    return List.of(
+        told(
+            "of two in doubt, one is whole and one is gone",
+            s -> {
+              s.transacts(2, COMMIT_ASKED);
+              s.transacts(2, COMMIT_ASKED);
+              s.endsAt(-1, 2, 3);
+            }),
+        told(
+            "compaction takes a part",
+            s -> {
+              s.topic().compacts(true);
+              s.transacts(2, COMMITTED);
+              s.endsAt(-1, 0);
+            }));
+  }
+
+  @Override
+  List<Told> bad() {
+    return List.of(
+        told(
+            "half of one in doubt",
+            s -> {
+              s.transacts(2, COMMIT_ASKED);
+              s.endsAt(-1, 1);
+            }),
+        told(
+            "a topic with flush.messages loses a part",
+            s -> {
+              s.relaxed();
+              s.transacts(2, COMMITTED);
+              s.endsAt(-1, 0);
+            }),
+        told(
+            "committed and gone",
+            s -> {
+              s.transacts(2, COMMITTED);
+              s.endsAt(-1);
+            }),
+        told(
+            "read and gone",
+            s -> {
+              s.transacts(2, COMMIT_ASKED);
+              s.reads(0);
+              s.endsAt(-1);
+            }));
+  }
+}
