@@ -8,8 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Runs the image's stand-ins for Kafka's scripts as health checks and `docker exec` call them.
+@Execution(ExecutionMode.CONCURRENT)
 class ImageScriptsTest {
 
   private static final String CALLS =

@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Makes the archive as a user does, and runs what is in it on a machine that has nothing else:
 /// without a variable, from a folder with a space and a letter beyond ASCII.
+@Execution(ExecutionMode.CONCURRENT)
 class PackageTest {
 
   private static final String MAKE_AND_RUN =

@@ -86,13 +86,14 @@ final class GroupQuestions {
         """);
   }
 
+  /// Members that stay outlast the test: later lists of groups must not depend on its pace.
   private static void joining(Asker broker) {
     broker.each(
         Asker.rows(
-            "JoinGroup groupId: %s, sessionTimeoutMs: %s, rebalanceTimeoutMs: 10000, memberId:"
+            "JoinGroup groupId: %s, sessionTimeoutMs: %s, rebalanceTimeoutMs: 600000, memberId:"
                 + " '%s', protocolType: %s, protocols: [%s]",
             """
-            without an id        | join-$v    | 10000   |        | consumer | {name: range, metadata: 0x0001}
+            without an id        | join-$v    | 600000  |        | consumer | {name: range, metadata: 0x0001}
             with an unknown id   | unknown-$v | 10000   | nobody | consumer | {name: range, metadata: 0x0001}
             an empty group       | ''         | 10000   |        | consumer | {name: range, metadata: 0x0001}
             too short a session  | short-$v   | 5       |        | consumer | {name: range, metadata: 0x0001}
@@ -103,7 +104,7 @@ final class GroupQuestions {
   }
 
   static String join(String group, String member) {
-    return "JoinGroup groupId: %s, sessionTimeoutMs: 10000, rebalanceTimeoutMs: 10000, memberId: '%s', protocolType: consumer, protocols: [{name: range, metadata: 0x00010000}]"
+    return "JoinGroup groupId: %s, sessionTimeoutMs: 600000, rebalanceTimeoutMs: 600000, memberId: '%s', protocolType: consumer, protocols: [{name: range, metadata: 0x00010000}]"
         .formatted(group, member);
   }
 
