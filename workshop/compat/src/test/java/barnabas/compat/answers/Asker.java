@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,6 +34,7 @@ final class Asker implements AutoCloseable {
   /// How long a broker may take until what it was told is in force.
   private static final long SETTLING_NANOS = 20_000_000_000L;
 
+  private static final long PAUSE_NANOS = 5_000_000;
   private static final String TOO_NEW = "a version too new";
 
   /// A question in one version.
@@ -215,6 +217,12 @@ final class Asker implements AutoCloseable {
     }
   }
 
+  /// Asks one such question in one version.
+  void in(int version, String question) {
+    String[] parts = question.split("\\|", 2);
+    ask(parts[0].strip(), version, request(parts[1], version));
+  }
+
   /// Asks in the newest version that both brokers serve.
   <T extends ResponseMessage> T newest(String words, String text, Class<T> type) {
     RequestMessage request = request(text, 0);
@@ -332,6 +340,7 @@ final class Asker implements AutoCloseable {
         if (System.nanoTime() > deadline) {
           throw new NoAnswerException("waited in vain; the last answer was " + answer);
         }
+        LockSupport.parkNanos(PAUSE_NANOS);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

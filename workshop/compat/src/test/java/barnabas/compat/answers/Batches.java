@@ -32,13 +32,7 @@ final class Batches {
     broker.let("future", one(TIME + DAY_MS));
     broker.let("undated", one(-1));
     broker.let("control", built(new BatchBuilder().control().append(TIME, bytes("k"), null)));
-    broker.let(
-        "transactional",
-        built(
-            new BatchBuilder()
-                .producer(5, (short) 0, 0)
-                .transactional()
-                .append(TIME, bytes("k"), bytes("v"))));
+    broker.let("transactional", transactional(5, 0, 0));
     broker.let(
         "seventh", built(new BatchBuilder().baseOffset(7).append(TIME, bytes("k"), bytes("v"))));
     broker.let("garbage", joined(one, bytes("garbage")));
@@ -62,6 +56,15 @@ final class Batches {
     ByteBuffer batch = one(TIME);
     RecordBatch.at(batch).stampProducer(producerId, (short) epoch, sequence);
     return batch;
+  }
+
+  /// A record in a transaction.
+  static ByteBuffer transactional(long producerId, int epoch, int sequence) {
+    return built(
+        new BatchBuilder()
+            .producer(producerId, (short) epoch, sequence)
+            .transactional()
+            .append(TIME, bytes("k"), bytes("v")));
   }
 
   private static ByteBuffer three(Compression codec) {

@@ -28,6 +28,7 @@ final class Fields {
           "topicName",
           "topicId",
           "groupId",
+          "transactionalId",
           "partitionIndex",
           "index",
           "batchIndex",
@@ -50,6 +51,11 @@ final class Fields {
   private static final Set<String> OWN_NUMBERS =
       Set.of(
           "InitProducerIdResponse.producerId",
+          "EndTxnResponse.producerId",
+          "FetchResponse.AbortedTransaction.producerId",
+          "DescribeTransactionsResponse.TransactionState.producerId",
+          "ListTransactionsResponse.TransactionState.producerId",
+          "WriteTxnMarkersResponse.WritableTxnMarkerResult.producerId",
           "DescribeProducersResponse.ProducerState.producerId",
           "ApiVersionsResponse.finalizedFeaturesEpoch",
           "DescribeLogDirsResponse.DescribeLogDirsResult.totalBytes",
@@ -234,13 +240,13 @@ final class Fields {
                   plain(List.class, "value", record.value()),
                   plain(List.class, "timestamp", record.timestampMs())));
     }
-    return "%d to %d, epoch %d, attributes %d, producer %d/%d/%d, times %s to %s: %s"
+    return "%d to %d, epoch %d, attributes %d, producer %s/%d/%d, times %s to %s: %s"
         .formatted(
             batch.baseOffset(),
             batch.lastOffset(),
             batch.partitionLeaderEpoch(),
             batch.attributes(),
-            batch.producerId(),
+            RecordBatch.isTransactional(batch.bytes()) ? "a number" : batch.producerId(),
             batch.producerEpoch(),
             batch.baseSequence(),
             plain(List.class, "timestamp", batch.baseTimestamp()),

@@ -5,9 +5,7 @@ import java.util.List;
 /// Questions that may leave a broker without its groups, asked behind all others.
 final class LastQuestions {
   static List<Script> all() {
-    return List.of(
-        new Script("internal topics", LastQuestions::internalTopics),
-        new Script("transactions", LastQuestions::transactions));
+    return List.of(new Script("internal topics", LastQuestions::internalTopics));
   }
 
   private static void internalTopics(Asker broker) {
@@ -27,14 +25,6 @@ final class LastQuestions {
         the metadata's log   | CreateTopics timeoutMs: 5000, validateOnly: true, topics: [{name: __cluster_metadata, numPartitions: 1, replicationFactor: 1}]
         a topic to be made   | Metadata topics: [{name: auto-$v}], allowAutoTopicCreation: true
         told of that         | Metadata topics: [{name: __cluster_metadata}], allowAutoTopicCreation: false
-        """);
-  }
-
-  private static void transactions(Asker broker) {
-    broker.each(
-        """
-        an id                | InitProducerId transactionalId: t, transactionTimeoutMs: 60000
-        a coordinator        | FindCoordinator key: t, keyType: 1, coordinatorKeys: [t]
         """);
   }
 

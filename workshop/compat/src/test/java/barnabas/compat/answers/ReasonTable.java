@@ -5,11 +5,6 @@ package barnabas.compat.answers;
 final class ReasonTable {
   static final String TEXT =
       """
-      Barnabas has no transactions yet.
-        ApiVersions | * | apiKeys[24] or apiKeys[25] or apiKeys[26] or apiKeys[27] or apiKeys[28] or apiKeys[65] or apiKeys[66] | there | absent
-        ApiVersions | * | *Features[transaction.version] | there | absent
-        Produce | producing: a transactional id | *.errorCode | 0 | 53
-        InitProducerId or FindCoordinator | transactions: * | *errorCode | * | 53
       Barnabas has no security yet.
         ApiVersions | * | apiKeys[30] or apiKeys[31] or apiKeys[38] or apiKeys[39] or apiKeys[40] or apiKeys[41] or apiKeys[51] | there | absent
       Barnabas runs on one node, and moves no replicas.
@@ -134,6 +129,12 @@ final class ReasonTable {
       A group is there when its first member has joined, not when it was given an id.
         DescribeGroups or OffsetDelete or OffsetCommit | a classic group: before it joins* | * | * | *
         ListGroups | * | groups[join-*] or groups[bare-*] or groups[type-*] | there | absent
+      Barnabas tells where the log begins also when it refuses a batch of a transaction.
+        Produce | older transactions: * or newer transactions: * | *.logStartOffset | -1 | 0
+      Barnabas fences a producer that commits what was aborted, as it does after a timeout.
+        EndTxn | newer transactions: abort revoked | errorCode | 48 | 90
+      Offsets make a group when their transaction commits, not when they are sent.
+        TxnOffsetCommit | offsets in transactions: an unknown member | *.errorCode | 25 | 22 or 69
       """;
 
   private ReasonTable() {}

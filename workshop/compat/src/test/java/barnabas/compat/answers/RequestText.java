@@ -92,7 +92,7 @@ final class RequestText {
       case "byte", "java.lang.Byte" -> Byte.valueOf(value);
       case "short" -> Short.valueOf(value);
       case "int", "java.lang.Integer" -> Integer.valueOf(value);
-      case "long" -> Long.valueOf(value);
+      case "long", "java.lang.Long" -> Long.valueOf(value);
       case "double" -> Double.valueOf(value);
       case "barnabas.wire.Uuid" -> given instanceof Uuid id ? id : Uuid.parse(value);
       case "java.nio.ByteBuffer" -> bytes(given);

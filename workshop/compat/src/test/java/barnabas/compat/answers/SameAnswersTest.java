@@ -24,6 +24,7 @@ class SameAnswersTest {
               OffsetQuestions.all(),
               RebalanceQuestions.all(),
               HeartbeatQuestions.all(),
+              TransactionQuestions.all(),
               LastQuestions.all())
           .flatMap(List::stream)
           .toList();
