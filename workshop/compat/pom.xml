@@ -41,6 +41,10 @@
       <groupId>org.springframework</groupId><artifactId>spring-messaging</artifactId><version>7.0.9</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>7.0.9</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- To compile an application of Spring Cloud Stream's; it runs with what clients/spring-cloud-stream names. -->
     <dependency>
       <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>4.1.0</version><scope>provided</scope>

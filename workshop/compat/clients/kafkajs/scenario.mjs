@@ -1,7 +1,7 @@
 // Drives a broker with kafkajs. Prints a line `PASS name` or `FAIL name: why` for each scenario; ends
 // with 1 if one failed.
 //
-// usage: node scenario.mjs BOOTSTRAP PREFIX
+// usage: node scenario.mjs BOOTSTRAP PREFIX [WORDS-OF-THE-SCENARIOS-TO-PLAY]
 import assert from 'node:assert/strict'
 import kafkajs from 'kafkajs'
 import LZ4 from 'kafkajs-lz4'
@@ -15,7 +15,7 @@ CompressionCodecs[CompressionTypes.ZSTD] = () => ({
   compress: async encoder => Buffer.from(zstd.compress(encoder.buffer)),
   decompress: async buffer => Buffer.from(zstd.decompress(buffer)),
 })
-const [bootstrap, prefix] = process.argv.slice(2)
+const [bootstrap, prefix, only = ''] = process.argv.slice(2)
 const deadlineMs = 30_000
 // Old enough to differ from the time of writing, too young for any retention.
 const startMs = Date.now() - 3_600_000
@@ -95,6 +95,24 @@ const codec = compression => async () => {
     assert.equal(message.timestamp, sent[i].timestamp)
     assert.equal(message.headers.n?.toString(), sent[i].headers.n)
   })
+}
+
+const transactional = async transactionalId => {
+  const producer = kafka.producer({ transactionalId, idempotent: true, maxInFlightRequests: 1 })
+  await producer.connect()
+  return producer
+}
+
+const begin = async (producer, full, value) => {
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: full, messages: [{ value }] })
+  return transaction
+}
+
+const holds = async (full, values, readUncommitted = false) => {
+  const options = { group: `${full}-${readUncommitted}`, fetch: { readUncommitted } }
+  const got = await read(full, messages => messages.length === values.length, options)
+  assert.deepEqual(got.map(message => message.value.toString()), values)
 }
 
 const scenarios = {
@@ -182,15 +200,6 @@ const scenarios = {
     })
     assert.deepEqual(values(rewound), numbers(0, 40))
     assert.deepEqual(values(await read(full, messages => messages.length === 40)), numbers(0, 40))
-  },
-
-  'transactions are refused at once': async () => {
-    const producer = kafka.producer({ transactionalId: `${prefix}-tx`, maxInFlightRequests: 1 })
-    await producer.connect()
-    const started = Date.now()
-    await assert.rejects(producer.transaction(), error => !error.retriable)
-    await producer.disconnect()
-    assert.ok(Date.now() - started < 5000)
   },
 
   'batches of a consumer that resolves offsets itself': async () => {
@@ -344,12 +353,52 @@ const scenarios = {
     assert.equal(cluster.brokers.length, 1)
     await produce(`${prefix}-automatic`, [{ value: 'made by its first record' }])
   },
+
+  'read_committed sees only committed transactions': async () => {
+    const full = await topic('isolation')
+    const producer = await transactional(full)
+    await (await begin(producer, full, 'one')).commit()
+    await (await begin(producer, full, 'aborted')).abort()
+    await (await begin(producer, full, 'two')).commit()
+    await producer.disconnect()
+    await holds(full, ['one', 'two'])
+    await holds(full, ['one', 'aborted', 'two'], true)
+  },
+
+  'a transactional id fences its older producer': async () => {
+    const full = await topic('fencing')
+    const older = await transactional(full)
+    const fenced = await begin(older, full, 'older')
+    const newer = await transactional(full)
+    const transaction = await begin(newer, full, 'newer')
+    await assert.rejects(fenced.commit(), error => error.type === 'INVALID_PRODUCER_EPOCH')
+    await transaction.commit()
+    await Promise.all([older.disconnect(), newer.disconnect()])
+    await holds(full, ['newer'])
+  },
+
+  'offsets in a transaction count when it commits': async () => {
+    const [input, output] = [await topic('offsets-in'), await topic('offsets-out')]
+    const producer = await transactional(output)
+    for (const [offset, end] of [['1', 'commit'], ['2', 'abort']]) {
+      const transaction = await begin(producer, output, offset)
+      await transaction.sendOffsets({ consumerGroupId: input, topics: [{ topic: input, partitions: [{ partition: 0, offset }] }] })
+      await transaction[end]()
+    }
+    // The next transaction begins only when the markers of the last are written.
+    await (await begin(producer, output, 'last')).commit()
+    await producer.disconnect()
+    const [committed] = await admin.fetchOffsets({ groupId: input, topics: [input] })
+    assert.equal(committed.partitions[0].offset, '1')
+    await holds(output, ['1', 'last'])
+  },
 }
 
 let failed = false
 await zstd.init()
 await admin.connect()
 for (const [name, scenario] of Object.entries(scenarios)) {
+  if (!name.includes(only)) continue
   try {
     await scenario()
     console.log(`PASS ${name}`)

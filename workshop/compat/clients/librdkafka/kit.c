@@ -286,6 +286,7 @@ int main(int argc, char **argv) {
     play_reading();
     play_groups();
     play_administration();
+    play_transactions();
     rd_kafka_destroy(admin());
     return failures ? 1 : 0;
 }

@@ -90,3 +90,4 @@ void play_records(void);
 void play_reading(void);
 void play_groups(void);
 void play_administration(void);
+void play_transactions(void);

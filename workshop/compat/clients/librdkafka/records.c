@@ -302,20 +302,6 @@ static void partition_that_is_not(void) {
     rd_kafka_destroy(producer);
 }
 
-// Transactions must be refused with an error that no application repeats for ever.
-static void transactions(void) {
-    expect_complaints();
-    rd_kafka_t *producer =
-        start(RD_KAFKA_PRODUCER, settings("transactional.id", named("transactions"), NULL));
-    int64_t begun_ms = now_ms();
-    rd_kafka_error_t *error = rd_kafka_init_transactions(producer, DEADLINE_MS);
-    REQUIRE(error, "a transactional producer was let in");
-    REQUIRE(!rd_kafka_error_is_retriable(error), "%s", rd_kafka_error_string(error));
-    REQUIRE(now_ms() - begun_ms < 5000, "after %ld ms", (long)(now_ms() - begun_ms));
-    rd_kafka_error_destroy(error);
-    rd_kafka_destroy(producer);
-}
-
 void play_records(void) {
     play("records, headers, nulls and times come back as written with codec none", codec_none);
     play("records, headers, nulls and times come back as written with codec gzip", codec_gzip);
@@ -329,5 +315,4 @@ void play_records(void) {
     play("a large record, and one that is too large", large_records);
     play("a topic made by its first record", topic_by_its_first_record);
     play("a record for a partition that isn't there", partition_that_is_not);
-    play("transactions are refused at once", transactions);
 }

@@ -85,3 +85,7 @@ export const read = async (full, wanted, { group = `${full}-readers`, consume = 
 }
 
 export const values = messages => messages.map(message => message.value)
+
+// What a broker answered, in whatever the client wraps it.
+export const codes = error =>
+  error ? [error.apiId, ...codes(error.cause), ...(error.errors ?? []).flatMap(codes)].filter(Boolean) : []

@@ -1,6 +1,6 @@
 // What producers and readers do: codecs, acknowledgements, streams, offsets and times.
 import assert from 'node:assert/strict'
-import { admin, consumer, named, numbers, produce, read, startMs, take, topic, until, values, withProducer } from './kit.mjs'
+import { admin, codes, consumer, named, numbers, produce, read, startMs, take, topic, until, values, withProducer } from './kit.mjs'
 
 const codec = compression => async () => {
   const full = await topic(`codec-${compression}`)
@@ -79,10 +79,6 @@ const largeRecords = async () => {
   await assert.rejects(produce(full, ['x'.repeat(2_000_000)]), error => codes(error).includes('MESSAGE_TOO_LARGE'))
 }
 
-// What a broker answered, in whatever the client wraps it.
-const codes = error =>
-  error ? [error.apiId, ...codes(error.cause), ...(error.errors ?? []).flatMap(codes)].filter(Boolean) : []
-
 const firstRecord = async () => {
   const full = named('automatic')
   await withProducer({ autocreateTopics: true }, producer =>
@@ -133,13 +129,6 @@ const newRecords = async () => {
   await reader.close(true)
 }
 
-const transactions = () =>
-  withProducer({ transactionalId: named('transactions'), idempotent: true, retries: 1 }, async producer => {
-    const begun = Date.now()
-    await assert.rejects(producer.beginTransaction(), error => codes(error).includes('TRANSACTIONAL_ID_AUTHORIZATION_FAILED'))
-    assert.ok(Date.now() - begun < 5000)
-  })
-
 export const records = {
   'codec none': codec('none'),
   'codec gzip': codec('gzip'),
@@ -155,5 +144,4 @@ export const records = {
   'offsets are found by their times': times,
   'a stream begins where it is told': places,
   'a stream of new records only': newRecords,
-  'transactions are refused at once': transactions,
 }

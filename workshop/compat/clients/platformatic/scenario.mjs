@@ -6,6 +6,7 @@ import { administration } from './administration.mjs'
 import { groups } from './groups.mjs'
 import { admin } from './kit.mjs'
 import { records } from './records.mjs'
+import { transactions } from './transactions.mjs'
 
 const only = process.argv[4] ?? ''
 const scenarios = {
@@ -13,6 +14,7 @@ const scenarios = {
   ...groups('classic'),
   ...groups('consumer'),
   ...administration,
+  ...transactions,
 }
 
 const reason = error => [error, error.cause, ...(error.errors ?? [])]

@@ -43,6 +43,7 @@ def consumer(group, **config):
             "enable.auto.commit": False,
             "session.timeout.ms": 6000,
             "heartbeat.interval.ms": 500,
+            "fetch.wait.max.ms": 100,
             **config,
         }
     )
@@ -314,16 +315,72 @@ def topic_made_anew():
     assert outcomes == [None] * 10, outcomes
 
 
-def transactions():
-    producer = Producer({"bootstrap.servers": BOOTSTRAP, "transactional.id": named("tx")})
-    started = time.monotonic()
+def transactional(full):
+    """A producer whose transactional id is the name of its topic."""
+    producer = Producer({"bootstrap.servers": BOOTSTRAP, "transactional.id": full})
+    # Else it looks for the topic only once a second.
+    producer.list_topics(full, DEADLINE_S)
+    producer.init_transactions(DEADLINE_S)
+    return producer
+
+
+def begin(producer, full, value):
+    producer.begin_transaction()
+    producer.produce(full, value)
+    assert producer.flush(DEADLINE_S) == 0
+
+
+def holds(full, level, values):
+    reader = consumer("isolated", **{"isolation.level": level})
+    reader.assign([TopicPartition(full, 0, 0)])
+    got = [message.value() for message in read(reader, len(values))]
+    reader.close()
+    assert got == values, got
+
+
+def isolation():
+    full = topic("isolation")
+    producer = transactional(full)
+    begin(producer, full, b"aborted")
+    producer.abort_transaction(DEADLINE_S)
+    begin(producer, full, b"committed")
+    producer.commit_transaction(DEADLINE_S)
+    holds(full, "read_committed", [b"committed"])
+    holds(full, "read_uncommitted", [b"aborted", b"committed"])
+
+
+def fencing():
+    full = topic("fencing")
+    older = transactional(full)
+    begin(older, full, b"older")
+    newer = transactional(full)
+    begin(newer, full, b"newer")
     try:
-        producer.init_transactions(DEADLINE_S)
+        older.commit_transaction(DEADLINE_S)
     except KafkaException as refused:
-        error, seconds = refused.args[0], time.monotonic() - started
-        assert not error.retriable() and seconds < 5, f"{error} after {seconds} s"
+        assert refused.args[0].code() == KafkaError._FENCED, refused
     else:
-        raise AssertionError("a transactional producer was let in")
+        raise AssertionError("the older producer has committed")
+    newer.commit_transaction(DEADLINE_S)
+    holds(full, "read_committed", [b"newer"])
+
+
+def transactional_offsets():
+    source, copy = topic("offsets-in"), topic("offsets-out")
+    produce(source, [{"value": value} for value in (b"a", b"b", b"c")])
+    member = consumer("copiers")
+    member.subscribe([source])
+    producer = transactional(copy)
+    ends = (producer.commit_transaction, producer.abort_transaction, producer.commit_transaction)
+    for message, end, expected in zip(read(member, 3), ends, (1, 1, 3)):
+        begin(producer, copy, message.value())
+        place = TopicPartition(source, 0, message.offset() + 1)
+        producer.send_offsets_to_transaction([place], member.consumer_group_metadata(), DEADLINE_S)
+        end(DEADLINE_S)
+        committed = member.committed([TopicPartition(source, 0)], DEADLINE_S)
+        assert committed[0].offset == expected, committed
+    member.close()
+    holds(copy, "read_committed", [b"a", b"c"])
 
 
 SCENARIOS = {
@@ -336,10 +393,12 @@ SCENARIOS = {
     "a static member comes back and nobody is rebalanced": static_member,
     "stop, resume and rewind": stop_resume_and_rewind,
     "a topic made anew under an idempotent producer": topic_made_anew,
-    "transactions are refused at once": transactions,
     "administration": administration,
     "what an administrator is refused": refused_administration,
     "a group is listed with its members": groups_are_listed,
+    "read_committed sees only committed transactions": isolation,
+    "a transactional id fences its older producer": fencing,
+    "offsets in a transaction count when it commits": transactional_offsets,
 }
 
 play(f"{version()[0]}, librdkafka {libversion()[0]}", SCENARIOS)

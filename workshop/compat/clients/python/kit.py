@@ -1,7 +1,7 @@
 """What the programs of Python's clients share: arguments, bounds, records to send, and telling what came of
 their scenarios.
 
-usage: PROGRAM.py BOOTSTRAP PREFIX
+usage: PROGRAM.py BOOTSTRAP PREFIX [WORDS-OF-THE-SCENARIOS-TO-PLAY]
 """
 
 import sys
@@ -9,6 +9,7 @@ import time
 import traceback
 
 BOOTSTRAP, PREFIX = sys.argv[1], sys.argv[2]
+ONLY = sys.argv[3] if len(sys.argv) > 3 else ""
 DEADLINE_S = 30
 # Old enough to differ from the time of writing, too young for any retention.
 START_MS = int(time.time() * 1000) - 3_600_000
@@ -44,6 +45,8 @@ def play(version, scenarios):
     print(f"VERSION {version}", flush=True)
     failed = False
     for name, scenario in scenarios.items():
+        if ONLY not in name:
+            continue
         try:
             scenario()
             print(f"PASS {name}", flush=True)

@@ -13,7 +13,8 @@ var admin sarama.ClusterAdmin
 func main() {
 	admin = administrator(sarama.MaxVersion)
 	scenarios := append(records(), groups()...)
-	kit.Play(append(scenarios, administration()...))
+	scenarios = append(scenarios, administration()...)
+	kit.Play(append(scenarios, transactions()...))
 }
 
 // administrator of a broker that is taken for one of a version.

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// An Apache Kafka in a process of its own, with its own defaults, to compare with.
-public final class ApacheKafka implements AutoCloseable {
+public final class ApacheKafka implements Broker {
 
   static final String VERSION = "4.4.0";
 
@@ -17,10 +17,11 @@ public final class ApacheKafka implements AutoCloseable {
 
   private final Path folder;
   private final int port = freePort();
-  private final Process process;
+  private Process process;
 
   private ApacheKafka(Path folder) throws IOException {
     this.folder = folder;
+    format();
     this.process = launch();
   }
 
@@ -33,11 +34,19 @@ public final class ApacheKafka implements AutoCloseable {
     return broker;
   }
 
+  @Override
+  public void killAndRestart() throws IOException, InterruptedException {
+    process.destroyForcibly().waitFor();
+    process = launch();
+    awaitStarted();
+  }
+
+  @Override
   public String address() {
     return "127.0.0.1:" + port;
   }
 
-  private Process launch() throws IOException {
+  private void format() throws IOException {
     String settings =
         """
         process.roles=broker,controller
@@ -66,7 +75,11 @@ public final class ApacheKafka implements AutoCloseable {
             "rNLusdCaRleBHwG95vwUGA",
             "-c",
             file.toString()));
-    return new ProcessBuilder(command("kafka.Kafka", file.toString()))
+  }
+
+  private Process launch() throws IOException {
+    return new ProcessBuilder(
+            command("kafka.Kafka", folder.resolve("server.properties").toString()))
         .redirectErrorStream(true)
         .redirectOutput(folder.resolve("log").toFile())
         .start();

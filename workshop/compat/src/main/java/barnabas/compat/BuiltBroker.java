@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// The built broker in a process of its own, started as a user starts it.
-public final class BuiltBroker implements AutoCloseable {
+public final class BuiltBroker implements Broker {
 
   static final Path ROOT = Path.of(System.getProperty("compat.root", "../.."));
   static final Path TARGET = Path.of(System.getProperty("compat.target", "target"));
@@ -21,7 +21,7 @@ public final class BuiltBroker implements AutoCloseable {
   private final int port;
   private final List<String> overrides;
   private final Path log;
-  private final Process process;
+  private Process process;
 
   private BuiltBroker(Path data, int port, List<String> overrides) throws IOException {
     this.data = data;
@@ -55,6 +55,14 @@ public final class BuiltBroker implements AutoCloseable {
     }
   }
 
+  @Override
+  public void killAndRestart() throws IOException, InterruptedException {
+    process.destroyForcibly().waitFor();
+    process = launch();
+    awaitAnswer();
+  }
+
+  @Override
   public String address() {
     return "127.0.0.1:" + port;
   }

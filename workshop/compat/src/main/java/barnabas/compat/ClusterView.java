@@ -2,12 +2,14 @@ package barnabas.compat;
 
 import static barnabas.compat.JavaCluster.text;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -17,6 +19,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /// A cluster, as someone sees it who watches over what others do there.
 final class ClusterView {
+
+  private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
 
   private final String bootstrap;
   private final JavaCluster cluster;
@@ -102,18 +106,64 @@ final class ClusterView {
     }
   }
 
-  /// All that a topic holds, each partition's records in order.
+  /// All that a topic holds for read_committed, each partition's records in order. Waits for the
+  /// transactions that are open.
   List<ConsumerRecord<byte[], byte[]>> contents(String topic)
       throws ExecutionException, InterruptedException {
+    return contents(topic, COMMITTED);
+  }
+
+  /// The values of [#contents], as text.
+  List<String> values(String topic) throws ExecutionException, InterruptedException {
+    return contents(topic).stream().map(record -> text(record.value())).toList();
+  }
+
+  /// How many records of a topic belong to aborted transactions, once nobody writes to it.
+  int abortedCount(String topic) throws ExecutionException, InterruptedException {
+    return contents(topic, Map.of()).size() - contents(topic).size();
+  }
+
+  /// Waits until read_committed gives so many records of a topic.
+  void awaitReadable(String topic, int count) throws ExecutionException, InterruptedException {
+    try (var consumer = cluster.consumer("contents", COMMITTED)) {
+      consumer.assign(offsets(topic, OffsetSpec.latest()).keySet());
+      var read = new AtomicInteger();
+      Scenarios.await(
+          count + " committed records in " + topic,
+          Scenarios.RECOVERY_S,
+          () -> read.addAndGet(consumer.poll(Duration.ofMillis(100)).count()) >= count);
+    }
+  }
+
+  /// Gives an application input until its output topic has records of an open transaction.
+  void feedUntilOpen(String topic, Scenarios.Scenario feed) throws Exception {
+    long deadline = System.nanoTime() + JavaCluster.DEADLINE.toNanos();
+    try (var consumer = cluster.consumer("contents", COMMITTED)) {
+      while (true) {
+        feed.run();
+        Map<TopicPartition, Long> ends = offsets(topic, OffsetSpec.latest());
+        // One that is just being committed is over after this.
+        Thread.sleep(200);
+        Map<TopicPartition, Long> stable = consumer.endOffsets(ends.keySet());
+        if (ends.keySet().stream().anyMatch(each -> stable.get(each) < ends.get(each))) {
+          return;
+        }
+        Scenarios.check(System.nanoTime() < deadline, "no transaction stays open in " + topic);
+      }
+    }
+  }
+
+  private List<ConsumerRecord<byte[], byte[]>> contents(String topic, Map<String, Object> settings)
+      throws ExecutionException, InterruptedException {
     Map<TopicPartition, Long> ends = offsets(topic, OffsetSpec.latest());
-    try (var consumer = cluster.consumer("contents", Map.of())) {
+    try (var consumer = cluster.consumer("contents", settings)) {
       consumer.assign(ends.keySet());
       consumer.seekToBeginning(ends.keySet());
       var read = new ArrayList<ConsumerRecord<byte[], byte[]>>();
       Scenarios.await(
           "the end of " + topic,
           () -> {
-            consumer.poll(java.time.Duration.ofMillis(100)).forEach(read::add);
+            consumer.poll(Duration.ofMillis(100)).forEach(read::add);
             return ends.entrySet().stream()
                 .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
           });

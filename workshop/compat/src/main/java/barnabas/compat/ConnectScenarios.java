@@ -45,7 +45,8 @@ public final class ConnectScenarios {
     this.files = new ConnectFiles(cluster.topics().named("carried"));
   }
 
-  private Map<String, String> settings(String group) {
+  /// Settings of a group of workers that notices soon that one of them has died.
+  static Map<String, String> settings(ClusterView cluster, String group) {
     var settings = new LinkedHashMap<String, String>();
     settings.put("bootstrap.servers", cluster.bootstrap());
     settings.put("group.id", cluster.topics().named(group));
@@ -63,7 +64,7 @@ public final class ConnectScenarios {
   }
 
   private ConnectWorker start() throws IOException {
-    ConnectWorker worker = ConnectWorker.distributed(settings("workers"));
+    ConnectWorker worker = ConnectWorker.distributed(settings(cluster, "workers"));
     workers.add(worker);
     return worker;
   }

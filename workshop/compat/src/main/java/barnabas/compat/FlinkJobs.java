@@ -63,9 +63,6 @@ final class FlinkJobs {
         .setBootstrapServers(cluster.bootstrap())
         .setRecordSerializer(records)
         .setDeliveryGuarantee(guarantee)
-        .setTransactionalIdPrefix(topic)
-        // Flink's own is an hour, and Apache Kafka's limit 15 minutes.
-        .setProperty("transaction.timeout.ms", "60000")
         .build();
   }
 

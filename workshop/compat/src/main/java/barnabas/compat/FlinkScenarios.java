@@ -11,6 +11,7 @@ public final class FlinkScenarios {
     var reading = new FlinkReading(cluster);
     var recovery = new FlinkRecovery(cluster);
     var writing = new FlinkWriting(cluster);
+    var once = new FlinkExactlyOnce(cluster);
     var all = new Scenarios();
     all.add("a bounded job reads what is there and ends", reading::bounded);
     all.add("a job starts at a time", reading::fromTime);
@@ -22,7 +23,8 @@ public final class FlinkScenarios {
     all.add("a job that is stopped goes on from its savepoint", recovery::savepoint);
     all.add("a sink writes at least once", writing::atLeastOnce);
     all.add("a sink writes without waiting", writing::withoutGuarantee);
-    all.add("transactions are refused at once", writing::exactlyOnce);
+    all.add("an exactly-once sink goes through a failed checkpoint", once::withNewIds);
+    all.add("an exactly-once sink with pooled transactional ids does, too", once::withPooledIds);
     all.play(args.length > 2 ? args[2] : "");
   }
 

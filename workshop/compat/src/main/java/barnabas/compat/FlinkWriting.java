@@ -1,21 +1,17 @@
 package barnabas.compat;
 
 import static barnabas.compat.JavaCluster.text;
-import static barnabas.compat.Scenarios.check;
 import static barnabas.compat.Scenarios.equal;
 
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
-/// What a sink writes by each of its guarantees.
+/// What a sink writes without transactions.
 final class FlinkWriting {
 
   private static final long NOON = 1_750_000_000_000L / 86_400_000 * 86_400_000 + 43_200_000;
@@ -54,22 +50,6 @@ final class FlinkWriting {
     }
     texts.sort(null);
     equal(texts, FlinkJobs.texts(0, COUNT));
-  }
-
-  void exactlyOnce() throws Exception {
-    String output = cluster.topics().topic("once-copy", 1);
-    JobClient job = copy("once", output, DeliveryGuarantee.EXACTLY_ONCE);
-    try {
-      job.getJobExecutionResult().get(10, TimeUnit.SECONDS);
-      check(false, "it ran");
-    } catch (ExecutionException e) {
-      var reasons = new ArrayList<String>();
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        reasons.add(cause.toString());
-      }
-      check(reasons.getLast().contains("TransactionalIdAuthorization"), "it says " + reasons);
-    }
-    equal(cluster.contents(output), List.of());
   }
 
   private JobClient copy(String name, String output, DeliveryGuarantee guarantee) throws Exception {

@@ -24,6 +24,9 @@ final class JavaCluster {
 
   static final Duration DEADLINE = Duration.ofSeconds(30);
 
+  /// A consumer that seeks or closes waits for its last fetch: half a second by default.
+  static final String FETCH_WAIT_MS = "100";
+
   private final String bootstrap;
   private final String prefix;
 
@@ -64,6 +67,7 @@ final class JavaCluster {
     properties.put("group.id", named(group));
     properties.put("auto.offset.reset", "earliest");
     properties.put("enable.auto.commit", "false");
+    properties.put("fetch.max.wait.ms", FETCH_WAIT_MS);
     if (!"consumer".equals(more.get("group.protocol"))) {
       properties.put("session.timeout.ms", "6000");
       properties.put("heartbeat.interval.ms", "300");

@@ -49,7 +49,7 @@ final class JavaProcess {
     }
   }
 
-  private static void atTheEnd(Runnable deed) {
+  static void atTheEnd(Runnable deed) {
     Runtime.getRuntime().addShutdownHook(new Thread(deed));
   }
 

@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -155,19 +154,6 @@ final class JavaRecordScenarios {
               "creation failed by " + e.getCause());
         }
       }
-    }
-  }
-
-  void transactionsAreRefusedAtOnce() {
-    long started = System.nanoTime();
-    try (var producer = cluster.producer(Map.of("transactional.id", "compat-tx"))) {
-      producer.initTransactions();
-      check(false, "a transactional producer was let in");
-    } catch (org.apache.kafka.common.KafkaException e) {
-      long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
-      check(
-          !(e instanceof org.apache.kafka.common.errors.TimeoutException) && tookMs < 5000,
-          "refused after " + tookMs + " ms by " + e);
     }
   }
 

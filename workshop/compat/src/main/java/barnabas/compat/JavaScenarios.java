@@ -21,7 +21,6 @@ public final class JavaScenarios {
     all.add("large records", records::largeRecords);
     all.add("seek and times", records::seekAndTimes);
     all.add("a producer that starts with its topic", records::producerStartsWithItsTopic);
-    all.add("transactions are refused at once", records::transactionsAreRefusedAtOnce);
     groups(all, new JavaGroupScenarios(cluster, "classic"), "");
     if (knowsConsumerProtocol()) {
       groups(all, new JavaGroupScenarios(cluster, "consumer"), ", consumer protocol");
@@ -34,7 +33,25 @@ public final class JavaScenarios {
     all.add("configurations", administration::configurations);
     all.add("groups and offsets", administration::groupsAndOffsets);
     all.add("cluster and log directories", administration::clusterAndLogDirectories);
+    transactions(all, new JavaTransactionScenarios(cluster));
     return all;
+  }
+
+  private static void transactions(Scenarios all, JavaTransactionScenarios transactions) {
+    all.add("read_committed sees only committed transactions", transactions::isolation);
+    all.add("a transactional id fences its older producer", transactions::fencing);
+    all.add("a transaction times out", transactions::timeout);
+    all.add(
+        "a transaction with a refused record aborts, the next commits",
+        transactions::refusedRecord);
+    String offsets = "offsets in a transaction count when it commits";
+    String former = "a transaction can't commit a former member's offsets";
+    all.add(offsets, () -> transactions.offsets("classic"));
+    all.add(former, () -> transactions.formerMember("classic"));
+    if (knowsConsumerProtocol()) {
+      all.add(offsets + ", consumer protocol", () -> transactions.offsets("consumer"));
+      all.add(former + ", consumer protocol", () -> transactions.formerMember("consumer"));
+    }
   }
 
   private static void groups(Scenarios all, JavaGroupScenarios groups, String which) {

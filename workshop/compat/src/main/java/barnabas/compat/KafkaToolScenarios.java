@@ -12,6 +12,7 @@ public final class KafkaToolScenarios {
     new ToolGroupScenarios(tools).addTo(all);
     new ToolConfigScenarios(tools).addTo(all);
     new ToolClusterScenarios(tools).addTo(all);
+    new ToolTransactionScenarios(tools, new JavaCluster(args[0], args[1])).addTo(all);
     all.play(args.length > 2 ? args[2] : "");
   }
 

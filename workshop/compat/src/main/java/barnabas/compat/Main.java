@@ -47,7 +47,7 @@ public final class Main {
     var played = new LinkedHashMap<String, Suite.Played>();
     for (Suite suite : suites) {
       long began = System.nanoTime();
-      Suite.Played one = suite.play(bootstrap);
+      Suite.Played one = suite.play(broker, bootstrap);
       played.put(suite.name(), one);
       long passed = one.results().stream().filter(Suite.Result::passed).count();
       System.out.printf(

@@ -4,12 +4,18 @@ import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// The scenarios of one program, in order, by what they are called.
 final class Scenarios {
 
   static final long DEADLINE_S = 30;
+
+  /// For what takes new processes, and the timeouts of those that were killed.
+  static final long RECOVERY_S = 180;
+
+  private static final long PAUSE_NANOS = 20_000_000;
 
   /// One thing that a user does.
   interface Scenario {
@@ -77,11 +83,16 @@ final class Scenarios {
     check(Objects.deepEquals(actual, expected), "was " + actual + ", expected " + expected);
   }
 
-  /// Waits for something that the condition itself gives time to.
+  /// Asks until the answer is yes, with pauses that leave the cores to those who bring it about.
   static void await(String what, BooleanSupplier holds) {
-    long deadline = System.nanoTime() + DEADLINE_S * 1_000_000_000L;
+    await(what, DEADLINE_S, holds);
+  }
+
+  static void await(String what, long deadlineS, BooleanSupplier holds) {
+    long deadline = System.nanoTime() + deadlineS * 1_000_000_000L;
     while (!holds.getAsBoolean()) {
       check(System.nanoTime() < deadline, "waited in vain for " + what);
+      LockSupport.parkNanos(PAUSE_NANOS);
     }
   }
 }

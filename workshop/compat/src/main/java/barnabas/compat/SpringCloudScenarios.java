@@ -159,7 +159,7 @@ public final class SpringCloudScenarios {
     StreamBridge bridge = application.getBean(StreamBridge.class);
     texts(100).forEach(text -> check(bridge.send(topic, text), "it was not sent"));
     List<String> heard = application.getBean(Functions.class).heard;
-    SpringContexts.await("a hundred texts", () -> heard.size() >= 100);
+    Scenarios.await("a hundred texts", () -> heard.size() >= 100);
     equal(heard.stream().sorted().toList(), texts(100));
   }
 

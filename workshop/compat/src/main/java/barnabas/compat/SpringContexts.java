@@ -69,22 +69,12 @@ final class SpringContexts {
     }
   }
 
-  /// Waits until a condition holds that other threads bring about.
-  static void await(String what, java.util.function.BooleanSupplier holds) {
-    Scenarios.await(
-        what,
-        () -> {
-          Thread.onSpinWait();
-          return holds.getAsBoolean();
-        });
-  }
-
   /// Waits until a listener's members have so many partitions together.
   static void awaitAssigned(
       AnnotationConfigApplicationContext context, String listener, int partitions) {
     var container =
         context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer(listener);
-    await(
+    Scenarios.await(
         partitions + " partitions",
         () -> container != null && container.getAssignedPartitions().size() == partitions);
   }
@@ -130,6 +120,7 @@ final class SpringContexts {
       var settings = new HashMap<String, Object>();
       settings.put("bootstrap.servers", bootstrap(environment));
       settings.put("auto.offset.reset", "earliest");
+      settings.put("fetch.max.wait.ms", JavaCluster.FETCH_WAIT_MS);
       return new DefaultKafkaConsumerFactory<>(
           settings, new StringDeserializer(), new StringDeserializer());
     }

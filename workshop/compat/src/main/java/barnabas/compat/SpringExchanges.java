@@ -5,21 +5,18 @@ import static barnabas.compat.Scenarios.equal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.TopicBuilder;
-import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
@@ -143,30 +140,6 @@ final class SpringExchanges {
     @SendTo
     String answer(String request) {
       return request.toUpperCase(java.util.Locale.ROOT);
-    }
-  }
-
-  void transactions() {
-    try (var context = spring.open()) {
-      var settings =
-          Map.<String, Object>copyOf(
-              context.getBean(ProducerFactory.class).getConfigurationProperties());
-      var factory = new DefaultKafkaProducerFactory<String, String>(settings);
-      factory.setTransactionIdPrefix(spring.named("transactions"));
-      factory.setKeySerializer(new org.apache.kafka.common.serialization.StringSerializer());
-      factory.setValueSerializer(new org.apache.kafka.common.serialization.StringSerializer());
-      var template = new KafkaTemplate<>(factory);
-      long began = System.nanoTime();
-      boolean refused = false;
-      try {
-        template.executeInTransaction(each -> each.send(spring.named("transactions"), "x"));
-      } catch (KafkaException | org.springframework.kafka.KafkaException e) {
-        refused = true;
-      } finally {
-        factory.destroy();
-      }
-      check(refused, "a transaction was let in");
-      check(System.nanoTime() - began < 5_000_000_000L, "refused late");
     }
   }
 }

@@ -1,7 +1,7 @@
 package barnabas.compat;
 
+import static barnabas.compat.Scenarios.await;
 import static barnabas.compat.Scenarios.equal;
-import static barnabas.compat.SpringContexts.await;
 import static barnabas.compat.SpringContexts.numbers;
 import static barnabas.compat.SpringContexts.send;
 

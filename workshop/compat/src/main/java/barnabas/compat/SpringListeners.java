@@ -1,8 +1,8 @@
 package barnabas.compat;
 
+import static barnabas.compat.Scenarios.await;
 import static barnabas.compat.Scenarios.check;
 import static barnabas.compat.Scenarios.equal;
-import static barnabas.compat.SpringContexts.await;
 import static barnabas.compat.SpringContexts.awaitAssigned;
 import static barnabas.compat.SpringContexts.numbers;
 import static barnabas.compat.SpringContexts.send;

@@ -10,11 +10,11 @@ public final class SpringScenarios {
     var exchanges = new SpringExchanges(spring);
     var listeners = new SpringListeners(spring);
     var failures = new SpringFailures(spring);
+    var transactions = new SpringTransactions(spring, new ClusterView(args[0], args[1]));
     var all = new Scenarios();
     all.add("topics that are beans are made, and grown by a later context", exchanges::topics);
     all.add("a template sends, a listener hears, with key and headers", exchanges::template);
     all.add("a request is answered by a listener with @SendTo", exchanges::requestAndReply);
-    all.add("transactions are refused at once", exchanges::transactions);
     all.add("a listener of batches takes all records once", listeners::batches);
     all.add("a listener acknowledges by hand and goes on after it", listeners::byHand);
     all.add("three threads of a listener share six partitions", listeners::threads);
@@ -23,6 +23,10 @@ public final class SpringScenarios {
     all.add("a listener rewinds its partitions", listeners::rewinds);
     all.add("what fails three times goes to the dead letters", failures::deadLetters);
     all.add("@RetryableTopic tries again later, then gives up", failures::retryTopics);
+    all.add("a @Transactional method commits, or aborts if it throws", transactions::method);
+    all.add(
+        "a @Transactional listener fails, and still copies each record once",
+        transactions::listener);
     all.play(args.length > 2 ? args[2] : "");
   }
 

@@ -26,7 +26,7 @@ public final class StreamsScenarios {
     var streams = new StreamsScenarios(new ClusterView(args[0], args[1]));
     var all = new Scenarios();
     all.add("counts words, stops, and counts on from its state", streams::wordsAreCounted);
-    all.add("exactly once is refused with words why", streams::exactlyOnceIsRefused);
+    all.add("counts words with exactly_once_v2", streams::exactlyOnce);
     all.add("the streams protocol is refused with words why", streams::streamsProtocolIsRefused);
     all.play(args.length > 2 ? args[2] : "");
   }
@@ -108,11 +108,20 @@ public final class StreamsScenarios {
     equal(last, counted);
   }
 
-  private void exactlyOnceIsRefused() throws Exception {
+  private void exactlyOnce() throws Exception {
     String lines = cluster.topics().topic("lines-once", 1);
+    String counts = cluster.topics().topic("counts-once", 2);
     Map<String, String> settings = StreamsProcess.settings(cluster, "once");
     settings.put("processing.guarantee", "exactly_once_v2");
-    refused(lines, settings, "Error encountered trying to initialize transactions");
+    Map<String, List<String>> expected = new TreeMap<>();
+    int words = produceLines(lines, 0, LINES, expected);
+
+    try (var _ = StreamsProcess.start(Kind.WORDS, lines, counts, settings)) {
+      cluster.awaitReadable(counts, words);
+      cluster.awaitCommitted("once", lines);
+    }
+
+    equal(cluster.texts(counts), expected);
   }
 
   private void streamsProtocolIsRefused() throws Exception {

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// One client of other people's, and the program that has it do what its users do.
 ///
@@ -42,9 +44,11 @@ record Suite(
   /// @param made what is there once it has ended; made here if the command doesn't
   record Preparation(Path made, List<String> command) {
 
+    private static final Map<String, Object> TOOLS = new ConcurrentHashMap<>();
+
     void prepare() {
-      // Two suites may need the same, and be played at once.
-      synchronized (Preparation.class) {
+      // Two suites may need the same, and be played at once. Maven need not wait for npm.
+      synchronized (TOOLS.computeIfAbsent(command.getFirst(), tool -> new Object())) {
         try {
           if (!Files.exists(made)) {
             Program.mustRun(BuiltBroker.ROOT, command);
@@ -70,9 +74,12 @@ record Suite(
   record Played(String version, List<Result> results, String output) {}
 
   /// Prepares the program if need be, and runs it.
-  Played play(String bootstrap) {
+  ///
+  /// @param broker the name of the one at this address
+  Played play(String broker, String bootstrap) {
     preparation.ifPresent(Preparation::prepare);
-    var whole = new ArrayList<>(command);
+    var whole = new ArrayList<>(List.of("env", Broker.VARIABLE + "=" + broker));
+    whole.addAll(command);
     whole.add(bootstrap);
     whole.add(name + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX));
     return read(Program.run(folder, "", whole));

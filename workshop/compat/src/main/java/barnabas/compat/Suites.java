@@ -27,6 +27,7 @@ final class Suites {
         springKafka(),
         springCloudStream(),
         kafkaTools(),
+        copier(),
         librdkafka(),
         kcat(),
         python("python", "confluent_kafka (librdkafka, Python)", Pace.QUICK, "confluent.py"),
@@ -36,8 +37,10 @@ final class Suites {
         platformatic(),
         streams("streams", Pace.QUICK, "StreamsScenarios"),
         streams("streams-killed", Pace.LONG, "StreamsKillScenarios"),
+        streams("streams-exactly-once", Pace.LONG, "StreamsExactlyOnceScenarios"),
         connect("connect-standalone", Pace.QUICK, "ConnectStandaloneScenarios"),
         connect("connect", Pace.LONG, "ConnectScenarios"),
+        connect("connect-exactly-once", Pace.LONG, "ConnectExactlyOnceScenarios"),
         mirrorMaker(),
         flink());
   }
@@ -60,6 +63,16 @@ final class Suites {
         Pace.QUICK,
         "kafka-tools",
         "barnabas.compat.KafkaToolScenarios");
+  }
+
+  private static Suite copier() {
+    return java(
+        "copier",
+        "Kafka's TransactionalMessageCopier",
+        "4.3.1",
+        Pace.LONG,
+        "kafka-tools",
+        "barnabas.compat.CopierScenarios");
   }
 
   private static Suite springKafka() {

@@ -27,7 +27,6 @@ final class ToolClusterScenarios {
     all.add(
         "kafka-transactions tells of a partition's producers and of none that hangs",
         this::producers);
-    all.add("kafka-transactions lists transactions", this::transactions);
     all.add("kafka-client-metrics lists no subscriptions", this::clientMetrics);
   }
 
@@ -148,12 +147,6 @@ final class ToolClusterScenarios {
     told.has("… 0 -1 0 … None");
     equal(told.rows().size(), 2);
     equal(tools.run("kafka-transactions find-hanging --broker-id 1").rows().size(), 1);
-  }
-
-  private void transactions() {
-    tools
-        .run("kafka-transactions list")
-        .has("TransactionalId Coordinator ProducerId TransactionState");
   }
 
   private void clientMetrics() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// process of its own at a broker of its own, and each scenario is a test. What is known not to
 /// pass has to go on so, or its reason is idle. A client that can't be installed fails.
 ///
-/// Clients wait more than they compute, so two suites are played at a time.
+/// Clients wait more than they compute, so several suites are played at a time.
 @Execution(ExecutionMode.CONCURRENT)
 class StockClientsTest {
 
@@ -38,7 +38,7 @@ class StockClientsTest {
     Differences known;
     String page;
     try (BuiltBroker broker = BuiltBroker.start()) {
-      played = suite.play(broker.address());
+      played = suite.play(Main.BARNABAS, broker.address());
       known = Differences.read();
       page = Files.readString(Page.FILE);
     } catch (IOException e) {
