@@ -53,6 +53,20 @@ final class TransactionDraw extends ActDraw {
       pipeline();
     }
     faults();
+    if (chance.chance(30)) {
+      markersOvertakeVerifications();
+    }
+  }
+
+  /// Many aborts meet a partition's first batch while answers to verifications are late.
+  private void markersOvertakeVerifications() {
+    int number = story.transactors().size();
+    story.transactors().add(new Story.Transactor(BROKER, List.copyOf(partitions), 8_000, 0));
+    long atMs = anyTime() / 2;
+    add(atMs, new Act.UnsteadyTransactionLink(BROKER, 40, 500, safetyMs));
+    for (int left = 20; left > 0; left--) {
+      add(atMs, new Act.Transact(number, List.of(), false, 0, Act.Finish.ABORT_DURING_WRITE));
+    }
   }
 
   /// @param forgets whether idle producers and transactional ids expire within the story
@@ -90,7 +104,12 @@ final class TransactionDraw extends ActDraw {
 
   private void lossyTopic() {
     switch (chance.nextInt(3)) {
-      case 0 -> topic(LOSSY, Map.of("flush.messages", "" + (2 + chance.nextInt(50))));
+      case 0 -> {
+        topic(LOSSY, Map.of("flush.messages", "" + (2 + chance.nextInt(50))));
+        // The power goes between a record and its commit.
+        add(0, new Act.Transact(0, List.copyOf(partitions), false, 1_000, Act.Finish.COMMIT));
+        add(700, new Act.CutPower(BROKER, 100));
+      }
       case 1 ->
           topic(LOSSY, Map.of("segment.ms", "2000", "retention.bytes", "" + chance.nextInt(2_000)));
       default -> {

@@ -252,6 +252,10 @@ final class TransactorClient extends Client {
     steps.add(
         () -> {
           Call late = producer.produce(partition, record(partition));
+          if (!late.sender().raisesEpoch()) {
+            // If the batch is left hanging, this commit brings it to light.
+            waiting.addFirst(new Act.Transact(0, List.of(partition), false, 0, Act.Finish.COMMIT));
+          }
           loop().after(chance.nextInt(RACE_MS), () -> end.accept(this::next));
           loop()
               .after(
