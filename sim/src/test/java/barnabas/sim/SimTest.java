@@ -22,7 +22,8 @@ final class SimTest {
     long beganNanos = System.nanoTime();
     LongStream first = LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed);
     LongStream others = Seeds.spread(System.nanoTime(), Math.max(0, SEEDS - FIRST_SEEDS));
-    LongStream.concat(first, others)
+    // A concatenation is split at its seam, which can leave this thread without work.
+    LongStream.of(LongStream.concat(first, others).toArray())
         .parallel()
         .mapToObj(seed -> Run.play(StoryDraw.draw(seed), Build.SOUND, 0))
         .toList()
