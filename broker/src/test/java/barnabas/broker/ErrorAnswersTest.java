@@ -58,7 +58,7 @@ class ErrorAnswersTest {
       answer.write(out, version);
       Map<Errors, Integer> given = errors(key, version, out.toBuffer());
       assertThat(given.keySet()).as("%s v%d: %s", key, version, request).isEqualTo(wanted.keySet());
-      if (key != ApiKey.PRODUCE) {
+      if (key != ApiKey.PRODUCE && key != ApiKey.WRITE_TXN_MARKERS) {
         // Kafka answers once for a partition that is written to twice in one request.
         assertThat(given).as("%s v%d: %s", key, version, request).isEqualTo(wanted);
       }

@@ -120,12 +120,6 @@ class UsageTest {
         "groups describe g --trend 0|--trend: give 1 to",
         "groups forget g|'--topic=TOPIC'",
         "groups evict g|--member=ID",
-        "transactions abort|give either a transactional id",
-        "transactions abort x --topic t|give either a transactional id",
-        "transactions abort x --partition 1|leave out --partition",
-        "transactions list --state open|'open' is none of Ongoing",
-        "consume t --isolation-level some|give read_committed",
-        "produce t --transactional-id x -X acks=1|needs enable.idempotence",
         "quotas set producer_byte_rate=1|whose? give --client",
         "quotas set --client c|'QUOTA=VALUE'",
         "quotas set --client c producer_byte_rate=much|'much' is not a double",
@@ -133,8 +127,18 @@ class UsageTest {
         "produce t --json --null x|leave out --fields");
   }
 
+  static Stream<String> misusesOfTransactions() {
+    return Stream.of(
+        "transactions abort|give either a transactional id",
+        "transactions abort x --topic t|give either a transactional id",
+        "transactions abort x --partition 1|leave out --partition",
+        "transactions list --state open|'open' is none of Ongoing",
+        "consume t --isolation-level some|give read_committed",
+        "produce t --transactional-id x -X acks=1|needs enable.idempotence");
+  }
+
   @ParameterizedTest
-  @MethodSource("misuses")
+  @MethodSource({"misuses", "misusesOfTransactions"})
   void wrongArgumentsAreNamedInOneLine(String misuse) {
     int bar = misuse.indexOf('|');
     List<String> args =
