@@ -88,6 +88,9 @@ final class PolledRecords implements ConsumerListener {
   }
 
   void assign(List<TopicPartition> partitions) {
+    SortedSet<TopicPartition> dropped = new TreeSet<>(unsettled);
+    partitions.forEach(dropped::remove);
+    forfeit(dropped);
     waiting.keySet().retainAll(partitions);
     given.keySet().retainAll(partitions);
     machine().assign(partitions);
@@ -360,12 +363,16 @@ final class PolledRecords implements ConsumerListener {
     }
   }
 
-  private void forget(SortedSet<TopicPartition> partitions) {
+  private void forfeit(SortedSet<TopicPartition> partitions) {
     for (TopicPartition partition : partitions) {
       if (unsettled.remove(partition)) {
         forfeited.add(partition);
       }
     }
+  }
+
+  private void forget(SortedSet<TopicPartition> partitions) {
+    forfeit(partitions);
     waiting.keySet().removeAll(partitions);
     given.keySet().removeAll(partitions);
     done.keySet().removeAll(partitions);

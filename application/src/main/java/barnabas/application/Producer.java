@@ -8,6 +8,7 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
 import barnabas.record.BatchBuilder;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -32,6 +33,7 @@ public final class Producer implements AutoCloseable {
   private final ClientThread thread;
   private final barnabas.client.Producer producer;
   private final ByteBudget budget;
+  private final boolean transactional;
 
   /// Records and calls that the state machine has not taken yet, in order. Owned by the loop.
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -39,9 +41,14 @@ public final class Producer implements AutoCloseable {
   /// Whether they wait for room, or for the answer to a transaction's call. Owned by the loop.
   private boolean held;
 
+  /// Why the last [#begin] failed, until its commit has said so. That commit must not reach the
+  /// state machine, where it could confirm an earlier transaction. Owned by the loop.
+  private @Nullable Refusal notBegun;
+
   Producer(ClientThread thread, ProducerSettings settings) {
     this.thread = thread;
     this.budget = new ByteBudget(settings.bufferBytes());
+    this.transactional = settings.transactional() != null;
     this.producer =
         thread.make(
             () ->
@@ -74,6 +81,7 @@ public final class Producer implements AutoCloseable {
         budget.take(bytes, this::flush);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
+        requireAbort("a record was not sent because its thread was interrupted");
         return CompletableFuture.failedFuture(e);
       }
     }
@@ -95,9 +103,19 @@ public final class Producer implements AutoCloseable {
     return transact(Transactions::init);
   }
 
-  /// Opens a transaction.
+  /// Opens a transaction. Fails if one is open, which must be aborted then.
   public CompletableFuture<@Nullable Void> begin() {
-    return transact(Transactions::begin);
+    return transact(
+        (transactions, reply) -> {
+          notBegun = null;
+          transactions.begin(
+              Reply.of(
+                  reply::answered,
+                  (code, words) -> {
+                    notBegun = new Refusal(code, "begin failed: " + words);
+                    reply.failed(code, words);
+                  }));
+        });
   }
 
   /// Adds to the transaction the offsets behind all that the consumer has polled. Fails if it has
@@ -116,7 +134,16 @@ public final class Producer implements AutoCloseable {
 
   /// Commits the transaction. If that fails, [#transactionState] says how to go on.
   public CompletableFuture<@Nullable Void> commit() {
-    return transact(Transactions::commit);
+    return transact(
+        (transactions, reply) -> {
+          Refusal refused = notBegun;
+          notBegun = null;
+          if (refused == null) {
+            transactions.commit(reply);
+          } else {
+            reply.failed(refused.code(), refused.reason());
+          }
+        });
   }
 
   /// Aborts the transaction, if there is one; [Consumer#rewind] reads its input again. Fails if the
@@ -140,6 +167,16 @@ public final class Producer implements AutoCloseable {
             promise -> whenTaken(() -> producer.close(() -> promise.complete(true)))));
   }
 
+  /// Keeps the open transaction from committing, for a failure that the state machine does not see.
+  private void requireAbort(String words) {
+    if (transactional) {
+      Runnable note =
+          () -> producer.transactions().requireAbort(ErrorCode.TRANSACTION_ABORTABLE, words);
+      thread.loop().post(() -> whenTaken(note));
+    }
+  }
+
+  /// Makes a call in its turn. If it fails, the open transaction can't commit.
   private CompletableFuture<@Nullable Void> transact(
       BiConsumer<Transactions, Reply<Transactions.Identity>> call) {
     Transactions transactions = producer.transactions();
@@ -157,6 +194,7 @@ public final class Producer implements AutoCloseable {
                             promise.complete(null);
                           },
                           (code, words) -> {
+                            transactions.requireAbort(code, words);
                             thread.loop().post(this::release);
                             promise.completeExceptionally(new Refused(code, words));
                           }));
@@ -176,9 +214,7 @@ public final class Producer implements AutoCloseable {
                         failure instanceof Refused refused
                             ? refused.code()
                             : ErrorCode.TRANSACTION_ABORTABLE;
-                    String words = String.valueOf(failure.getMessage());
-                    transactions.requireAbort(code, words);
-                    reply.failed(code, words);
+                    reply.failed(code, String.valueOf(failure.getMessage()));
                   }
                 },
                 thread.loop()::post));

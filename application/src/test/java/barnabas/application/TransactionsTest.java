@@ -111,6 +111,59 @@ class TransactionsTest {
   }
 
   @Test
+  void resultsOfAPartitionThatIsNoLongerAssignedAreNotCommitted() {
+    write("dropped", "a");
+    var settings =
+        Map.of(
+            "group.id", "dropped", "auto.offset.reset", "earliest", "enable.auto.commit", "false");
+    try (Producer producer = producer("dropped");
+        Consumer consumer = cluster.consumer(settings)) {
+      consumer.assign(List.of(new TopicPartition("dropped", 0)));
+      producer.begin();
+      producer.send("dropped-out", poll(consumer, 1).getFirst());
+
+      consumer.assign(List.of());
+      producer.sendOffsets(consumer);
+
+      assertThatThrownBy(producer.commit()::join).hasMessageContaining("has lost [dropped-0]");
+    }
+  }
+
+  @Test
+  void aRecordThatAnInterruptKeptBackFailsTheCommit() {
+    try (Producer producer = producer("interrupted")) {
+      producer.begin();
+      producer.send("interrupted", "debit");
+
+      Thread.currentThread().interrupt();
+      producer.send("interrupted", "credit");
+
+      assertThat(Thread.interrupted()).isTrue();
+      assertThatThrownBy(producer.commit()::join).hasMessageContaining("thread was interrupted");
+      assertThat(producer.transactionState().join()).isEqualTo(State.ABORT_NEEDED);
+    }
+  }
+
+  @Test
+  void aTransactionThatWasLeftOpenIsNotCommittedWithTheNext() {
+    try (Producer producer = producer("left")) {
+      producer.begin();
+      producer.send("left", "half").join();
+
+      producer.begin();
+
+      assertThatThrownBy(producer.commit()::join)
+          .hasMessageContaining("begin failed: a transaction is open");
+      assertThat(producer.transactionState().join()).isEqualTo(State.ABORT_NEEDED);
+      producer.abort();
+      producer.begin();
+      producer.send("left", "whole");
+      producer.commit().join();
+    }
+    assertThat(read("left", 1)).containsExactly("whole");
+  }
+
+  @Test
   void callsKeepTheirOrderWhileRecordsWaitForRoomAndClosingAborts() {
     try (Producer producer =
         cluster.producer(Map.of("transactional.id", "order", "buffer.memory", "200"))) {
