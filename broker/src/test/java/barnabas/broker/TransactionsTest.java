@@ -130,6 +130,21 @@ class TransactionsTest {
   }
 
   @Test
+  void abortedTransactionsAreListedInTheOrderOfTheirMarkers() {
+    TransactionalCaller outer = begun(true);
+    TransactionalCaller inner = new TransactionalCaller(node, "u", true);
+    inner.init();
+    inner.send(0, 0);
+
+    inner.end(false);
+    outer.end(false);
+
+    assertThat(readCommitted(0).abortedTransactions())
+        .extracting(FetchResponse.AbortedTransaction::producerId)
+        .containsExactly(inner.producerId, outer.producerId);
+  }
+
+  @Test
   void aLateCommitDoesNotEndTheNextTransaction() {
     TransactionalCaller producer = begun(true);
     producer.end(true);
@@ -243,17 +258,20 @@ class TransactionsTest {
   }
 
   private String seen(int partition) {
-    var read =
-        OneNode.only(
-            node.caller()
-                .call(
-                    OneNode.fetch("flights", partition, 0).withIsolationLevel((byte) 1),
-                    12,
-                    FetchResponse.class));
+    var read = readCommitted(partition);
     if (read.lastStableOffset() < read.highWatermark()) {
       return "open";
     }
     return read.abortedTransactions().isEmpty() ? "committed" : "aborted";
+  }
+
+  private FetchResponse.PartitionData readCommitted(int partition) {
+    return OneNode.only(
+        node.caller()
+            .call(
+                OneNode.fetch("flights", partition, 0).withIsolationLevel((byte) 1),
+                12,
+                FetchResponse.class));
   }
 
   private String offset(boolean stable) {

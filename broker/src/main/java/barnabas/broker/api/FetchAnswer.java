@@ -71,14 +71,14 @@ final class FetchAnswer {
     return new FetchResponse(0, (short) 0, sessionId, topics, List.of(), List.of());
   }
 
-  /// In the order of their first offsets: kafkajs looks only at the head of the list.
+  /// In the order of their markers, as with Apache Kafka. kafkajs takes one entry for each record.
+  /// If it came to an entry after its marker, it would drop that producer's committed records.
   private static List<FetchResponse.AbortedTransaction> aborted(ReadAnswer answer) {
     List<FetchResponse.AbortedTransaction> aborted = new ArrayList<>(answer.aborted().size());
     for (var each : answer.aborted()) {
       aborted.add(
           new FetchResponse.AbortedTransaction(each.producerId(), each.firstOffset(), List.of()));
     }
-    aborted.sort((one, other) -> Long.compare(one.firstOffset(), other.firstOffset()));
     return aborted;
   }
 
