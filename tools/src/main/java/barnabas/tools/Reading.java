@@ -162,7 +162,7 @@ final class Reading implements ConsumerListener {
           if (settings.readCommitted()) {
             findStableEnds(partitions);
           } else {
-            findEnds(partitions, end);
+            findStarts(partitions, end);
           }
         });
   }
@@ -175,7 +175,7 @@ final class Reading implements ConsumerListener {
         Reply.of(
             stable -> {
               tellOfOpenTransactions(stable);
-              findEnds(partitions, stable);
+              findStarts(partitions, stable);
             },
             this::failed));
   }
@@ -192,22 +192,8 @@ final class Reading implements ConsumerListener {
   }
 
   /// @param end how far this consumer can read now
-  private void findEnds(List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
-    ends.putAll(end);
-    if (wish.untilMs() == Admin.LATEST) {
-      findStarts(partitions, end);
-      return;
-    }
-    at(
-        partitions,
-        wish.untilMs(),
-        later -> {
-          later.forEach((one, offset) -> ends.put(one, within(offset, end.getOrDefault(one, 0L))));
-          findStarts(partitions, end);
-        });
-  }
-
   private void findStarts(List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
+    ends.putAll(end);
     if (wish.start() instanceof StartingPoint.Since since) {
       at(partitions, since.timeMs(), found -> consumeFrom(partitions, found));
     } else if (wish.start() instanceof StartingPoint.BeforeEnd last) {
@@ -278,8 +264,14 @@ final class Reading implements ConsumerListener {
     int passed = (int) Math.min(records.size(), surplus.getOrDefault(partition, 0L));
     surplus.computeIfPresent(partition, (_, count) -> count - passed);
     for (Record record : records.subList(passed, records.size())) {
+      if (wish.endsAt(record)) {
+        ends.merge(partition, record.offset(), Math::min);
+      }
       if (left == 0 || stopping || behindTheEnd(partition, record)) {
         break;
+      }
+      if (beforeTheStart(partition, record)) {
+        continue;
       }
       printed.put(partition, record.offset() + 1);
       if (key == null || key.equals(record.key())) {
@@ -298,6 +290,15 @@ final class Reading implements ConsumerListener {
     } else if (left == 0) {
       stop();
     }
+  }
+
+  /// A broker's search by time also finds transaction markers, which have the time of the commit.
+  /// Older records may follow them, so the records' own times decide where to start and to end.
+  private boolean beforeTheStart(TopicPartition partition, Record record) {
+    return wish.start() instanceof StartingPoint.Since since
+        && record.timestampMs() < since.timeMs()
+        && !printed.containsKey(partition)
+        && record.offset() < highWatermarks.getOrDefault(partition, 0L);
   }
 
   /// Records go on arriving behind the end that is wanted.
@@ -362,7 +363,7 @@ final class Reading implements ConsumerListener {
     for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
       open += Math.max(0, end.getValue() - consumer.position(end.getKey()));
     }
-    return wish.key() == null && settings.groupId() == null
+    return wish.key() == null && settings.groupId() == null && wish.untilMs() == Admin.LATEST
         ? (double) taken / Math.max(1, taken + open)
         : -1;
   }
@@ -437,5 +438,10 @@ final class Reading implements ConsumerListener {
       long untilMs,
       long count,
       @Nullable String key,
-      boolean follow) {}
+      boolean follow) {
+
+    boolean endsAt(Record record) {
+      return untilMs != Admin.LATEST && record.timestampMs() >= untilMs;
+    }
+  }
 }

@@ -78,6 +78,21 @@ class TransactionsCommandTest {
   }
 
   @Test
+  void theTimesOfMarkersNeitherStartNorEndAReading() {
+    for (String day : List.of("01", "02", "03", "01", "04")) {
+      String produce = "produce t --transactional-id import --timestamp 2001-01-" + day;
+      broker.input(day + "\n", produce.split(" ")).done();
+    }
+
+    assertThat(run("consume t --until 2001-01-03").done()).containsExactly("01", "02");
+    assertThat(run("consume t --until 2001-01-05").done()).hasSize(5);
+    assertThat(run("consume t --from 2001-01-03").done()).containsExactly("03", "01", "04");
+    assertThat(run("consume t --from 2001-01-05").done()).isEmpty();
+    assertThat(run(COMMITTED + " --from 2001-01-02 --until 2001-01-03").done())
+        .containsExactly("02");
+  }
+
+  @Test
   void aHangingTransactionIsFoundAndAbortedBesideALiveOne() throws IOException, StartRefused {
     open(cluster, "orphan", "t", "x");
     restartWithoutTheCoordinatorsLog();
