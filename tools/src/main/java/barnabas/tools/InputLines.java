@@ -55,6 +55,11 @@ final class InputLines implements AutoCloseable {
     }
   }
 
+  /// Whether the input is known to be a regular file, whose end no dying writer can cause.
+  boolean isFile() {
+    return file != null;
+  }
+
   /// How many lines were read.
   long taken() {
     return taken;

@@ -52,6 +52,10 @@ final class ProduceCommand implements Callable<Integer> {
   /// An escaped record in JSON takes up to six times its bytes.
   private static final long LINE_PER_REQUEST = 8;
 
+  /// Ctrl-C also ends the writer of a pipe, and the JVM sees the input's end before the signal. A
+  /// commit waits this long, or it would take a part of the input for all of it.
+  private static final long SIGNAL_DELAY_MS = 500;
+
   private final Terminal terminal;
 
   @Mixin Connecting connecting = new Connecting();
@@ -192,7 +196,7 @@ final class ProduceCommand implements Callable<Integer> {
     } catch (ToolFailure unreadable) {
       trouble = unreadable.getMessage();
     }
-    return writing.finish(trouble);
+    return writing.finish(trouble, lines.isFile() ? 0 : SIGNAL_DELAY_MS);
   }
 
   private LineReader format() {

@@ -9,6 +9,7 @@ import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.Transactions;
 import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,14 @@ final class Writing {
   private final Producer producer;
   private final @Nullable Transactions transactions;
   private final Outage outage;
+  private final List<Runnable> afterClose = new ArrayList<>();
   private long taken;
   private long delivered;
   private long deliveredBefore;
   private long progressNanos;
   private boolean committing;
   private boolean interrupted;
+  private boolean closed;
   private @Nullable String refusal;
 
   Writing(ToolLoop loop, ProducerSettings settings, Terminal terminal) {
@@ -89,26 +92,52 @@ final class Writing {
   /// Waits until every record's fate is known.
   ///
   /// @param trouble why no more records come, or null if that was all
+  /// @param commitDelayMs how long a transaction stays open for an [#interrupt] that is on its way
   /// @return how many were acknowledged
   /// @throws ToolFailure that says how many, if that is not all of them or there was trouble
-  long finish(@Nullable String trouble) {
+  long finish(@Nullable String trouble, long commitDelayMs) {
     return loop.await(
         promise -> {
-          Runnable close = () -> producer.close(() -> tell(trouble, promise));
-          if (transactions == null || trouble != null || refusal != null || interrupted) {
+          Runnable close = () -> close(() -> tell(trouble, promise));
+          Transactions open = transactions;
+          if (open == null || trouble != null) {
             close.run();
-            return;
+          } else {
+            loop.loop().after(commitDelayMs, () -> commit(open, close));
           }
-          committing = true;
-          transactions.commit(
-              Reply.of(
-                  _ -> close.run(),
-                  (code, words) -> {
-                    committing = false;
-                    failed(code, words);
-                    close.run();
-                  }));
         });
+  }
+
+  private void commit(Transactions open, Runnable then) {
+    if (refusal != null || interrupted) {
+      then.run();
+      return;
+    }
+    committing = true;
+    open.commit(
+        Reply.of(
+            _ -> then.run(),
+            (code, words) -> {
+              committing = false;
+              failed(code, words);
+              then.run();
+            }));
+  }
+
+  /// Closes the producer only once: a second call would cut off the abort of the first.
+  private void close(Runnable then) {
+    if (closed) {
+      then.run();
+      return;
+    }
+    afterClose.add(then);
+    if (afterClose.size() == 1) {
+      producer.close(
+          () -> {
+            closed = true;
+            afterClose.forEach(Runnable::run);
+          });
+    }
   }
 
   private void tell(@Nullable String trouble, CompletableFuture<Long> promise) {
@@ -145,7 +174,7 @@ final class Writing {
               if (transactions == null) {
                 producer.flush(() -> told.complete(soFar()));
               } else {
-                producer.close(() -> told.complete(soFar()));
+                close(() -> told.complete(soFar()));
               }
               loop.loop().after(FAREWELL_MS, () -> told.complete(soFar()));
             });
@@ -183,6 +212,14 @@ final class Writing {
 
   private void failed(ErrorCode code, String words) {
     if (refusal != null) {
+      return;
+    }
+    if (transactions != null
+        && (code == ErrorCode.INVALID_PRODUCER_EPOCH || code == ErrorCode.PRODUCER_FENCED)) {
+      refusal =
+          code
+              + ": the transaction timed out, was aborted, or another producer took its id;"
+              + " -X transaction.timeout.ms=MS gives it more time";
       return;
     }
     refusal =
