@@ -84,8 +84,9 @@ public final class ClusterTopics implements TopicCatalogue {
 
   @Override
   public @Nullable String faultOf(String regex) {
-    if (regex.length() > REGEX_CHARS_MAX) {
-      return "it is longer than " + REGEX_CHARS_MAX + " characters";
+    String fault = RegexLimits.faultOf(regex, REGEX_CHARS_MAX);
+    if (fault != null) {
+      return fault;
     }
     try {
       Pattern.compile(regex);

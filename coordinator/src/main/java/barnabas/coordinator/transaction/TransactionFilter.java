@@ -1,5 +1,6 @@
 package barnabas.coordinator.transaction;
 
+import barnabas.coordinator.assignment.RegexLimits;
 import barnabas.wire.ListTransactionsRequest;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -28,14 +29,14 @@ public final class TransactionFilter {
     this.pattern = pattern;
   }
 
-  /// The filter of a request; null if its pattern is invalid or too long.
+  /// The filter of a request; null if its pattern is invalid or too costly.
   public static @Nullable TransactionFilter of(ListTransactionsRequest request) {
     String regex = request.transactionalIdPattern();
     if (regex == null || regex.isEmpty()) {
       return new TransactionFilter(request, null);
     }
     try {
-      return regex.length() > PATTERN_CHARS_MAX
+      return RegexLimits.faultOf(regex, PATTERN_CHARS_MAX) != null
           ? null
           : new TransactionFilter(request, Pattern.compile(regex));
     } catch (PatternSyntaxException _) {
