@@ -16,13 +16,16 @@ public record ControlMarker(boolean committed, int coordinatorEpoch) {
   private static final int KEY_BYTES = 4;
   private static final int VALUE_BYTES = 6;
 
+  /// Just enough: tens of thousands of markers may wait for the disk at once.
+  private static final int BATCH_CAPACITY = 88;
+
   /// The control batch that carries this marker for a producer.
   public RecordBatch batch(long producerId, short producerEpoch, long timestampMs) {
     ByteBuffer key = ByteBuffer.allocate(KEY_BYTES);
     key.putShort(0, VERSION).putShort(2, committed ? COMMIT : ABORT);
     ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES);
     value.putShort(0, VERSION).putInt(2, coordinatorEpoch);
-    return new BatchBuilder()
+    return new BatchBuilder(BATCH_CAPACITY)
         .producer(producerId, producerEpoch, RecordBatch.NONE)
         .transactional()
         .control()

@@ -16,7 +16,8 @@ final class StoredTransactions implements Machine<TransactionEvent> {
   /// A timer, or the markers under way.
   private static final int OPEN_BYTES = 200;
 
-  private static final int PARTITION_BYTES = 70;
+  /// Mostly what the partition remembers of the producer, which nothing else bounds.
+  private static final int PARTITION_BYTES = 600;
 
   /// The longest unchanged first.
   private final SequencedMap<String, Transaction> transactions = new LinkedHashMap<>();
@@ -41,8 +42,8 @@ final class StoredTransactions implements Machine<TransactionEvent> {
     return memory.hasRoomForId();
   }
 
-  boolean hasRoomForPartitions() {
-    return memory.hasRoomForPartitions();
+  boolean hasRoomForPartitions(Transaction transaction) {
+    return memory.hasRoomForPartitions(transaction.state().isOpen());
   }
 
   @Override

@@ -20,8 +20,9 @@ public final class TransactionMemory {
     return bytes < bytesMax - bytesMax / 16;
   }
 
-  boolean hasRoomForPartitions() {
-    return bytes < bytesMax;
+  /// Transactions that have begun get a quarter more, so that they can end and free their memory.
+  boolean hasRoomForPartitions(boolean begun) {
+    return bytes - (begun ? bytesMax / 4 : 0) < bytesMax;
   }
 
   /// Counts bytes; negative if they are freed.
@@ -31,7 +32,8 @@ public final class TransactionMemory {
     if (!warned && !hasRoomForId()) {
       warned = true;
       LOG.warn(
-          "transactional ids take {} of the {} bytes of memory that this loop has for them: new ones"
+          "transactional ids and open transactions take {} of the {} bytes of memory that this"
+              + " loop has for them: new ids"
               + " replace those unused for an hour, or get COORDINATOR_NOT_AVAILABLE; a larger heap"
               + " has more",
           bytes,

@@ -137,6 +137,20 @@ class ExhaustionTest {
         .containsOnly(ErrorCode.NONE);
   }
 
+  @Test
+  void partitionsOfAnOpenTransactionKeepOthersFromBeginningUntilItEnds() {
+    ProducerIdentity other = init("other", ProducerIdentity.NONE).producer();
+    assertThat(joins("t", LAST, 16)).isTrue();
+
+    assertThat(joins("other", other, 1)).isFalse();
+    assertThat(joins("t", LAST, 20)).isTrue();
+    assertThat(joins("t", LAST, 21)).isFalse();
+
+    end(LAST, true);
+    world.runFor(100);
+    assertThat(joins("other", other, 1)).isTrue();
+  }
+
   private void expectOneMarker(boolean committed) {
     assertThat(markers)
         .singleElement()
@@ -160,7 +174,13 @@ class ExhaustionTest {
   }
 
   private boolean joins(ProducerIdentity producer) {
-    Verification wanted = new Verification("t", producer, Verification.Kind.JOIN, FLIGHTS);
+    return joins("t", producer, 1);
+  }
+
+  private boolean joins(String id, ProducerIdentity producer, int partitions) {
+    List<PartitionName> names =
+        IntStream.range(0, partitions).mapToObj(i -> new PartitionName("flights", i)).toList();
+    Verification wanted = new Verification(id, producer, Verification.Kind.JOIN, names);
     return this.<Verified>ask(answer -> coordinator.verify(wanted, answer)).refusal() == null;
   }
 
