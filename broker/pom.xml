@@ -11,6 +11,10 @@
   </parent>
   <artifactId>broker</artifactId>
   <description>Sessions, APIs and the node</description>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>

@@ -11,6 +11,10 @@
   </parent>
   <artifactId>client</artifactId>
   <description>Producer, consumer and admin as state machines</description>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>

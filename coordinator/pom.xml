@@ -12,6 +12,7 @@
   <artifactId>coordinator</artifactId>
   <description>Tenants of the engine: groups</description>
   <properties>
+    <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.coordinator</schema.package>
   </properties>

@@ -11,6 +11,10 @@
   </parent>
   <artifactId>log</artifactId>
   <description>One partition's log, the journal of a directory, and the state machine engine</description>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>

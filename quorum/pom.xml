@@ -11,6 +11,10 @@
   </parent>
   <artifactId>quorum</artifactId>
   <description>Consensus on the cluster's metadata</description>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>

@@ -12,6 +12,7 @@
   <artifactId>wire</artifactId>
   <description>The protocol: messages, codecs, error codes</description>
   <properties>
+    <forkCount>2</forkCount>
     <schema.phase>generate-sources</schema.phase>
     <schema.package>barnabas.wire</schema.package>
   </properties>
