@@ -9,7 +9,8 @@ import java.util.List;
 ///
 /// What is dropped is not free before the next collection, which comes when the direct memory of
 /// the whole process is used up, and stops everybody. So a shelf keeps as much as the work at hand
-/// needs, and lets go of what has lain there unused from one [#trim] to the next.
+/// needs, and lets go of what has lain there unused from one [#trim] to the next. What it has let
+/// go of and needed again, it keeps from then on: else each burst would leave more garbage behind.
 final class BufferShelf {
   private static final long ALWAYS_KEPT_BYTES = 256 << 10;
 
@@ -19,6 +20,12 @@ final class BufferShelf {
   private final long keptBytesMax;
   private long keptBytes;
   private long unusedBytes;
+
+  /// What a trim leaves of the unused memory.
+  private long reserveBytes = ALWAYS_KEPT_BYTES;
+
+  /// Let go of, and not replaced yet.
+  private long droppedBytes;
 
   /// @param smallestBytes the smallest size
   /// @param shift each size is the one before it, shifted by so many bits
@@ -41,6 +48,9 @@ final class BufferShelf {
     }
     ByteBuffer bytes = sizes.get(size).pollFirst();
     if (bytes == null) {
+      long replaced = Math.min(droppedBytes, bytes(size));
+      droppedBytes -= replaced;
+      reserveBytes += replaced;
       return ByteBuffer.allocateDirect(bytes(size));
     }
     keptBytes -= bytes.capacity();
@@ -62,17 +72,18 @@ final class BufferShelf {
   ///
   /// @return whether there may be more to let go of the next time
   boolean trim() {
-    long left = unusedBytes - ALWAYS_KEPT_BYTES;
+    long left = unusedBytes - reserveBytes;
     for (int size = sizes.size() - 1; size >= 0; size--) {
       ArrayDeque<ByteBuffer> idle = sizes.get(size);
       while (!idle.isEmpty() && left > 0) {
         idle.removeLast();
         left -= bytes(size);
         keptBytes -= bytes(size);
+        droppedBytes += bytes(size);
       }
     }
     unusedBytes = keptBytes;
-    return keptBytes > ALWAYS_KEPT_BYTES;
+    return keptBytes > reserveBytes;
   }
 
   private int sizeOf(int bytesMin) {

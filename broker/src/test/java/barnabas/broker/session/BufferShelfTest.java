@@ -3,6 +3,11 @@ package barnabas.broker.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// A shelf gives memory out again, keeps no more than it may, and not for long.
@@ -66,5 +71,21 @@ class BufferShelfTest {
     assertThat(shelf.trim()).isTrue();
     assertThat(shelf.trim()).isFalse();
     assertThat(shelf.take(LARGEST_BYTES)).isNotSameAs(bytes);
+  }
+
+  @Test
+  void burstsThatComeAgainTakeNoNewMemory() {
+    BufferShelf bursty = new BufferShelf(16 << 10, 2, 3, 64 << 20);
+    Set<ByteBuffer> made = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    for (int burst = 0; burst < 20; burst++) {
+      List<ByteBuffer> taken = Stream.generate(() -> bursty.take(1)).limit(100).toList();
+      made.addAll(taken);
+      taken.forEach(bursty::put);
+      bursty.trim();
+      bursty.trim();
+    }
+
+    assertThat(made.size()).isLessThanOrEqualTo(200);
   }
 }
