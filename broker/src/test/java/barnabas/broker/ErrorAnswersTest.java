@@ -9,6 +9,7 @@ import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.WriteTxnMarkersRequest;
 import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -39,6 +40,10 @@ class ErrorAnswersTest {
       Whims whims = new Whims(version, "flights", "g");
       for (int i = 0; i < TRIES; i++) {
         RequestMessage request = whims.request(key);
+        if (request instanceof WriteTxnMarkersRequest write && write.markers().size() > 1) {
+          // Kafka answers only the last marker of each producer.
+          request = write.withMarkers(write.markers().subList(0, 1));
+        }
         ByteBuffer bytes = bytes(request, version);
         if (bytes != null) {
           compare(request, version, bytes);
