@@ -142,10 +142,13 @@ final class ClusterView {
       while (true) {
         feed.run();
         Map<TopicPartition, Long> ends = offsets(topic, OffsetSpec.latest());
-        // One that is just being committed is over after this.
-        Thread.sleep(200);
+        consumer.assign(ends.keySet());
+        consumer.endOffsets(ends.keySet()).forEach(consumer::seek);
+        // The records of one that is just being committed arrive here.
+        boolean heldBack = consumer.poll(Duration.ofMillis(200)).isEmpty();
         Map<TopicPartition, Long> stable = consumer.endOffsets(ends.keySet());
-        if (ends.keySet().stream().anyMatch(each -> stable.get(each) < ends.get(each))) {
+        if (heldBack
+            && ends.keySet().stream().anyMatch(each -> stable.get(each) < ends.get(each))) {
           return;
         }
         Scenarios.check(System.nanoTime() < deadline, "no transaction stays open in " + topic);
