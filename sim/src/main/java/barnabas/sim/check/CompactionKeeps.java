@@ -2,8 +2,10 @@ package barnabas.sim.check;
 
 import barnabas.client.TopicPartition;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ public final class CompactionKeeps implements Checker {
   private final List<SentRecord> sent = new ArrayList<>();
   private final Map<TopicPartition, Map<Integer, Last>> lasts = new TreeMap<>();
 
+  private final Set<TransactionFacts> withTombstones = new LinkedHashSet<>();
+
   public CompactionKeeps(Topics topics) {
     this.topics = topics;
   }
@@ -23,6 +27,13 @@ public final class CompactionKeeps implements Checker {
   @Override
   public void sent(SentRecord record) {
     sent.add(record);
+  }
+
+  @Override
+  public void wrote(TransactionFacts transaction, SentRecord record) {
+    if (record.tombstone()) {
+      withTombstones.add(transaction);
+    }
   }
 
   @Override
@@ -76,13 +87,23 @@ public final class CompactionKeeps implements Checker {
       return;
     }
     boolean mayGo =
-        sent.get((int) last.id).tombstone() && !topics.of(name.topic()).tombstonesStay();
+        (sent.get((int) last.id).tombstone() || isDeletedInDoubt(name, key, last))
+            && !topics.of(name.topic()).tombstonesStay();
     if (there != null || !mayGo) {
       throw new Violation(
           PROMISE,
           "the last record of key %d in %s is %s, and there is %s"
               .formatted(key, name, last, there == null ? "none" : there));
     }
+  }
+
+  /// Whether a later tombstone belongs to a commit whose answer never came.
+  private boolean isDeletedInDoubt(TopicPartition name, int key, Last last) {
+    return withTombstones.stream()
+        .filter(each -> each.state() == TransactionFacts.State.COMMIT_ASKED)
+        .flatMap(each -> each.written().stream())
+        .filter(each -> each.record().tombstone() && each.record().key() == key)
+        .anyMatch(each -> each.partition().equals(name) && each.offset() > last.offset);
   }
 
   /// The last record of a key.

@@ -48,6 +48,7 @@ final class CompactionKeepsTest extends CheckerTest {
               acknowledged(s, 0, 7, VALUE);
               s.endsWith(1, acknowledged(s, 1, 7, TOMBSTONE));
             }),
+        told("a commit in doubt deleted it", s -> deletes(s, TransactionFacts.State.COMMIT_ASKED)),
         told(
             "a stated deletion took it",
             s -> {
@@ -90,6 +91,7 @@ final class CompactionKeepsTest extends CheckerTest {
               acknowledged(s, 0, 7, TOMBSTONE);
               s.endsWith(1, acknowledged(s, 1, 8, VALUE));
             }),
+        told("an aborted tombstone deleted it", s -> deletes(s, TransactionFacts.State.ABORTED)),
         told(
             "what was read last is gone",
             s -> {
@@ -97,6 +99,13 @@ final class CompactionKeepsTest extends CheckerTest {
               s.reads("r", 0, s.sends(7, VALUE));
               s.endsWith(1, acknowledged(s, 1, 8, VALUE));
             }));
+  }
+
+  private static void deletes(Scene scene, TransactionFacts.State state) {
+    compacts(scene);
+    acknowledged(scene, 0, 7, VALUE);
+    scene.transacts(scene.sends(7, TOMBSTONE), state);
+    scene.endsWith(2, acknowledged(scene, 2, 8, VALUE));
   }
 
   private static void compacts(Scene scene) {

@@ -73,6 +73,13 @@ final class Scene {
     return transaction;
   }
 
+  /// A transaction has this record acknowledged, at the offset that is its id.
+  void transacts(SentRecord record, TransactionFacts.State state) {
+    TransactionFacts transaction = transacts(0, state);
+    checker.wrote(transaction, record);
+    transaction.add(new TransactionFacts.Written(record, PARTITION, record.id()));
+  }
+
   /// Somebody reads the record whose id is its offset.
   void reads(long id) {
     checker.read("r", PARTITION, id, id);
