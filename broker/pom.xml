@@ -20,6 +20,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>log</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>replica</artifactId></dependency>

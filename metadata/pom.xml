@@ -19,6 +19,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId></dependency>
     <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sim-ports</artifactId><scope>test</scope></dependency>

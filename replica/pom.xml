@@ -15,6 +15,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>log</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -17,6 +17,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sim-ports</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>log</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>replica</artifactId><scope>test</scope></dependency>

@@ -14,6 +14,7 @@ import barnabas.broker.session.Requests;
 import barnabas.broker.session.Session;
 import barnabas.broker.session.WriterPool;
 import barnabas.coordinator.transaction.TransactionLink;
+import barnabas.link.Links;
 import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Command;
@@ -137,7 +138,8 @@ public final class Node {
     long budgetBytes = settings.requestBytesMax() / world.loops().size();
     return new Shard(
         number,
-        loop,
+        new Links(loop, world.network(), id),
+        settings.cluster().interBrokerListener(),
         settings.configs(),
         placement,
         partitions,

@@ -25,8 +25,8 @@ public record NodeSettings(
     long requestBytesMax,
     long heapBytes,
     LogDirectorySettings logs,
-    QuorumSettings quorum) {
-
+    QuorumSettings quorum,
+    ClusterSettings cluster) {
   /// The heap that the launcher gives.
   private static final long HEAP_BYTES = 128 << 20;
 
@@ -34,7 +34,31 @@ public record NodeSettings(
     listeners = List.copyOf(listeners);
   }
 
-  /// Settings for a process with the launcher's heap.
+  /// Settings for a node on its own.
+  public NodeSettings(
+      Configs configs,
+      @Nullable String clusterId,
+      @Nullable String rack,
+      List<Listener> listeners,
+      SessionLimits sessions,
+      long requestBytesMax,
+      long heapBytes,
+      LogDirectorySettings logs,
+      QuorumSettings quorum) {
+    this(
+        configs,
+        clusterId,
+        rack,
+        listeners,
+        sessions,
+        requestBytesMax,
+        heapBytes,
+        logs,
+        quorum,
+        ClusterSettings.ALONE);
+  }
+
+  /// The same for a process with the launcher's heap.
   public NodeSettings(
       Configs configs,
       @Nullable String clusterId,
@@ -50,7 +74,31 @@ public record NodeSettings(
   /// The same with log directories kept in another way.
   public NodeSettings withLogs(LogDirectorySettings changed) {
     return new NodeSettings(
-        configs, clusterId, rack, listeners, sessions, requestBytesMax, heapBytes, changed, quorum);
+        configs,
+        clusterId,
+        rack,
+        listeners,
+        sessions,
+        requestBytesMax,
+        heapBytes,
+        changed,
+        quorum,
+        cluster);
+  }
+
+  /// The same as a node of a cluster.
+  public NodeSettings withCluster(ClusterSettings changed) {
+    return new NodeSettings(
+        configs,
+        clusterId,
+        rack,
+        listeners,
+        sessions,
+        requestBytesMax,
+        heapBytes,
+        logs,
+        quorum,
+        changed);
   }
 
   /// Where clients come in.

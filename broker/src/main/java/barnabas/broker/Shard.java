@@ -5,7 +5,10 @@ import barnabas.broker.measure.TopicReads;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.RefusalLog;
 import barnabas.broker.session.WriterPool;
+import barnabas.link.Links;
+import barnabas.link.Peer;
 import barnabas.log.file.LogId;
+import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;
@@ -16,6 +19,7 @@ import barnabas.replica.Partitions;
 import barnabas.replica.Placement;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
+import barnabas.world.Network;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class Shard {
   private final int number;
   private final Loop loop;
+  private final Links links;
+  private final @Nullable String interBrokerListener;
   private final Configs configs;
   private final Placement placement;
   private final Partitions partitions;
@@ -49,7 +55,8 @@ public final class Shard {
 
   Shard(
       int number,
-      Loop loop,
+      Links links,
+      @Nullable String interBrokerListener,
       Configs configs,
       Placement placement,
       Partitions partitions,
@@ -59,7 +66,9 @@ public final class Shard {
       HeapShares heap,
       Bugs bugs) {
     this.number = number;
-    this.loop = loop;
+    this.loop = links.loop();
+    this.links = links;
+    this.interBrokerListener = interBrokerListener;
     this.configs = configs;
     this.settings = BrokerSettings.of(configs, image);
     this.placement = placement;
@@ -82,6 +91,21 @@ public final class Shard {
 
   public Loop loop() {
     return loop;
+  }
+
+  /// This loop's links to other brokers.
+  public Links links() {
+    return links;
+  }
+
+  /// Where another broker takes links; null if it is not registered with the inter-broker listener.
+  public @Nullable Peer peer(int brokerId) {
+    Broker broker = image.brokers().get(brokerId);
+    Broker.Endpoint endpoint =
+        broker == null || interBrokerListener == null ? null : broker.endpoint(interBrokerListener);
+    return endpoint == null
+        ? null
+        : new Peer(brokerId, new Network.Address(endpoint.host(), endpoint.port()));
   }
 
   /// All shards of the node, this one among them.

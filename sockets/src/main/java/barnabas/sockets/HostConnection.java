@@ -259,7 +259,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     }
     return switch (message) {
       case "Connection reset by peer", "Connection reset", "Broken pipe" -> "reset by peer";
-      case "Connection refused" -> "connection refused";
+      case "Connection refused" -> ConnectionHandler.REFUSED;
       default -> e instanceof ConnectException ? "not connected: " + message : message;
     };
   }

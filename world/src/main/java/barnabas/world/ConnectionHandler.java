@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 
 /// Who listens to a connection. Every method is called on the connection's loop.
 public interface ConnectionHandler {
+  /// The reason for [#closed] when the host answered that nothing listens at the port.
+  String REFUSED = "connection refused";
 
   /// The connection stands. Called once, first.
   void opened(Connection connection);

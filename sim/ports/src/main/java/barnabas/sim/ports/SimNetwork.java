@@ -43,7 +43,7 @@ public final class SimNetwork implements Network {
     Address local = new Address(life.node().name(), nextPort++);
     SimListener listener = world.wires().listener(life.node(), address);
     if (listener == null) {
-      own.deliver(world.nanos() + 100_000, () -> handler.closed("connection refused"));
+      own.deliver(world.nanos() + 100_000, () -> handler.closed(ConnectionHandler.REFUSED));
       return;
     }
     SimNode.Life remote = listener.life();

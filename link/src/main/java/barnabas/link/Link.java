@@ -1,0 +1,229 @@
+package barnabas.link;
+
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Payload;
+import barnabas.wire.Reader;
+import barnabas.wire.Writer;
+import barnabas.world.Connection;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One connection between two nodes, for one [Service]. Owned by its loop.
+///
+/// Both ends may send. Messages arrive whole, once and in order, until the link closes; those under
+/// way are lost then. A link does not notice a peer that has vanished: its user watches
+/// [#silentMs].
+public final class Link {
+  /// Stands in a handshake where a Kafka request has its API key. No API has a negative one.
+  static final short MAGIC = (short) 0xBA4B;
+
+  private static final int HANDSHAKE_BYTES_MAX = 4 << 10;
+  private static final long HANDSHAKE_MS_MAX = 3_000;
+
+  /// So much may wait to be sent before the peer counts as stuck.
+  private static final long QUEUED_BYTES_MAX = 256 << 20;
+
+  private final Links links;
+  private final @Nullable Hello hello;
+  private final MessageReader reader = new MessageReader(this::memory);
+  private final Loop.Timer handshake;
+  private LinkHandler handler;
+  private @Nullable Connection connection;
+  private State state = State.HANDSHAKE;
+  private int messageBytesMax = HANDSHAKE_BYTES_MAX;
+  private int peerId;
+  private long heardNanos;
+  private boolean refused;
+
+  /// @param hello what it says first, null at the end that accepts
+  Link(Links links, @Nullable Hello hello, LinkHandler handler) {
+    this.links = links;
+    this.hello = hello;
+    this.handler = handler;
+    this.peerId = hello == null ? Peer.ANY : hello.expectedNodeId();
+    this.heardNanos = links.loop().nanos();
+    this.handshake = links.loop().after(HANDSHAKE_MS_MAX, () -> close("no answer in time"));
+  }
+
+  /// The node at the other end.
+  public int peerId() {
+    return peerId;
+  }
+
+  /// Whether messages can be sent.
+  public boolean isOpen() {
+    return state == State.OPEN;
+  }
+
+  /// Whether it closed because nothing listens at the peer's address: the process is dead.
+  public boolean wasRefused() {
+    return refused;
+  }
+
+  /// How long ago the last bytes came.
+  public long silentMs() {
+    return (links.loop().nanos() - heardNanos) / 1_000_000;
+  }
+
+  /// Bytes that wait to be sent.
+  public long queuedBytes() {
+    return connection == null ? 0 : connection.queuedBytes();
+  }
+
+  /// Sends a message, or drops it if the link is not open. Its payloads are not copied, and are
+  /// released in either case.
+  public void send(Consumer<Writer> message) {
+    links.loop().requireCurrent();
+    List<Payload> frame = frame(message);
+    if (isOpen() && connection != null) {
+      connection.send(frame);
+    } else {
+      frame.forEach(Payload::release);
+    }
+  }
+
+  /// Closes at once, unless it is closed.
+  public void close(String reason) {
+    links.loop().requireCurrent();
+    if (state == State.CLOSED) {
+      return;
+    }
+    state = State.CLOSED;
+    handshake.cancel();
+    links.forget(this);
+    if (connection != null) {
+      connection.close(reason);
+    }
+    handler.closed(this, reason);
+  }
+
+  ConnectionHandler socket() {
+    return new Socket();
+  }
+
+  private static List<Payload> frame(Consumer<Writer> message) {
+    Writer out = new Writer();
+    int start = out.beginFrame();
+    message.accept(out);
+    out.endFrame(start);
+    return out.payloads();
+  }
+
+  private @Nullable ByteBuffer memory(int bytes) {
+    return isOpen() ? handler.memory(bytes) : null;
+  }
+
+  private void say(Handshake step) {
+    Objects.requireNonNull(connection)
+        .send(
+            frame(
+                out -> {
+                  out.int16(MAGIC);
+                  step.write(out);
+                }));
+  }
+
+  private void shake(Reader in) {
+    Handshake step = in.int16() == MAGIC ? Handshake.read(in) : null;
+    if (hello == null && step instanceof Hello theirs) {
+      greet(theirs);
+    } else if (hello != null && step instanceof Welcome welcome) {
+      open(welcome.nodeId(), hello.service());
+    } else if (hello != null && step instanceof Unwelcome unwelcome) {
+      close(Links.legible(unwelcome.reason()));
+    } else {
+      throw new MalformedMessageException("no handshake of a Barnabas node");
+    }
+  }
+
+  private void greet(Hello theirs) {
+    String refusal = links.refusal(theirs, remote());
+    if (refusal == null) {
+      handler = links.handler(theirs);
+      say(Welcome.DEFAULT.withNodeId(links.nodeId()));
+      open(theirs.nodeId(), theirs.service());
+    } else {
+      // Closing now would drop the reason. The peer closes, or the handshake's timer does.
+      state = State.UNWELCOME;
+      say(Unwelcome.DEFAULT.withReason(refusal));
+    }
+  }
+
+  private void open(int nodeId, byte service) {
+    handshake.cancel();
+    peerId = nodeId;
+    messageBytesMax = Objects.requireNonNull(Service.of(service)).messageBytesMax(hello != null);
+    state = State.OPEN;
+    handler.opened(this);
+  }
+
+  private void take(ByteBuffer message) {
+    switch (state) {
+      case HANDSHAKE -> shake(new Reader(message));
+      case OPEN -> handler.received(this, message);
+      case UNWELCOME, CLOSED -> close("it was not welcome");
+    }
+    if (queuedBytes() > QUEUED_BYTES_MAX) {
+      close("it asks and does not read");
+    }
+  }
+
+  private Network.Address remote() {
+    return Objects.requireNonNull(connection).remote();
+  }
+
+  private enum State {
+    HANDSHAKE,
+    UNWELCOME,
+    OPEN,
+    CLOSED
+  }
+
+  /// The link's side of its connection.
+  private final class Socket implements ConnectionHandler {
+    @Override
+    public void opened(Connection opened) {
+      connection = opened;
+      if (state == State.CLOSED) {
+        opened.close("given up");
+      } else if (hello != null) {
+        say(hello);
+      }
+    }
+
+    @Override
+    public ByteBuffer readBuffer() {
+      return reader.room();
+    }
+
+    @Override
+    public void received(int count) {
+      heardNanos = links.loop().nanos();
+      try {
+        for (ByteBuffer message;
+            state != State.CLOSED && (message = reader.next(messageBytesMax)) != null; ) {
+          take(message);
+        }
+      } catch (MalformedMessageException e) {
+        String reason = "it sent what can't be read: " + e.getMessage();
+        links.warn(remote(), reason);
+        close(reason);
+      }
+    }
+
+    @Override
+    public void drained() {}
+
+    @Override
+    public void closed(String reason) {
+      refused = connection == null && reason.equals(ConnectionHandler.REFUSED);
+      close(reason);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package barnabas.link;
+
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The links of one loop to other nodes, and the services that it offers them. Owned by that loop.
+/// The quorum's loop accepts on the controller listener, the others on the inter-broker listener.
+public final class Links {
+  /// A link on which nothing came for so long is closed: its peer may have lost its power.
+  public static final long SILENT_MS_MAX = 60_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+  private static final long WARNING_PAUSE_NANOS = 10_000_000_000L;
+
+  private final Loop loop;
+  private final Network network;
+  private final int nodeId;
+  private final Map<Service, Supplier<? extends LinkHandler>> services =
+      new EnumMap<>(Service.class);
+  private final Set<Link> links = new LinkedHashSet<>();
+  private String clusterId = "";
+  private @Nullable Long warnedNanos;
+  private boolean sweeping;
+  private boolean closed;
+
+  public Links(Loop loop, Network network, int nodeId) {
+    this.loop = loop;
+    this.network = network;
+    this.nodeId = nodeId;
+  }
+
+  public Loop loop() {
+    return loop;
+  }
+
+  /// This node's id.
+  public int nodeId() {
+    return nodeId;
+  }
+
+  /// Says which cluster this node belongs to. Until both ends know that, only [Service#QUORUM] is
+  /// served.
+  public void join(String cluster) {
+    clusterId = cluster;
+  }
+
+  /// Offers a service. May be called before the loop runs.
+  ///
+  /// @param handlers asked once for each link
+  public void serve(Service service, Supplier<? extends LinkHandler> handlers) {
+    services.put(service, handlers);
+  }
+
+  /// Dials once. The handler hears later that the link opened or closed. See also [Dialer].
+  public Link dial(Peer peer, Service service, LinkHandler handler) {
+    loop.requireCurrent();
+    Link link = add(new Hello(clusterId, nodeId, peer.nodeId(), service.id(), List.of()), handler);
+    if (!closed) {
+      network.connect(loop, peer.address(), link.socket());
+    }
+    return link;
+  }
+
+  /// The handler for a new connection to a listener that is for nodes.
+  ///
+  /// @param clients gives the handler if a Kafka client turns out to be connected
+  public ConnectionHandler accept(Supplier<? extends ConnectionHandler> clients) {
+    return new FirstBytes(loop, () -> add(null, (_, _) -> {}).socket(), clients);
+  }
+
+  /// Closes all links for good. Dialers stop.
+  public void close() {
+    closed = true;
+    List.copyOf(links).forEach(link -> link.close("the node stops"));
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  private Link add(@Nullable Hello hello, LinkHandler handler) {
+    Link link = new Link(this, hello, handler);
+    links.add(link);
+    sweepLater();
+    return link;
+  }
+
+  void forget(Link link) {
+    links.remove(link);
+  }
+
+  /// Why a node is not let in, or null if it is.
+  @Nullable String refusal(Hello hello, Network.Address from) {
+    String mistake = mistake(hello);
+    if (mistake != null) {
+      warn(from, mistake);
+      return mistake;
+    }
+    boolean joined = !clusterId.isEmpty() && !hello.clusterId().isEmpty();
+    boolean ready = !closed && (joined || hello.service() == Service.QUORUM.id());
+    return ready ? null : "node " + nodeId + " is starting or stopping";
+  }
+
+  private @Nullable String mistake(Hello hello) {
+    if (!clusterId.isEmpty()
+        && !hello.clusterId().isEmpty()
+        && !clusterId.equals(hello.clusterId())) {
+      return "node %d belongs to cluster %s, but node %d to cluster %s"
+          .formatted(nodeId, clusterId, hello.nodeId(), legible(hello.clusterId()));
+    }
+    if (hello.expectedNodeId() != Peer.ANY && hello.expectedNodeId() != nodeId) {
+      return "node %d expects node %d at the address of node %d"
+          .formatted(hello.nodeId(), hello.expectedNodeId(), nodeId);
+    }
+    Service service = Service.of(hello.service());
+    return service != null && services.containsKey(service)
+        ? null
+        : "this listener of node %d does not serve %s; see controller.listener.names and inter.broker.listener.name"
+            .formatted(nodeId, service == null ? hello.service() : service);
+  }
+
+  LinkHandler handler(Hello welcome) {
+    return Objects.requireNonNull(services.get(Service.of(welcome.service()))).get();
+  }
+
+  /// A node with wrong settings dials again and again, so not every attempt gets a line.
+  void warn(Network.Address remote, String reason) {
+    if (warnedNanos == null || loop.nanos() - warnedNanos >= WARNING_PAUSE_NANOS) {
+      warnedNanos = loop.nanos();
+      LOG.warn("the link with {} is closed: {}", remote, reason);
+    }
+  }
+
+  /// A stranger's text, fit for a line of the log.
+  static String legible(String text) {
+    return text.replaceAll("\\p{Cntrl}", "?");
+  }
+
+  private void sweepLater() {
+    if (!sweeping && !links.isEmpty()) {
+      sweeping = true;
+      loop.after(SILENT_MS_MAX / 2, this::sweep);
+    }
+  }
+
+  private void sweep() {
+    sweeping = false;
+    for (Link link : List.copyOf(links)) {
+      if (link.silentMs() > SILENT_MS_MAX) {
+        link.close("silent for too long");
+      }
+    }
+    sweepLater();
+  }
+}

@@ -1,0 +1,52 @@
+package barnabas.link;
+
+import org.jspecify.annotations.Nullable;
+
+/// What a link is for. Each service has connections of its own, so that none waits behind another.
+public enum Service {
+  /// Raft, on the controller listener.
+  QUORUM(1, 32 << 20),
+  /// Brokers' heartbeats, on the controller listener.
+  HEARTBEATS(2, 64 << 10),
+  /// Commands for the active controller, on the controller listener.
+  COMMANDS(3, 16 << 20),
+  /// Records for followers, on the inter-broker listener. A message may hold any one batch.
+  REPLICATION(4, 1 << 30),
+  /// Copies of damaged records, on the inter-broker listener.
+  REPAIR(5, 1 << 30),
+  /// Markers and verifications, on the inter-broker listener.
+  TRANSACTIONS(6, 8 << 20),
+  /// Questions for metrics and warnings, on the inter-broker listener.
+  MONITORING(7, 8 << 20);
+
+  /// The longest message that a listener takes. Records travel the other way.
+  private static final int QUESTION_BYTES_MAX = 32 << 20;
+
+  private final byte id;
+  private final int messageBytesMax;
+
+  Service(int id, int messageBytesMax) {
+    this.id = (byte) id;
+    this.messageBytesMax = messageBytesMax;
+  }
+
+  byte id() {
+    return id;
+  }
+
+  /// The longest message that one end takes.
+  ///
+  /// @param dialled whether that end dialled
+  public int messageBytesMax(boolean dialled) {
+    return dialled ? messageBytesMax : Math.min(messageBytesMax, QUESTION_BYTES_MAX);
+  }
+
+  static @Nullable Service of(byte id) {
+    for (Service service : values()) {
+      if (service.id == id) {
+        return service;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,20 @@
+package barnabas.quorum;
+
+import barnabas.link.Peer;
+import barnabas.world.Network;
+import java.util.List;
+
+/// How a node finds the quorum, and whether it may vote.
+///
+/// @param voters `controller.quorum.voters`: the nodes that form a new cluster
+/// @param bootstrap `controller.quorum.bootstrap.servers`: where to ask for the leader
+/// @param mayVote whether `process.roles` has `controller`
+public record Discovery(List<Peer> voters, List<Network.Address> bootstrap, boolean mayVote) {
+  /// A node that knows of no others is the only voter of its own cluster.
+  public static final Discovery ALONE = new Discovery(List.of(), List.of(), true);
+
+  public Discovery {
+    voters = List.copyOf(voters);
+    bootstrap = List.copyOf(bootstrap);
+  }
+}
