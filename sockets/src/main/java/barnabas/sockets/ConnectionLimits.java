@@ -8,8 +8,9 @@ import java.util.Map;
 /// @param perAddressMax from one address
 /// @param overrides what may come from some addresses, in place of `perAddressMax`
 /// @param totalMax in all
+/// @param reserve how many more there may be of other nodes, once clients have taken the rest
 public record ConnectionLimits(
-    int perAddressMax, Map<InetAddress, Integer> overrides, int totalMax) {
+    int perAddressMax, Map<InetAddress, Integer> overrides, int totalMax, int reserve) {
 
   /// Defaults of a broker that may face strangers.
   public static final int PER_ADDRESS_MAX = 1_000;
@@ -21,7 +22,12 @@ public record ConnectionLimits(
   }
 
   public ConnectionLimits(int perAddressMax, int totalMax) {
-    this(perAddressMax, Map.of(), totalMax);
+    this(perAddressMax, Map.of(), totalMax, 0);
+  }
+
+  /// The limits within the reserve. No single address can take all of it.
+  ConnectionLimits ofReserve() {
+    return new ConnectionLimits(reserve / 2, reserve);
   }
 
   /// How many there may be from an address.

@@ -31,6 +31,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
   private final List<HostLoop> loops;
   private final Network.Acceptor acceptor;
   private final ConnectionCount count;
+  private final ConnectionCount reserve;
   private final int sendBufferBytes;
   private final Meter.Counter accepted;
   private final Meter.Counter refused;
@@ -46,6 +47,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
       List<HostLoop> loops,
       Network.Acceptor acceptor,
       ConnectionCount count,
+      ConnectionCount reserve,
       int sendBufferBytes,
       Meter meter)
       throws IOException {
@@ -55,6 +57,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
     this.loops = loops;
     this.acceptor = acceptor;
     this.count = count;
+    this.reserve = reserve;
     this.sendBufferBytes = sendBufferBytes;
     this.accepted = meter.counter("network_connections_accepted");
     this.refused = meter.counter("network_connections_refused");
@@ -113,12 +116,25 @@ final class HostListener implements Network.Listener, Waiting.Ready {
 
   private void accept(SocketChannel socket) throws IOException {
     InetAddress from = ((InetSocketAddress) socket.getRemoteAddress()).getAddress();
-    if (!count.enter(from)) {
-      refused.add(1);
-      socket.close();
-      warnOfLimit(from);
+    if (count.enter(from)) {
+      accepted.add(1);
+      admit(socket, from, acceptor, count);
       return;
     }
+    refused.add(1);
+    warnOfLimit(from);
+    Network.Acceptor onlyNodes = acceptor.beyondLimits();
+    if (onlyNodes != null && reserve.enter(from)) {
+      admit(socket, from, onlyNodes, reserve);
+    } else {
+      socket.close();
+    }
+  }
+
+  /// @param counted has counted the connection in
+  private void admit(
+      SocketChannel socket, InetAddress from, Network.Acceptor taker, ConnectionCount counted)
+      throws IOException {
     try {
       HostNetwork.prepare(socket);
       int bufferBytes = HostNetwork.sendBufferBytes(sendBufferBytes, count.total());
@@ -126,30 +142,34 @@ final class HostListener implements Network.Listener, Waiting.Ready {
         socket.setOption(StandardSocketOptions.SO_SNDBUF, bufferBytes);
       }
       var remote = (InetSocketAddress) socket.getRemoteAddress();
-      hand(socket, new Network.Address(from.getHostAddress(), remote.getPort()), from);
+      hand(
+          socket,
+          new Network.Address(from.getHostAddress(), remote.getPort()),
+          taker,
+          () -> counted.leave(from));
     } catch (IOException e) {
       // The client has gone already; others may wait.
       LOG.debug("connection from {} lost while it was accepted: {}", from, e.getMessage());
-      count.leave(from);
+      counted.leave(from);
       socket.close();
     }
   }
 
-  private void hand(SocketChannel socket, Network.Address remote, InetAddress from) {
-    accepted.add(1);
+  private void hand(
+      SocketChannel socket, Network.Address remote, Network.Acceptor taker, Runnable whenGone) {
     HostLoop loop = loops.get(nextLoop);
     nextLoop = (nextLoop + 1) % loops.size();
     loop.post(
         () ->
-            new HostConnection(
-                    loop, socket, remote, acceptor.accepted(loop), () -> count.leave(from))
+            new HostConnection(loop, socket, remote, taker.accepted(loop), whenGone)
                 .begin(SelectionKey.OP_READ));
   }
 
   private void warnOfLimit(InetAddress from) {
     if (!warnedOfLimit) {
       warnedOfLimit = true;
-      LOG.warn("{}: too many connections, closed one from {}", address, from.getHostAddress());
+      LOG.warn(
+          "{}: too many connections, no room for a client from {}", address, from.getHostAddress());
       owner().after(WARNING_INTERVAL_MS, () -> warnedOfLimit = false);
     }
   }

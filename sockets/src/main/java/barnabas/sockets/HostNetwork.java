@@ -39,6 +39,7 @@ public final class HostNetwork implements Network {
   private static final int IPV4_BYTES = 4;
 
   private final ConnectionCount count;
+  private final ConnectionCount reserve;
   private final int sendBufferBytes;
   private final Meter meter;
 
@@ -46,6 +47,7 @@ public final class HostNetwork implements Network {
   ///   [#SHARED_BUFFERS]
   public HostNetwork(ConnectionLimits limits, int sendBufferBytes, Meter meter) {
     this.count = new ConnectionCount(limits);
+    this.reserve = new ConnectionCount(limits.ofReserve());
     this.sendBufferBytes = sendBufferBytes;
     this.meter = meter;
   }
@@ -98,7 +100,14 @@ public final class HostNetwork implements Network {
       channel.configureBlocking(false);
       bind(channel, address);
       return new HostListener(
-          channel, address.host(), hostLoops(loops), acceptor, count, sendBufferBytes, meter);
+          channel,
+          address.host(),
+          hostLoops(loops),
+          acceptor,
+          count,
+          reserve,
+          sendBufferBytes,
+          meter);
     } catch (IOException e) {
       channel.close();
       throw cannotListen(address, e);

@@ -12,7 +12,7 @@ class ConnectionCountTest {
   private static final InetAddress USUAL = InetAddress.ofLiteral("127.0.0.8");
 
   private final ConnectionCount count =
-      new ConnectionCount(new ConnectionLimits(1, Map.of(SPECIAL, 2, BARRED, 0), 100));
+      new ConnectionCount(new ConnectionLimits(1, Map.of(SPECIAL, 2, BARRED, 0), 100, 0));
 
   @Test
   void someAddressesMayHaveOtherLimits() {

@@ -1,6 +1,7 @@
 package barnabas.world;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Listening and connecting. Connections belong to one loop for their whole life.
 public interface Network {
@@ -29,6 +30,12 @@ public interface Network {
   interface Acceptor {
     /// Called on `loop`, which the new connection belongs to.
     ConnectionHandler accepted(Loop loop);
+
+    /// Who gets connections beyond the limits for clients, and keeps only those of other nodes.
+    /// Null if they are closed at once. Callable anywhere.
+    default @Nullable Acceptor beyondLimits() {
+      return null;
+    }
   }
 
   /// A place that connections come to.
