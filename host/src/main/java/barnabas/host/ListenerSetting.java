@@ -4,6 +4,7 @@ import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
@@ -18,6 +19,15 @@ public record ListenerSetting(String name, Network.Address bind, Network.Address
 
   private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "::", "0:0:0:0:0:0:0:0");
   private static final int PORT_MAX = 65_535;
+
+  /// Refuses it if other machines reach it and that was not allowed, and warns if it was.
+  void checkExposure(SortedMap<String, String> given, List<String> warnings) throws StartRefused {
+    String words = "the listener " + name + "://" + bind;
+    if (checkOpen("listeners", words, bind.host(), given)) {
+      warnings.add(
+          words + " is open, without authentication, to every machine that reaches this one");
+    }
+  }
 
   /// The number of a port, or -1 if the text is none.
   static int port(String text) {

@@ -5,6 +5,7 @@ import barnabas.world.Network;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,16 +13,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Reads where to listen and what clients are told. Where only one of `listeners` and
 /// `advertised.listeners` is given, the other has its names and ports. Kafka's older keys
 /// `host.name` and `advertised.host.name` say what the host is where neither does; `port` and
 /// `advertised.port` do the same for the port.
-///
-/// Listeners of controllers are left out: metadata needs none of its own.
 final class Listeners {
-  private static final String BOUND = "listeners";
-  private static final String ADVERTISED = "advertised.listeners";
+  static final String BOUND = "listeners";
+  static final String ADVERTISED = "advertised.listeners";
+  static final String CONTROLLER_NAMES = "controller.listener.names";
   private static final String PROTOCOL_MAP = "listener.security.protocol.map";
   private static final Set<String> PROTOCOLS =
       Set.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -29,20 +30,15 @@ final class Listeners {
   private final SortedMap<String, String> given;
   private final List<String> warnings;
   private final Network.Address usual;
-  private final Set<String> controllers;
+  private final List<String> controllers;
 
-  private Listeners(
-      SortedMap<String, String> given, ConfigCatalogue catalogue, List<String> warnings)
+  Listeners(SortedMap<String, String> given, ConfigCatalogue catalogue, List<String> warnings)
       throws StartRefused {
     this.given = given;
     this.warnings = warnings;
     this.usual =
         addresses(BOUND, ServerSettings.defaultOf(catalogue, BOUND)).values().iterator().next();
-    this.controllers =
-        Set.copyOf(
-            elements(text("controller.listener.names")).stream()
-                .map(name -> name.toUpperCase(Locale.ROOT))
-                .toList());
+    this.controllers = elements(text(CONTROLLER_NAMES).toUpperCase(Locale.ROOT));
   }
 
   /// The listeners for clients.
@@ -54,7 +50,8 @@ final class Listeners {
     return new Listeners(given, catalogue, warnings).read();
   }
 
-  private List<ListenerSetting> read() throws StartRefused {
+  /// The listeners for clients.
+  List<ListenerSetting> read() throws StartRefused {
     Map<String, Network.Address> advertised = forClients(ADVERTISED);
     Map<String, Network.Address> bound = forClients(BOUND);
     boolean follows = text(BOUND).isEmpty();
@@ -70,7 +67,7 @@ final class Listeners {
       }
     }
     String source = follows ? ADVERTISED : BOUND;
-    checkPorts(source, bound);
+    checkPorts(source, bound.values());
     Map<String, String> protocols = protocols();
     List<ListenerSetting> listeners = new ArrayList<>();
     for (var entry : bound.entrySet()) {
@@ -84,6 +81,53 @@ final class Listeners {
               told == null ? told(entry.getValue(), follows) : reachable(told)));
     }
     return List.copyOf(listeners);
+  }
+
+  /// Whether `listeners` is given and has only those of controllers.
+  boolean excludeClients() throws StartRefused {
+    return !text(BOUND).isEmpty() && forClients(BOUND).isEmpty();
+  }
+
+  /// Whether `advertised.listeners` has this host.
+  boolean advertise(String host) throws StartRefused {
+    return addresses(ADVERTISED, text(ADVERTISED)).values().stream()
+        .anyMatch(address -> address.host().equals(host));
+  }
+
+  /// The first of `controller.listener.names`.
+  ///
+  /// @param voter where `controller.quorum.voters` sends the others, if it names this node
+  ListenerSetting controller(Network.@Nullable Address voter) throws StartRefused {
+    if (controllers.isEmpty()) {
+      throw StartRefused.of(
+          CONTROLLER_NAMES,
+          CONTROLLER_NAMES
+              + " is not set; a controller needs a listener of its own, such as CONTROLLER");
+    }
+    String name = controllers.getFirst();
+    Network.Address told = addresses(ADVERTISED, text(ADVERTISED)).get(name);
+    Network.Address bound =
+        told != null && text(BOUND).isEmpty()
+            ? followers(Map.of(name, told)).get(name)
+            : addresses(BOUND, text(BOUND)).get(name);
+    if (bound == null) {
+      throw StartRefused.of(
+          BOUND,
+          "listeners lacks %s of %s; add %s://%s"
+              .formatted(name, CONTROLLER_NAMES, name, voter == null ? "host:port" : voter));
+    }
+    if (voter != null) {
+      return new ListenerSetting(name, bound, voter);
+    }
+    return new ListenerSetting(name, bound, told == null ? told(bound, false) : reachable(told));
+  }
+
+  /// As in Kafka, a controller listener needs no entry in the map of protocols.
+  void requirePlaintextToControllers() throws StartRefused {
+    Map<String, String> protocols = protocols();
+    if (!controllers.isEmpty() && protocols.containsKey(controllers.getFirst())) {
+      requirePlaintext(PROTOCOL_MAP, controllers.getFirst(), protocols);
+    }
   }
 
   private Map<String, Network.Address> forClients(String key) throws StartRefused {
@@ -153,10 +197,9 @@ final class Listeners {
   }
 
   /// Two listeners at one port would be found out only once the data was touched.
-  private static void checkPorts(String key, Map<String, Network.Address> bound)
-      throws StartRefused {
+  static void checkPorts(String key, Collection<Network.Address> bound) throws StartRefused {
     List<Network.Address> seen = new ArrayList<>();
-    for (Network.Address address : bound.values()) {
+    for (Network.Address address : bound) {
       for (Network.Address other : seen) {
         boolean sameHost =
             address.host().equals(other.host())
@@ -215,7 +258,7 @@ final class Listeners {
     return text(key).isEmpty() ? fallback : port(key, text(key), text(key));
   }
 
-  private static List<String> elements(String text) {
+  static List<String> elements(String text) {
     List<String> elements = new ArrayList<>();
     for (String element : text.split(",", -1)) {
       if (!element.isBlank()) {

@@ -1,11 +1,15 @@
 package barnabas.host;
 
+import barnabas.broker.NodeSettings;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.world.LogLevels;
 import java.io.PrintStream;
+import java.security.Security;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 
@@ -34,13 +38,36 @@ public final class Main {
         return;
       }
       beginLog(given.values());
-      Server server = Server.start(given, catalogue, Main::failed);
-      stopAtSignal(server);
-      sayWhatRuns(server, System.out);
+      run(given, catalogue);
     } catch (StartRefused e) {
       System.err.println("barnabas: " + e.getMessage());
       System.exit(e.exitCode());
     }
+  }
+
+  private static void run(GivenSettings given, ConfigCatalogue catalogue) throws StartRefused {
+    if (QuorumKeys.areGiven(given.values())) {
+      forgetNamesSoon();
+    }
+    Server server = Server.begin(given, catalogue, Main::failed);
+    Thread stopping = Thread.ofPlatform().name("stop").unstarted(() -> stop(server));
+    // SIGTERM and Ctrl-C.
+    Runtime.getRuntime().addShutdownHook(stopping);
+    try {
+      if (server.awaitService()) {
+        sayWhatRuns(server, System.out);
+      }
+    } catch (StartRefused e) {
+      Runtime.getRuntime().removeShutdownHook(stopping);
+      throw e;
+    }
+  }
+
+  /// A container's name is unknown until it runs, and may have another address after each start.
+  /// The JVM would remember the one for 10 s and the other for 30 s.
+  private static void forgetNamesSoon() {
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    Security.setProperty("networkaddress.cache.ttl", "2");
   }
 
   /// Has one exit code for whatever is wrong.
@@ -70,39 +97,35 @@ public final class Main {
     Runtime.getRuntime().halt(BUG_EXIT_CODE);
   }
 
-  /// SIGTERM and Ctrl-C.
-  private static void stopAtSignal(Server server) {
-    Thread stopping =
-        Thread.ofPlatform()
-            .name("stop")
-            .unstarted(
-                () -> {
-                  System.out.println("stopping");
-                  boolean clean = server.stop();
-                  System.out.println(clean ? "stopped" : "stopped, not cleanly");
-                  System.out.flush();
-                  // Not the code of the signal: this is an end as it should be.
-                  Runtime.getRuntime().halt(clean ? 0 : StartRefused.EXIT_CODE);
-                });
-    Runtime.getRuntime().addShutdownHook(stopping);
+  private static void stop(Server server) {
+    System.out.println("stopping");
+    boolean clean = server.stop();
+    System.out.println(clean ? "stopped" : "stopped, not cleanly");
+    System.out.flush();
+    // Not the code of the signal: this is an end as it should be.
+    Runtime.getRuntime().halt(clean ? 0 : StartRefused.EXIT_CODE);
   }
 
   private static void sayWhatRuns(Server server, PrintStream out) {
-    String address = server.listeners().getFirst();
-    String bootstrap = reachable(address.substring(address.indexOf("://") + 3));
-    String option = bootstrap.equals("127.0.0.1:9092") ? "" : " --bootstrap-server " + bootstrap;
+    ServerSettings settings = server.settings();
+    Membership membership = settings.membership();
+    List<String> listeners = new ArrayList<>(server.listeners());
+    NodeSettings.Listener controller = membership.cluster().controllerListener();
+    if (controller != null) {
+      listeners.add(controller.name() + "://" + controller.bind());
+    }
     out.print(
         "Barnabas is up"
             + ProcessAge.words()
+            + (membership.isAlone()
+                ? ""
+                : "\n  is node     " + settings.nodeId() + ", " + membership.roleWords())
             + "\n  listens at  "
-            + String.join(", ", server.listeners())
+            + String.join(", ", listeners)
             + "\n  keeps data  in "
-            + String.join(", ", server.directories().stream().map(Object::toString).toList())
+            + String.join(", ", settings.directories().stream().map(Object::toString).toList())
             + metricsLine(server)
-            + LauncherName.in("\n  try         echo hello | ./barnabas produce greetings")
-            + option
-            + LauncherName.in("\n              ./barnabas consume greetings")
-            + option
+            + (membership.cluster().broker() ? whatToTry(listeners.getFirst()) : "")
             + "\n  stop        "
             + howToStop()
             + "\n");
@@ -113,9 +136,18 @@ public final class Main {
     out.flush();
   }
 
+  private static String whatToTry(String listener) {
+    String bootstrap = reachable(listener.substring(listener.indexOf("://") + 3));
+    String option = bootstrap.equals("127.0.0.1:9092") ? "" : " --bootstrap-server " + bootstrap;
+    return LauncherName.in("\n  try         echo hello | ./barnabas produce greetings")
+        + option
+        + LauncherName.in("\n              ./barnabas consume greetings")
+        + option;
+  }
+
   /// Services and containers have no keyboard; the launcher says which of the standard streams are
   /// a terminal's.
-  private static String howToStop() {
+  static String howToStop() {
     return System.getProperty("barnabas.screens", "").contains("0")
         ? "Ctrl-C"
         : "kill " + ProcessHandle.current().pid();

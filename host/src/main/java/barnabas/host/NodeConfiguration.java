@@ -46,7 +46,8 @@ public final class NodeConfiguration {
         requestBytesMax(settings),
         Runtime.getRuntime().maxMemory(),
         logs(settings, loops),
-        QuorumSettings.DEFAULT);
+        QuorumSettings.DEFAULT,
+        settings.membership().cluster());
   }
 
   /// Memory for large requests, over all loops; answers may take as much again.
@@ -112,7 +113,7 @@ public final class NodeConfiguration {
         usual.pieceBytes());
   }
 
-  private static NodeSettings.Listener listener(ListenerSetting setting) {
+  static NodeSettings.Listener listener(ListenerSetting setting) {
     return new NodeSettings.Listener(
         setting.name(), (short) 0, setting.bind(), setting.advertised());
   }

@@ -14,6 +14,8 @@ final class OpenFiles {
   /// moment. An eighth where there are few files.
   private static final int FOR_OTHERS_MAX = 512;
 
+  private static final int FOR_NODES_MAX = 2_048;
+
   private OpenFiles() {}
 
   /// How many there may be. The JVM has raised the soft limit to the hard one by now.
@@ -42,6 +44,11 @@ final class OpenFiles {
   /// How many of so many may be connections: half.
   static int forConnections(int limit) {
     return limit - limit / 2;
+  }
+
+  /// How many of the connections are kept for the other nodes of a cluster.
+  static int forNodes(int limit) {
+    return Math.min(forConnections(limit) / 4, FOR_NODES_MAX);
   }
 
   /// How many of so many may be segments of logs: the other half, but for what else is open.

@@ -1,6 +1,7 @@
 package barnabas.host;
 
 import barnabas.broker.Node;
+import barnabas.broker.NodeSettings;
 import barnabas.broker.World;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A broker in this process: the real ports and the node that stands on them. Owned by the thread
-/// that started it.
+/// that started it; another may stop it.
 public final class Server {
 
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
@@ -43,13 +44,22 @@ public final class Server {
   private final Consumer<String> failed;
   private final ServerSettings settings;
   private final Node node;
-  private @Nullable MetricsEndpoint metrics;
+  private final HostLoop quorumLoop;
+
+  /// Why the node did not start; empty if it serves, or was stopped before.
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
+
+  private volatile @Nullable MetricsEndpoint metrics;
+  private volatile boolean stopping;
 
   private Server(ServerSettings settings, ConfigCatalogue catalogue, Consumer<String> failed)
       throws StartRefused {
     this.settings = settings;
     this.failed = failed;
-    HostLoop quorumLoop = blockingLoop("quorum");
+    this.quorumLoop =
+        settings.membership().isAlone()
+            ? HostLoop.blocking("quorum", meter, this::escaped)
+            : HostLoop.selecting("quorum", meter, this::escaped);
     for (int i = 0; i < loopCount(); i++) {
       loops.add(HostLoop.selecting("loop-" + i, meter, this::escaped));
     }
@@ -79,40 +89,54 @@ public final class Server {
   /// @throws StartRefused with one line for the user; nothing is left running then
   public static Server start(SortedMap<String, String> given, Consumer<String> failed)
       throws StartRefused {
-    return start(GivenSettings.of(given), ConfigCatalogue.load(), failed);
+    Server server = begin(GivenSettings.of(given), ConfigCatalogue.load(), failed);
+    server.awaitService();
+    return server;
   }
 
-  static Server start(GivenSettings given, ConfigCatalogue catalogue, Consumer<String> failed)
+  /// Starts a node, which may have to wait for its quorum for any time. It can be stopped
+  /// meanwhile, and tells its metrics.
+  static Server begin(GivenSettings given, ConfigCatalogue catalogue, Consumer<String> failed)
       throws StartRefused {
     ServerSettings settings = ServerSettings.checked(given, catalogue);
     settings.warnings().forEach(LOG::warn);
     try {
-      return start(settings, catalogue, failed);
+      var server = new Server(withFreePorts(settings), catalogue, failed);
+      server.node.start(
+          Outcome.of(
+              _ -> server.refusal.complete(""),
+              cause -> server.refusal.complete(String.valueOf(cause.getMessage()))));
+      if (server.needsOthers()) {
+        server.tellMetrics();
+      }
+      return server;
     } catch (StartRefused e) {
       throw e.located(given).forNow();
     }
   }
 
-  /// Starts a broker with settings that were checked.
+  /// Waits until it serves.
   ///
-  /// @param failed hears later, on any thread, why it can't go on
+  /// @return false if it is being stopped instead
   /// @throws StartRefused with one line for the user; nothing is left running then
-  static Server start(ServerSettings settings, ConfigCatalogue catalogue, Consumer<String> failed)
-      throws StartRefused {
-    checkListeners(settings);
-    var server = new Server(settings, catalogue, failed);
-    var refusal = new CompletableFuture<String>();
-    server.node.start(
-        Outcome.of(
-            _ -> refusal.complete(""),
-            cause -> refusal.complete(String.valueOf(cause.getMessage()))));
+  boolean awaitService() throws StartRefused {
     String reason = refusal.join();
-    if (!reason.isEmpty()) {
-      server.close();
-      throw new StartRefused(reason);
+    if (stopping) {
+      return false;
     }
-    server.tellMetrics();
-    return server;
+    if (!reason.isEmpty()) {
+      closeMetrics();
+      close();
+      throw new StartRefused(reason).forNow();
+    }
+    if (!needsOthers()) {
+      tellMetrics();
+    }
+    return true;
+  }
+
+  private boolean needsOthers() {
+    return !settings.membership().isAlone() && !settings.membership().optional();
   }
 
   private void tellMetrics() throws StartRefused {
@@ -124,19 +148,45 @@ public final class Server {
       metrics = MetricsEndpoint.start(HostNetwork.socketAddress(address), node::survey, meter);
     } catch (IOException e) {
       stop();
-      throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage());
+      throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage()).forNow();
     }
   }
 
   /// A port that somebody else has would be found taken only once the data was made and recovered.
-  private static void checkListeners(ServerSettings settings) throws StartRefused {
+  static ServerSettings withFreePorts(ServerSettings settings) throws StartRefused {
     for (ListenerSetting listener : settings.listeners()) {
-      try {
-        HostNetwork.checkFree(listener.bind());
-      } catch (IOException e) {
-        throw StartRefused.of("listeners", String.valueOf(e.getMessage()));
-      }
+      checkFree(listener.bind());
     }
+    checkMetricsPort(settings);
+    NodeSettings.Listener controller = settings.membership().cluster().controllerListener();
+    try {
+      if (controller != null) {
+        checkFree(controller.bind());
+        Network.Address metrics = settings.metricsListener();
+        if (metrics != null) {
+          Listeners.checkPorts(
+              "listeners with metrics.listener", List.of(controller.bind(), metrics));
+        }
+      }
+      return settings;
+    } catch (StartRefused taken) {
+      if (!settings.membership().optional()) {
+        throw taken;
+      }
+      LOG.warn(Membership.aloneBecause(taken));
+      return settings.alone();
+    }
+  }
+
+  private static void checkFree(Network.Address address) throws StartRefused {
+    try {
+      HostNetwork.checkFree(address);
+    } catch (IOException e) {
+      throw StartRefused.of("listeners", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void checkMetricsPort(ServerSettings settings) throws StartRefused {
     Network.Address metrics = settings.metricsListener();
     try {
       if (metrics != null) {
@@ -160,10 +210,9 @@ public final class Server {
   ///
   /// @return whether all that is stored was made durable and marked as complete
   public boolean stop() {
-    MetricsEndpoint endpoint = metrics;
-    if (endpoint != null) {
-      endpoint.close();
-    }
+    stopping = true;
+    refusal.complete("");
+    closeMetrics();
     var stopped = new CompletableFuture<Boolean>();
     node.stop(() -> stopped.complete(true));
     boolean clean = false;
@@ -177,18 +226,17 @@ public final class Server {
     return close() && clean;
   }
 
-  /// The folders that it keeps its data in.
-  List<Path> directories() {
-    return settings.directories();
+  ServerSettings settings() {
+    return settings;
   }
 
-  /// Where it listens, as `NAME://host:port`.
+  /// Where it listens for clients, as `NAME://host:port`.
   public List<String> listeners() {
     var addresses = new CompletableFuture<List<Network.Listener>>();
-    loops.getFirst().post(() -> addresses.complete(node.listeners()));
+    quorumLoop.post(() -> addresses.complete(node.listeners()));
     List<String> lines = new ArrayList<>();
     List<Network.Listener> listening = addresses.join();
-    for (int i = 0; i < listening.size(); i++) {
+    for (int i = 0; i < settings.listeners().size(); i++) {
       lines.add(settings.listeners().get(i).name() + "://" + listening.get(i).address());
     }
     return lines;
@@ -199,8 +247,16 @@ public final class Server {
     return meter;
   }
 
+  private void closeMetrics() {
+    MetricsEndpoint endpoint = metrics;
+    if (endpoint != null) {
+      endpoint.close();
+    }
+  }
+
   private boolean close() {
     loops.forEach(HostLoop::stop);
+    quorumLoop.stop();
     blockingLoops.forEach(HostLoop::stop);
     work.close();
     boolean closed = true;

@@ -25,7 +25,7 @@ public record ServerSettings(
     SortedMap<String, String> fixed,
     int nodeId,
     @Nullable String clusterId,
-    List<ListenerSetting> listeners,
+    Membership membership,
     List<Path> directories,
     Network.@Nullable Address metricsListener,
     ConnectionLimits connectionLimits,
@@ -73,16 +73,18 @@ public record ServerSettings(
     if (possiblePartitions < Long.parseLong(defaultOf(catalogue, "max.partitions"))) {
       fixed.putIfAbsent("max.partitions", Long.toString(possiblePartitions));
     }
-    List<ListenerSetting> listeners = Listeners.of(given, catalogue, warnings);
-    tell(listeners, fixed, defaultOf(catalogue, "listeners"));
-    checkExposure(listeners, given, warnings);
+    Membership membership = Membership.of(given, nodeId, catalogue, warnings);
+    tell(membership.listeners(), fixed, defaultOf(catalogue, "listeners"));
+    for (ListenerSetting listener : membership.listeners()) {
+      listener.checkExposure(given, warnings);
+    }
     Network.Address metrics = MetricsSetting.parse(given, warnings);
     ConnectionLimits limits = connectionLimits(given, OpenFiles.limit(), warnings);
     return new ServerSettings(
         fixed,
         nodeId,
         clusterId(given),
-        listeners,
+        membership,
         DataFolders.of(settings, catalogue, warnings),
         metrics,
         limits,
@@ -101,11 +103,29 @@ public record ServerSettings(
         values,
         nodeId,
         clusterId,
-        listeners,
+        membership,
         directories,
         metricsListener,
         connectionLimits,
         warnings);
+  }
+
+  /// The same for a node that no other can join.
+  ServerSettings alone() {
+    return new ServerSettings(
+        fixed,
+        nodeId,
+        clusterId,
+        Membership.alone(listeners()),
+        directories,
+        metricsListener,
+        connectionLimits,
+        warnings);
+  }
+
+  /// Where clients and other brokers come in.
+  public List<ListenerSetting> listeners() {
+    return membership.listeners();
   }
 
   /// A whole number that was given, or `fallback`.
@@ -175,23 +195,12 @@ public record ServerSettings(
     return text.isEmpty() ? null : text;
   }
 
-  private static void checkExposure(
-      List<ListenerSetting> listeners, SortedMap<String, String> given, List<String> warnings)
-      throws StartRefused {
-    for (ListenerSetting listener : listeners) {
-      String words = "the listener " + listener.name() + "://" + listener.bind();
-      if (ListenerSetting.checkOpen("listeners", words, listener.bind().host(), given)) {
-        warnings.add(
-            words + " is open, without authentication, to every machine that reaches this one");
-      }
-    }
-  }
-
   /// The limits of connections, as far as a process that may open so many files can have them.
   static ConnectionLimits connectionLimits(
       SortedMap<String, String> given, int filesMax, List<String> warnings) throws StartRefused {
     int totalMax = limit(given, "max.connections", ConnectionLimits.TOTAL_MAX);
-    int possible = OpenFiles.forConnections(filesMax);
+    int reserve = QuorumKeys.areGiven(given) ? OpenFiles.forNodes(filesMax) : 0;
+    int possible = OpenFiles.forConnections(filesMax) - reserve;
     int expected =
         given.containsKey("max.connections") ? totalMax : 2 * ConnectionLimits.PER_ADDRESS_MAX;
     if (possible < expected) {
@@ -205,7 +214,8 @@ public record ServerSettings(
     return new ConnectionLimits(
         limit(given, "max.connections.per.ip", ConnectionLimits.PER_ADDRESS_MAX),
         AddressLimits.overrides(given.getOrDefault(AddressLimits.KEY, "")),
-        Math.min(totalMax, possible));
+        Math.min(totalMax, possible),
+        reserve);
   }
 
   private static int limit(SortedMap<String, String> given, String key, int fallback) {

@@ -1,5 +1,7 @@
 package barnabas.host;
 
+import barnabas.broker.ClusterSettings;
+import barnabas.broker.NodeSettings;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.ConfigKey;
 import barnabas.quorum.Identity;
@@ -44,6 +46,7 @@ final class StartCheck {
     List<String> listeners = check.listeners();
     check.printSettings(out);
     section(out, "Listeners", listeners);
+    section(out, "Cluster", check.cluster());
     section(out, "Data", folders);
     section(out, "Memory and limits", check.limits());
     section(out, "Warnings", check.settings.warnings());
@@ -83,9 +86,34 @@ final class StartCheck {
                   listener.advertised(),
                   taken("listeners", listener.bind())));
     }
+    NodeSettings.Listener controller = settings.membership().cluster().controllerListener();
+    if (controller != null) {
+      lines.add(
+          "%s at %s, other nodes are told %s%s"
+              .formatted(
+                  controller.name(),
+                  controller.bind(),
+                  controller.advertised(),
+                  settings.membership().optional() ? "" : taken("listeners", controller.bind())));
+    }
     Network.Address metrics = settings.metricsListener();
     if (metrics != null) {
       lines.add("metrics at " + metrics + taken("metrics.listener", metrics));
+    }
+    return lines;
+  }
+
+  private List<String> cluster() {
+    if (settings.membership().isAlone()) {
+      return List.of();
+    }
+    ClusterSettings cluster = settings.membership().cluster();
+    List<String> lines = new ArrayList<>();
+    lines.add("this is node " + settings.nodeId() + ", " + settings.membership().roleWords());
+    cluster.discovery().voters().forEach(voter -> lines.add("voter: " + voter));
+    cluster.discovery().bootstrap().forEach(each -> lines.add("asks for the quorum at " + each));
+    if (cluster.interBrokerListener() != null) {
+      lines.add("brokers reach each other by the listener " + cluster.interBrokerListener());
     }
     return lines;
   }

@@ -216,7 +216,7 @@ class MetricsTest {
   }
 
   private String data() {
-    return server.directories().getFirst().toString();
+    return server.settings().directories().getFirst().toString();
   }
 
   private URI uri(String path) {

@@ -114,7 +114,7 @@ class ServerSettingsTest {
                 "PLAINTEXT_HOST", new Address("0.0.0.0", 9092), new Address("localhost", 9092)));
     assertThat(settings.fixed()).containsEntry("log.retention.ms", "60000");
     assertThat(settings.warnings())
-        .hasSize(2)
+        .hasSize(3)
         .allMatch(line -> line.contains("open, without authentication"));
   }
 

@@ -1,0 +1,239 @@
+package barnabas.host;
+
+import static barnabas.host.Listeners.ADVERTISED;
+import static barnabas.host.Listeners.BOUND;
+import static barnabas.host.Listeners.CONTROLLER_NAMES;
+import static barnabas.host.QuorumKeys.BOOTSTRAP;
+import static barnabas.host.QuorumKeys.VOTERS;
+
+import barnabas.broker.ClusterSettings;
+import barnabas.link.Peer;
+import barnabas.metadata.ConfigCatalogue;
+import barnabas.quorum.Discovery;
+import barnabas.world.Network;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads Kafka's keys for a node of a cluster, and refuses what would keep nodes from each other.
+///
+/// The first node of a cluster may have the same settings as a single node: it is its own only
+/// voter. Such a node is never refused for keys that only a cluster needs. It gets a warning and
+/// runs on its own.
+final class ClusterKeys {
+  private static final String ROLES = "process.roles";
+  private static final String INTER_BROKER = "inter.broker.listener.name";
+  private static final String ADVERTISED_HOST = "advertised.host.name";
+
+  private final SortedMap<String, String> given;
+  private final int nodeId;
+  private final List<String> warnings = new ArrayList<>();
+  private final Listeners listeners;
+  private final boolean broker;
+  private final boolean controller;
+  private List<Peer> voters = List.of();
+  private List<Network.Address> bootstrap = List.of();
+
+  /// Whether what was read so far may be the settings of a single node.
+  private boolean single;
+
+  private ClusterKeys(SortedMap<String, String> settings, int nodeId, ConfigCatalogue catalogue)
+      throws StartRefused {
+    this.given = new TreeMap<>(settings);
+    this.nodeId = nodeId;
+    this.listeners = new Listeners(given, catalogue, warnings);
+    this.broker = Membership.roles(given).contains("broker");
+    this.controller = Membership.roles(given).contains("controller");
+    this.single = controller && !QuorumKeys.nameSeveral(given);
+  }
+
+  static Membership read(
+      SortedMap<String, String> given, int nodeId, ConfigCatalogue catalogue, List<String> warnings)
+      throws StartRefused {
+    var keys = new ClusterKeys(given, nodeId, catalogue);
+    try {
+      Membership membership = keys.membership();
+      warnings.addAll(keys.warnings);
+      return membership;
+    } catch (StartRefused mistake) {
+      if (!keys.single) {
+        throw mistake;
+      }
+      return Membership.aloneDespite(mistake, given, catalogue, warnings);
+    }
+  }
+
+  private Membership membership() throws StartRefused {
+    findQuorum();
+    checkRoles();
+    listeners.requirePlaintextToControllers();
+    if (!single) {
+      replaceLoopbackName();
+    }
+    ListenerSetting own = controller ? controllerListener() : null;
+    List<ListenerSetting> forClients = broker ? listeners.read() : List.of();
+    if (own != null) {
+      checkControllerListener(own, forClients);
+    }
+    var cluster =
+        new ClusterSettings(
+            new Discovery(voters, bootstrap, controller),
+            broker,
+            own == null ? null : NodeConfiguration.listener(own),
+            broker ? interBrokerListener(forClients).name() : null);
+    return new Membership(forClients, cluster, single && broker);
+  }
+
+  private void findQuorum() throws StartRefused {
+    voters = QuorumKeys.voters(given);
+    bootstrap = QuorumKeys.bootstrap(given);
+    if (single && !bootstrap.isEmpty() && ownVoterAddress() == null) {
+      single = isOwn(bootstrap.getFirst(), controllerListener());
+      if (single) {
+        // Kafka's own server.properties says it so, and leaves the rest to `format --standalone`.
+        voters = List.of(new Peer(nodeId, bootstrap.getFirst()));
+        bootstrap = List.of();
+      }
+    }
+    single |= !QuorumKeys.nameSeveral(given) && ownVoterAddress() != null;
+  }
+
+  private boolean isOwn(Network.Address address, ListenerSetting own) throws StartRefused {
+    if (address.equals(own.bind()) || address.equals(own.advertised())) {
+      return true;
+    }
+    String bound = own.bind().host();
+    return address.port() == own.bind().port()
+        && (ListenerSetting.isWildcard(bound)
+            ? listeners.advertise(address.host()) || HostNames.isThisMachine(address.host())
+            : HostNames.areSame(bound, address.host()));
+  }
+
+  private void checkRoles() throws StartRefused {
+    if (!single && !given.containsKey("node.id") && !given.containsKey("broker.id")) {
+      throw StartRefused.of("node.id", "node.id is not set; each node of a cluster needs its own");
+    }
+    if (!controller && ownVoterAddress() != null) {
+      throw StartRefused.of(
+          ROLES,
+          "node %d is in %s, but %s lacks controller; add that role, or choose another node.id"
+              .formatted(nodeId, VOTERS, ROLES));
+    }
+    if (controller && ownVoterAddress() == null && bootstrap.isEmpty()) {
+      throw StartRefused.of(
+          VOTERS,
+          ("node %d has the role controller, but is not in %s; correct node.id, set %s=broker, or"
+                  + " set %s for a controller that joins later")
+              .formatted(nodeId, VOTERS, ROLES, BOOTSTRAP));
+    }
+    if (voters.size() == 2) {
+      warnings.add(VOTERS + " has two voters, so neither may fail; of three, one may");
+    }
+  }
+
+  /// The container image advertises `localhost` where no host is given, which is good for one node
+  /// only.
+  private void replaceLoopbackName() {
+    Network.Address own = ownVoterAddress();
+    if (ListenerSetting.isLoopback(given.getOrDefault(ADVERTISED_HOST, ""))
+        && !controllers().stream().allMatch(each -> ListenerSetting.isLoopback(each.host()))) {
+      given.put(ADVERTISED_HOST, own == null ? "" : own.host());
+    }
+  }
+
+  private ListenerSetting controllerListener() throws StartRefused {
+    return listeners.controller(ownVoterAddress());
+  }
+
+  private void checkControllerListener(ListenerSetting own, List<ListenerSetting> forClients)
+      throws StartRefused {
+    if (!broker && !listeners.excludeClients()) {
+      throw StartRefused.of(
+          BOUND,
+          "%s lacks broker, so %s must have only what is in %s"
+              .formatted(ROLES, BOUND, CONTROLLER_NAMES));
+    }
+    for (ListenerSetting other : forClients) {
+      Listeners.checkPorts(BOUND, List.of(other.bind(), own.bind()));
+    }
+    Network.Address voter = ownVoterAddress();
+    if (voter != null && voter.port() != own.bind().port()) {
+      String line =
+          "%s has port %d for this node, but its listener %s has port %d"
+              .formatted(VOTERS, voter.port(), own.name(), own.bind().port());
+      if (forClients.stream().anyMatch(each -> each.bind().port() == voter.port())) {
+        throw StartRefused.of(VOTERS, line + "; voters are not reached at the port for clients");
+      }
+      warnings.add(line + "; that works only if the port is forwarded");
+    }
+    requireReachable(BOUND, "the controller listener " + own.name() + " listens at", own.bind());
+    requireReachable(
+        voter == null ? ADVERTISED : VOTERS, "other nodes are sent to", own.advertised());
+    own.checkExposure(given, warnings);
+  }
+
+  private ListenerSetting interBrokerListener(List<ListenerSetting> forClients)
+      throws StartRefused {
+    String asked = given.getOrDefault(INTER_BROKER, "").strip();
+    String usual = forClients.size() == 1 ? forClients.getFirst().name() : "PLAINTEXT";
+    String name = asked.isEmpty() ? usual : asked.toUpperCase(Locale.ROOT);
+    requirePlaintextBetweenBrokers();
+    for (ListenerSetting each : forClients) {
+      if (each.name().equals(name)) {
+        String words = "the listener " + name + ", which brokers use (" + INTER_BROKER + "),";
+        requireReachable(BOUND, words + " listens at", each.bind());
+        requireReachable(ADVERTISED, words + " is advertised as", each.advertised());
+        return each;
+      }
+    }
+    throw StartRefused.of(
+        INTER_BROKER,
+        "%s is %s; it must name the listener by which brokers reach each other: %s"
+            .formatted(
+                INTER_BROKER,
+                asked.isEmpty() ? "not set" : asked,
+                String.join(" or ", forClients.stream().map(ListenerSetting::name).toList())));
+  }
+
+  private void requirePlaintextBetweenBrokers() throws StartRefused {
+    String key = "security.inter.broker.protocol";
+    String protocol = given.getOrDefault(key, "").strip();
+    if (!protocol.isEmpty() && !protocol.equalsIgnoreCase("PLAINTEXT")) {
+      throw StartRefused.of(
+          key, key + " asks for " + protocol + ", which is not served yet: only PLAINTEXT is");
+    }
+  }
+
+  /// A node on another machine that dials a loopback address reaches itself.
+  private void requireReachable(String key, String words, Network.Address address)
+      throws StartRefused {
+    if (single || !ListenerSetting.isLoopback(address.host())) {
+      return;
+    }
+    for (Network.Address other : controllers()) {
+      if (!HostNames.isThisMachine(other.host())) {
+        throw StartRefused.of(
+            key,
+            "%s %s, which a node on %s can't reach; give this machine's address in %s"
+                .formatted(words, address, other.host(), key));
+      }
+    }
+  }
+
+  private List<Network.Address> controllers() {
+    List<Network.Address> addresses = new ArrayList<>(bootstrap);
+    voters.forEach(voter -> addresses.add(voter.address()));
+    return addresses;
+  }
+
+  private Network.@Nullable Address ownVoterAddress() {
+    return voters.stream()
+        .filter(voter -> voter.nodeId() == nodeId)
+        .map(Peer::address)
+        .findAny()
+        .orElse(null);
+  }
+}

@@ -1,0 +1,29 @@
+package barnabas.host;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+
+/// What the names of hosts stand for. A lookup may block for seconds. A name that nobody knows is
+/// taken for a machine that has not started yet.
+final class HostNames {
+  private HostNames() {}
+
+  static boolean isThisMachine(String host) {
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  static boolean areSame(String one, String other) {
+    try {
+      return InetAddress.getByName(one).equals(InetAddress.getByName(other));
+    } catch (UnknownHostException _) {
+      return false;
+    }
+  }
+}
