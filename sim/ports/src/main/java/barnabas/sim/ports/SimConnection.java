@@ -7,6 +7,8 @@ import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a byte stream between two loops. What is sent travels in pieces of random size; no
@@ -22,6 +24,8 @@ public final class SimConnection implements Connection {
   private final ArrayDeque<ByteBuffer> incoming = new ArrayDeque<>();
   private @Nullable ByteBuffer leaving;
   private @Nullable SimConnection peer;
+  private @Nullable SimWire wire;
+  private int listenerPort;
   private long queuedBytes;
   private long underWayBytes;
   private int takenBytes;
@@ -105,13 +109,25 @@ public final class SimConnection implements Connection {
     }
     SimConnection other = peer();
     if (other.life.alive()) {
-      carry(other, 0, () -> other.ends("end of stream"));
+      carry(other, () -> other.ends("end of stream"));
     }
     end(reason);
   }
 
-  void join(SimConnection other) {
+  void join(SimConnection other, int port) {
     peer = other;
+    listenerPort = port;
+    wire = world.wires().wire(life.node().name(), other.life.node().name());
+  }
+
+  /// Tells when something that leaves now arrives at the other machine.
+  void transit(LongConsumer arrival) {
+    Objects.requireNonNull(wire).carry(listenerPort, arrival);
+  }
+
+  /// Nothing that it sends arrives for so long.
+  void delay(long nanos) {
+    lastArrivalNanos = Math.max(lastArrivalNanos, world.nanos() + nanos);
   }
 
   void open() {
@@ -125,7 +141,7 @@ public final class SimConnection implements Connection {
   /// Tells the other end that the process at this end is gone.
   void resetPeer() {
     SimConnection other = peer();
-    carry(other, 0, () -> other.end("reset by peer"));
+    carry(other, () -> other.end("reset by peer"));
   }
 
   /// Bytes have arrived.
@@ -194,7 +210,7 @@ public final class SimConnection implements Connection {
     if (2 * takenBytes >= world.tuning().windowBytes() && sender.life.alive()) {
       int taken = takenBytes;
       takenBytes = 0;
-      world.wires().carry(life, sender.life, 0, at -> sender.acknowledgedAt(at, taken));
+      transit(at -> sender.acknowledgedAt(at, taken));
     }
   }
 
@@ -235,26 +251,23 @@ public final class SimConnection implements Connection {
 
   private void transmit(byte[] piece) {
     SimConnection receiver = peer();
-    if (!receiver.life.alive()) {
-      loop.deliver(world.nanos() + 1_000_000, () -> end("reset by peer"));
-      return;
-    }
+
     world.trace().mix(piece);
-    carry(receiver, 0, () -> receiver.arrive(ByteBuffer.wrap(piece)));
+    carry(receiver, () -> receiver.arrive(ByteBuffer.wrap(piece)));
   }
 
-  /// Lets something happen at the other end, behind all that was carried there before.
-  private void carry(SimConnection receiver, long earliestNanos, Runnable happening) {
-    world
-        .wires()
-        .carry(
-            life,
-            receiver.life,
-            earliestNanos,
-            at -> {
-              lastArrivalNanos = Math.max(lastArrivalNanos, at);
-              receiver.loop.deliver(lastArrivalNanos, happening);
-            });
+  /// Lets something happen at the other end, behind all that was carried there before. A machine
+  /// that no longer knows the connection resets it.
+  private void carry(SimConnection receiver, Runnable happening) {
+    transit(
+        at -> {
+          lastArrivalNanos = Math.max(lastArrivalNanos, at);
+          if (receiver.life.alive()) {
+            receiver.loop.deliver(lastArrivalNanos, happening);
+          } else if (life.alive() && !closed) {
+            loop.deliver(lastArrivalNanos, receiver::resetPeer);
+          }
+        });
   }
 
   /// The bytes of the first payload that haven't left; null if nothing is queued. Empty payloads

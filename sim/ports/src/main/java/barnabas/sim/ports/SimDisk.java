@@ -25,6 +25,7 @@ public final class SimDisk implements Disk {
   private final SimWorld world;
   private final SimNode.Life life;
   private final String path;
+  private final String name;
   private final SimMedium medium;
   private final SimFolder folder;
   private final Map<Integer, ArrayDeque<Runnable>> lanes = new TreeMap<>();
@@ -36,6 +37,7 @@ public final class SimDisk implements Disk {
     this.world = world;
     this.life = life;
     this.path = path;
+    this.name = "disk " + path;
     this.medium = medium;
     this.folder = new SimFolder(this, medium);
   }
@@ -188,7 +190,7 @@ public final class SimDisk implements Disk {
 
   private void later(Runnable action) {
     long delay = OPERATION_NANOS + world.chance().upTo(world.tuning().diskNanosMax());
-    world.schedule(life, world.nanos() + delay, "disk " + path, action);
+    world.schedule(life, Math.max(world.nanos(), medium.frozenUntilNanos()) + delay, name, action);
   }
 
   /// Does one piece of work and delivers what became of it.
@@ -216,7 +218,8 @@ public final class SimDisk implements Disk {
   }
 
   private boolean inline() {
-    return world.chance().chance(world.tuning().inlinePercent());
+    return medium.frozenUntilNanos() <= world.nanos()
+        && world.chance().chance(world.tuning().inlinePercent());
   }
 
   Fault step(Kind kind, String file) throws IOException {

@@ -2,7 +2,7 @@ package barnabas.sim.ports;
 
 import barnabas.world.Loop;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,12 @@ public final class SimLoop implements Loop {
   private final boolean mayBlock;
   private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
   private final ArrayDeque<Runnable> turnEnd = new ArrayDeque<>();
-  private final Map<@Nullable String, Long> arrivals = new LinkedHashMap<>();
+  private final Runnable turn = this::turn;
+
+  /// When the last message of each sender arrives.
+  private final Map<@Nullable SimLoop, Long> arrivals = new HashMap<>();
+
+  private @Nullable Runnable afterTurn;
   private boolean turnDue;
   private long blockedUntilNanos;
   private long turns;
@@ -44,11 +49,11 @@ public final class SimLoop implements Loop {
   @Override
   public void post(Runnable message) {
     SimLoop sender = world.running();
-    String from = sender == null ? "" : sender.life.node().name() + '/' + sender.name;
+
     long delay = sender == this ? 0 : world.chance().upTo(world.tuning().messageNanosMax());
     long arrival = world.nanos() + MESSAGE_NANOS + delay;
-    arrival = Math.max(arrival, arrivals.getOrDefault(from, 0L));
-    arrivals.put(from, arrival);
+    arrival = Math.max(arrival, arrivals.getOrDefault(sender, 0L));
+    arrivals.put(sender, arrival);
     deliver(arrival, message);
   }
 
@@ -94,6 +99,16 @@ public final class SimLoop implements Loop {
     return mayBlock;
   }
 
+  /// Lets an observer look at what the loop owns, after each turn.
+  public void afterEachTurn(Runnable observer) {
+    afterTurn = observer;
+  }
+
+  /// The node that it runs on.
+  public SimNode node() {
+    return life.node();
+  }
+
   /// The turns that it has taken.
   public long turns() {
     return turns;
@@ -131,7 +146,7 @@ public final class SimLoop implements Loop {
       turnDue = true;
       long delay = world.chance().upTo(world.tuning().turnNanosMax());
       long dueNanos = Math.max(world.nanos() + TURN_NANOS + delay, blockedUntilNanos);
-      world.schedule(life, dueNanos, name, this::turn);
+      world.schedule(life, dueNanos, name, turn);
     }
   }
 
@@ -148,6 +163,9 @@ public final class SimLoop implements Loop {
         break;
       }
       task.run();
+    }
+    if (afterTurn != null && life.alive()) {
+      afterTurn.run();
     }
     world.running(null);
     if (!mailbox.isEmpty()) {

@@ -16,6 +16,7 @@ public final class SimMedium {
   private final SimRandomness chance;
   private SimNames names = new SimNames();
   private DiskFaults faults = DiskFaults.NONE;
+  private long frozenUntilNanos;
   private long capacityBytes = ROOMY_BYTES;
   private int filesMax = Integer.MAX_VALUE;
 
@@ -26,6 +27,16 @@ public final class SimMedium {
   /// Lets every operation from now on pass through a hook.
   public void faults(DiskFaults hook) {
     faults = hook;
+  }
+
+  /// Lets no work begin before a time of the world. Unlike work that is only reported late, it is
+  /// not on the medium if the power goes meanwhile.
+  public void freezeUntil(long nanos) {
+    frozenUntilNanos = nanos;
+  }
+
+  long frozenUntilNanos() {
+    return frozenUntilNanos;
   }
 
   /// Sets how many bytes fit; a write beyond fails as on a full file system.

@@ -13,7 +13,10 @@ import java.util.Set;
 /// node.
 public final class SimNetwork implements Network {
   private static final int FIRST_FREE_PORT = 20_000;
-  private static final long NO_ANSWER_NANOS = 10_000_000_000L;
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  /// Packets that ask for a connection, with pauses of 1, 2, 4 and 8 s behind them.
+  private static final int ATTEMPTS = 4;
 
   private final SimWorld world;
   private final SimNode.Life life;
@@ -39,30 +42,44 @@ public final class SimNetwork implements Network {
 
   @Override
   public void connect(Loop loop, Address address, ConnectionHandler handler) {
-    SimLoop own = (SimLoop) loop;
-    Address local = new Address(life.node().name(), nextPort++);
-    SimListener listener = world.wires().listener(life.node(), address);
-    if (listener == null) {
-      own.deliver(world.nanos() + 100_000, () -> handler.closed(ConnectionHandler.REFUSED));
-      return;
-    }
-    SimNode.Life remote = listener.life();
+    attempt((SimLoop) loop, address, handler, 0);
+  }
+
+  /// Only a machine that has power and is reached both ways can refuse.
+  private void attempt(SimLoop own, Address address, ConnectionHandler handler, int number) {
     String here = life.node().name();
-    String there = remote.node().name();
-    if (world.wires().isCut(here, there) || world.wires().isCut(there, here)) {
-      own.deliver(world.nanos() + NO_ANSWER_NANOS, () -> handler.closed("connection timed out"));
-      return;
+    String there = SimWires.nodeName(life.node(), address.host());
+    SimWire back = world.wires().wire(there, here);
+    SimListener listener = world.wires().listener(life.node(), address);
+    if (number == ATTEMPTS) {
+      handler.closed("connection timed out");
+    } else if (!world.wires().wire(here, there).passes(address.port())
+        || !back.passes(address.port())) {
+      own.deliver(
+          world.nanos() + (SECOND_NANOS << number),
+          () -> attempt(own, address, handler, number + 1));
+    } else if (listener == null) {
+      back.carry(
+          address.port(), at -> own.deliver(at, () -> handler.closed(ConnectionHandler.REFUSED)));
+    } else {
+      establish(own, address, handler, listener);
     }
+  }
+
+  private void establish(
+      SimLoop own, Address address, ConnectionHandler handler, SimListener listener) {
+    Address local = new Address(life.node().name(), nextPort++);
+    SimNode.Life remote = listener.life();
     SimLoop theirs = listener.nextLoop();
     SimConnection near = new SimConnection(world, life, own, local, address, handler);
     ConnectionHandler accepted = new LateHandler(() -> listener.acceptor().accepted(theirs));
     SimConnection far = new SimConnection(world, remote, theirs, address, local, accepted);
-    near.join(far);
-    far.join(near);
+    near.join(far, address.port());
+    far.join(near, address.port());
     adopt(near);
     remote.network().adopt(far);
-    world.wires().carry(life, remote, 0, at -> theirs.deliver(at, far::open));
-    world.wires().carry(life, remote, 0, at -> own.deliver(at, near::open));
+    near.transit(at -> theirs.deliver(at, far::open));
+    far.transit(at -> own.deliver(at, near::open));
   }
 
   /// Connections that stand in this life.
@@ -97,6 +114,14 @@ public final class SimNetwork implements Network {
     for (SimConnection connection : List.copyOf(connections)) {
       if (world.chance().chance(percent)) {
         connection.end("forgotten");
+      }
+    }
+  }
+
+  void delayConnections(int percent, long nanosMax) {
+    for (SimConnection connection : connections) {
+      if (world.chance().chance(percent)) {
+        connection.delay(world.chance().upTo(nanosMax));
       }
     }
   }

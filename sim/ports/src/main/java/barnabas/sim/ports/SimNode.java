@@ -20,6 +20,7 @@ public final class SimNode {
   private long wallSkewMs;
   private long stepsLeft = Long.MAX_VALUE;
   private boolean endsByPowerCut;
+  private boolean hasPower = true;
   private Reading reading = Reading.AT_ONCE;
   private long steps;
   private long pausedUntilNanos;
@@ -58,6 +59,7 @@ public final class SimNode {
   }
 
   private SimLoop loop(String loopName, boolean mayBlock) {
+    powerOn();
     SimLoop loop = life.loops.computeIfAbsent(loopName, n -> new SimLoop(world, life, n, mayBlock));
     if (loop.mayBlock() != mayBlock) {
       throw new IllegalArgumentException("loop " + loopName + " was made the other way");
@@ -126,12 +128,22 @@ public final class SimNode {
   }
 
   /// Cuts the power. Of what wasn't synced some is kept, some lost, some torn; peers hear nothing.
+  /// The machine is silent until [#powerOn].
   public void cutPower() {
+    hasPower = false;
     life.network.vanish();
     for (SimMedium medium : media.values()) {
       medium.cutPower();
     }
     endLife("power cut");
+  }
+
+  /// Lets the machine answer again, if only to refuse. Asking it for a loop does so too.
+  public void powerOn() {
+    if (!hasPower) {
+      hasPower = true;
+      world.wires().retransmitTo(name);
+    }
   }
 
   /// Cuts the power when this node has done that many more disk operations: in the middle of the
@@ -174,6 +186,16 @@ public final class SimNode {
   /// @param percent of them
   public void forgetConnections(int percent) {
     life.network.forgetConnections(percent);
+  }
+
+  /// Holds back what some of this life's connections send, each for a time of its own. Newer
+  /// connections overtake them.
+  public void delayConnections(int percent, long msMax) {
+    life.network.delayConnections(percent, msMax * NANOS_PER_MS);
+  }
+
+  boolean hasPower() {
+    return hasPower;
   }
 
   long pausedUntilNanos() {

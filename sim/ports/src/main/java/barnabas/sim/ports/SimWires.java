@@ -1,7 +1,6 @@
 package barnabas.sim.ports;
 
 import barnabas.world.Network;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -10,16 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// What lies between the nodes: who listens where, which directions are cut, how slow they are.
 /// Owned by its world.
-///
-/// A cut direction keeps the bytes and delivers them when it is healed, as TCP does with its
-/// retransmissions.
 public final class SimWires {
-  private static final long WIRE_NANOS = 50_000;
 
   private final SimWorld world;
   private final Map<String, SimNetwork.SimListener> listeners = new TreeMap<>();
-  private final Map<String, Long> extraNanos = new TreeMap<>();
-  private final Map<String, List<Runnable>> held = new TreeMap<>();
+
+  /// By where they lead, then by where they begin.
+  private final Map<String, Map<String, SimWire>> wires = new TreeMap<>();
 
   SimWires(SimWorld world) {
     this.world = world;
@@ -33,7 +29,12 @@ public final class SimWires {
 
   /// Lets nothing pass from one node to another.
   public void cutDirection(String from, String to) {
-    held.computeIfAbsent(direction(from, to), d -> new ArrayList<>());
+    wire(from, to).cut();
+  }
+
+  /// The same only for connections to listeners at one port, as a firewall does.
+  public void cutDirection(String from, String to, int port) {
+    wire(from, to).cut(port);
   }
 
   /// Undoes a cut, both ways; what was kept is delivered.
@@ -44,51 +45,32 @@ public final class SimWires {
 
   /// Lets things pass from one node to another again.
   public void healDirection(String from, String to) {
-    List<Runnable> kept = held.remove(direction(from, to));
-    if (kept != null) {
-      kept.forEach(Runnable::run);
-    }
+    wire(from, to).heal();
   }
 
   /// Undoes all that was done to the cables.
   public void healAll() {
-    extraNanos.clear();
-    for (String direction : List.copyOf(held.keySet())) {
-      List<Runnable> kept = held.remove(direction);
-      if (kept != null) {
-        kept.forEach(Runnable::run);
-      }
-    }
+    List<SimWire> all = wires.values().stream().flatMap(to -> to.values().stream()).toList();
+    all.forEach(wire -> wire.slow(0));
+    all.forEach(SimWire::heal);
   }
 
   /// Makes everything from one node to another take longer by `nanos`.
   public void slow(String from, String to, long nanos) {
-    if (nanos == 0) {
-      extraNanos.remove(direction(from, to));
-    } else {
-      extraNanos.put(direction(from, to), nanos);
-    }
+    wire(from, to).slow(nanos);
   }
 
-  /// Lets `arrival` happen at the other end once the wire allows, not before `earliestNanos`.
-  void carry(SimNode.Life from, SimNode.Life to, long earliestNanos, Arrival arrival) {
-    long slower = 0;
-    if (!held.isEmpty() || !extraNanos.isEmpty()) {
-      String direction = direction(from.node().name(), to.node().name());
-      List<Runnable> kept = held.get(direction);
-      if (kept != null) {
-        world.count("a cut link holds something back");
-        kept.add(() -> carry(from, to, earliestNanos, arrival));
-        return;
-      }
-      slower = extraNanos.getOrDefault(direction, 0L);
-    }
-    long delay = WIRE_NANOS + world.chance().upTo(world.tuning().networkNanosMax());
-    arrival.at(Math.max(world.nanos() + delay + slower, earliestNanos));
+  SimWire wire(String from, String to) {
+    return wiresTo(to).computeIfAbsent(from, _ -> new SimWire(world, world.node(to)));
   }
 
-  boolean isCut(String from, String to) {
-    return held.containsKey(direction(from, to));
+  private Map<String, SimWire> wiresTo(String node) {
+    return wires.computeIfAbsent(node, _ -> new TreeMap<>());
+  }
+
+  /// A node has its power back.
+  void retransmitTo(String node) {
+    wiresTo(node).values().forEach(SimWire::retransmit);
   }
 
   SimNetwork.@Nullable SimListener listener(SimNode from, Network.Address address) {
@@ -113,19 +95,14 @@ public final class SimWires {
     }
   }
 
-  /// Loopback names mean the asking node.
   private static String key(SimNode asking, String host, int port) {
+    return nodeName(asking, host) + ':' + port;
+  }
+
+  /// Loopback names mean the asking node.
+  static String nodeName(SimNode asking, String host) {
     boolean loopback =
         host.equals("localhost") || host.startsWith("127.") || host.equals("0.0.0.0");
-    return (loopback || host.isEmpty() ? asking.name() : host) + ':' + port;
-  }
-
-  private static String direction(String from, String to) {
-    return from + " > " + to;
-  }
-
-  /// Something that arrives at a given time.
-  interface Arrival {
-    void at(long nanos);
+    return loopback || host.isEmpty() ? asking.name() : host;
   }
 }

@@ -1,8 +1,9 @@
 package barnabas.sim.ports;
 
+import barnabas.sim.ports.SimEvents.Event;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -17,10 +18,10 @@ public final class SimWorld {
   private final SimTuning tuning;
   private final SimRandomness chance;
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
-  private final PriorityQueue<Event> queue = new PriorityQueue<>();
+  private final SimEvents queue = new SimEvents();
   private final SimTrace trace = new SimTrace();
   private final SimWires wires = new SimWires(this);
-  private final Map<String, Long> counts = new TreeMap<>();
+  private final Map<String, Long> counts = new HashMap<>();
   private long nowNanos;
   private long lastSequence;
   private long events;
@@ -92,28 +93,34 @@ public final class SimWorld {
   ///
   /// @throws SimFailure if code that ran in it threw
   public boolean step() {
-    Event event = queue.poll();
+    return step(Long.MAX_VALUE);
+  }
+
+  private boolean step(long endNanos) {
+    Event event = queue.next(endNanos);
     if (event == null) {
       return false;
     }
-    nowNanos = Math.max(nowNanos, event.atNanos);
-    if (!event.life.alive()) {
+    nowNanos = Math.max(nowNanos, event.atNanos());
+    if (!event.life().alive()) {
       return true;
     }
-    long pausedUntil = event.life.node().pausedUntilNanos();
+    long pausedUntil = event.life().node().pausedUntilNanos();
     if (pausedUntil > nowNanos) {
-      queue.add(event.at(pausedUntil));
+      queue.add(event.at(pausedUntil), nowNanos);
       return true;
     }
     events++;
-    trace.happened(nowNanos, event.life.node().name(), event.what);
+    trace.happened(nowNanos, event.life().node().name(), event.what());
     try {
-      event.action.run();
+      event.action().run();
     } catch (MidwayEnd end) {
-      event.life.node().endMidway();
+      event.life().node().endMidway();
     } catch (RuntimeException | AssertionError thrown) {
       throw new SimFailure(
-          "seed " + seed + ", node " + event.life.node().name() + ", " + event.what, this, thrown);
+          "seed " + seed + ", node " + event.life().node().name() + ", " + event.what(),
+          this,
+          thrown);
     } finally {
       running = null;
     }
@@ -134,13 +141,7 @@ public final class SimWorld {
   /// Runs what happens within the next `ms` milliseconds, and ends at that time.
   public void runFor(long ms) {
     long endNanos = nowNanos + ms * NANOS_PER_MS;
-    while (true) {
-      Event next = queue.peek();
-      if (next == null || next.atNanos > endNanos) {
-        break;
-      }
-      step();
-    }
+    while (step(endNanos)) {}
     nowNanos = Math.max(nowNanos, endNanos);
   }
 
@@ -150,11 +151,9 @@ public final class SimWorld {
   public boolean runUntil(BooleanSupplier condition, long ms) {
     long endNanos = nowNanos + ms * NANOS_PER_MS;
     while (!condition.getAsBoolean()) {
-      Event next = queue.peek();
-      if (next == null || next.atNanos > endNanos) {
+      if (!step(endNanos)) {
         return false;
       }
-      step();
     }
     return true;
   }
@@ -168,7 +167,7 @@ public final class SimWorld {
   }
 
   /// The loop whose turn it is, if any.
-  @Nullable SimLoop running() {
+  public @Nullable SimLoop running() {
     return running;
   }
 
@@ -178,21 +177,6 @@ public final class SimWorld {
 
   /// Something that happens later, if the life lasts till then.
   void schedule(SimNode.Life life, long atNanos, String what, Runnable action) {
-    queue.add(new Event(Math.max(atNanos, nowNanos), ++lastSequence, life, what, action));
-  }
-
-  /// One thing that will happen.
-  private record Event(long atNanos, long sequence, SimNode.Life life, String what, Runnable action)
-      implements Comparable<Event> {
-    /// The same, later; what was sent first stays first.
-    Event at(long nanos) {
-      return new Event(nanos, sequence, life, what, action);
-    }
-
-    @Override
-    public int compareTo(Event other) {
-      int byTime = Long.compare(atNanos, other.atNanos);
-      return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
-    }
+    queue.add(new Event(Math.max(atNanos, nowNanos), ++lastSequence, life, what, action), nowNanos);
   }
 }

@@ -9,6 +9,7 @@ import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -75,17 +76,47 @@ final class SimNetworkTest {
   }
 
   @Test
-  void theOtherEndHearsNothingOfAPowerCutUntilItSends() {
+  void aMachineWithoutPowerIsSilentUntilItIsBack() {
     connect();
+    Ear second = new Ear();
 
     server.cutPower();
-    world.runFor(600_000);
-    String beforeSending = ear.closed;
     send(ear, new byte[] {1});
-    world.runFor(1_000);
+    client.network().connect(client.loop("l"), ADDRESS, second);
+    world.runFor(5_000);
+    List<String> withoutPower = Arrays.asList(ear.closed, second.closed);
+    server.powerOn();
+    world.runFor(5_000);
 
-    assertThat(beforeSending).isNull();
+    assertThat(withoutPower).containsOnlyNulls();
     assertThat(ear.closed).isEqualTo("reset by peer");
+    assertThat(second.closed).isEqualTo(ConnectionHandler.REFUSED);
+  }
+
+  @Test
+  void aDeadProcessBehindACutNeitherResetsNorRefuses() {
+    connect();
+    Ear second = new Ear();
+
+    world.wires().cutDirection("server", "client", ADDRESS.port());
+    server.kill();
+    send(ear, new byte[] {1});
+    client.network().connect(client.loop("l"), ADDRESS, second);
+    world.runFor(20_000);
+
+    assertThat(ear.closed).isNull();
+    assertThat(second.closed).isEqualTo("connection timed out");
+  }
+
+  @Test
+  void aCutOfOnePortLeavesTheOthers() {
+    world.wires().cutDirection("client", "server", ADDRESS.port() + 1);
+    connect();
+
+    send(ear, new byte[] {1});
+    world.runFor(100);
+
+    assertThat(accepted.getFirst().bytes()).containsExactly(1);
   }
 
   @Test
