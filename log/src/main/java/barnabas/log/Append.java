@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// the log's loop; the journal reads what doesn't change.
 final class Append extends Durable implements JournalEntry {
 
+  /// In place of [#released], if nobody wants to know.
+  static final Runnable UNHEARD = () -> {};
+
   final Segment segment;
   final int position;
   final long baseOffset;
@@ -34,6 +37,14 @@ final class Append extends Durable implements JournalEntry {
   /// Whether it has records or a marker of a transaction.
   boolean transactional;
 
+  /// Whether the journal gets it only once it is written.
+  boolean writtenFirst;
+
+  /// How many operations have its bytes, and what runs when they are free.
+  int holders;
+
+  final Runnable released;
+
   Append(
       AppendQueue queue,
       Segment segment,
@@ -41,7 +52,8 @@ final class Append extends Durable implements JournalEntry {
       long baseOffset,
       long endOffset,
       int recordCount,
-      ByteBuffer bytes) {
+      ByteBuffer bytes,
+      Runnable released) {
     super(endOffset);
     this.queue = queue;
     this.segment = segment;
@@ -49,6 +61,7 @@ final class Append extends Durable implements JournalEntry {
     this.baseOffset = baseOffset;
     this.recordCount = recordCount;
     this.bytes = bytes;
+    this.released = released;
   }
 
   /// Keeps the file that it is written to, which the segment may close.
@@ -98,6 +111,6 @@ final class Append extends Durable implements JournalEntry {
 
   @Override
   public void failed(IOException cause) {
-    queue.failedToSync(cause);
+    queue.failedToSync(this, cause);
   }
 }

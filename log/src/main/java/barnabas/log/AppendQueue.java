@@ -94,6 +94,9 @@ final class AppendQueue {
 
   void add(Append append) {
     waiting.addLast(append);
+    if (state.isClosed()) {
+      dropWaiting();
+    }
     pump();
   }
 
@@ -126,10 +129,12 @@ final class AppendQueue {
       transactional.addLast(append);
     }
     writing.addLast(append);
-    underWay++;
+    append.holders = append.relaxed ? 1 : 2;
+    underWay += append.holders;
     if (!append.relaxed) {
       syncing.addLast(append);
-      underWay++;
+      append.writtenFirst =
+          journal.takes(append.bytes.remaining()) && state.listener().hasFollowers();
     }
     disk.write(
         loop,
@@ -137,7 +142,7 @@ final class AppendQueue {
         append.position,
         append.bytes.duplicate(),
         Outcome.of(_ -> written(append), cause -> failedToWrite(append, cause)));
-    if (!append.relaxed) {
+    if (!append.relaxed && !append.writtenFirst) {
       makeDurable(append);
     }
   }
@@ -146,7 +151,7 @@ final class AppendQueue {
   /// write has failed inside its call, and the directory with it.
   private void makeDurable(Append append) {
     if (state.isClosed()) {
-      underWay--;
+      ended(append);
       return;
     }
     append.journaled = journal.takes(append.bytes.remaining());
@@ -155,7 +160,10 @@ final class AppendQueue {
       append.durableEnd = offsets.synced();
       journal.append(append);
     } else {
-      disk.sync(loop, append.file(), Outcome.of(_ -> durable(append), this::failedToSync));
+      disk.sync(
+          loop,
+          append.file(),
+          Outcome.of(_ -> durable(append), cause -> failedToSync(append, cause)));
     }
   }
 
@@ -191,7 +199,7 @@ final class AppendQueue {
 
   /// Hears nothing and does nothing from here on: the log is closed.
   void stop() {
-    waiting.clear();
+    dropWaiting();
     if (flush != null) {
       flush.cancel();
     }
@@ -201,7 +209,7 @@ final class AppendQueue {
   void failWaiting(IOException cause) {
     if (!waiting.isEmpty() && !state.isClosed()) {
       Append first = waiting.getFirst();
-      waiting.clear();
+      dropWaiting();
       dropped(first, cause);
     }
   }
@@ -215,7 +223,8 @@ final class AppendQueue {
 
   /// Goes on at the log's end after a cut, up to which everything is in the files and synced.
   void restart() {
-    waiting.clear();
+    dropWaiting();
+    notedOffset = Math.min(notedOffset, offsets.synced());
     writing.clear();
     unsynced.clear();
     unsyncedRecords = 0;
@@ -265,7 +274,10 @@ final class AppendQueue {
 
   private void written(Append append) {
     append.written = true;
-    ended();
+    if (append.writtenFirst) {
+      makeDurable(append);
+    }
+    ended(append);
     if (state.isClosed() || writing.isEmpty() || writing.getFirst() != append) {
       return;
     }
@@ -293,7 +305,7 @@ final class AppendQueue {
 
   void durable(Append append) {
     append.done = true;
-    ended();
+    ended(append);
     advanceSynced();
   }
 
@@ -332,9 +344,24 @@ final class AppendQueue {
     }
   }
 
-  private void ended() {
+  private void ended(Append append) {
     underWay--;
+    if (--append.holders == 0) {
+      release(append);
+    }
     tellQuiet();
+  }
+
+  private void dropWaiting() {
+    waiting.forEach(this::release);
+    waiting.clear();
+  }
+
+  /// By a message: whoever hears of it may append again.
+  private void release(Append append) {
+    if (append.released != Append.UNHEARD) {
+      loop.post(append.released);
+    }
   }
 
   private void tellQuiet() {
@@ -345,9 +372,12 @@ final class AppendQueue {
   }
 
   private void failedToWrite(Append append, IOException cause) {
-    ended();
+    if (append.writtenFirst) {
+      ended(append);
+    }
+    ended(append);
     if (!state.isClosed() && writing.contains(append)) {
-      waiting.clear();
+      dropWaiting();
       while (writing.getLast() != append) {
         writing.removeLast();
       }
@@ -367,8 +397,8 @@ final class AppendQueue {
     }
   }
 
-  void failedToSync(IOException cause) {
-    ended();
+  void failedToSync(Append append, IOException cause) {
+    ended(append);
     fail(cause);
   }
 

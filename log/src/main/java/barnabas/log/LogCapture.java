@@ -22,6 +22,7 @@ import java.util.List;
 /// @param entry what the checkpoint may say of the log once that is done
 /// @param epochs none if those that are stored are still right
 /// @param keepFrom older producer snapshots are not needed any more
+/// @param committedOffset how far back the log may be truncated; -1 if it has no other replicas
 record LogCapture(
     LogId log,
     DiskFile file,
@@ -31,7 +32,8 @@ record LogCapture(
     List<EpochHistory.Entry> epochs,
     ByteBuffer producers,
     AbortedIndex aborted,
-    long keepFrom) {
+    long keepFrom,
+    long committedOffset) {
 
   static LogCapture of(
       LogState log,
@@ -52,7 +54,8 @@ record LogCapture(
         epochs.equals(storedEpochs) ? List.of() : epochs,
         ProducerSnapshot.of(end, log.producers()),
         log.producers().ended().aborted(),
-        before.point().offset());
+        before.point().offset(),
+        log.listener().isReplicated() ? log.offsets().committed() : -1);
   }
 
   /// @return false if there was no space
@@ -67,7 +70,7 @@ record LogCapture(
                 log,
                 new EpochFile.Content(entry.generation(), entry.point().offset(), epochs),
                 producers);
-    LogTasks.deleteOldState(folder, log, keepFrom, aborted.files());
+    LogTasks.deleteOldState(folder, log, keepFrom, committedOffset, aborted.files());
     return stored;
   }
 }

@@ -25,6 +25,9 @@ public final class LogCaptures {
   private List<EpochHistory.Entry> storedEpochs = List.of();
   private @Nullable Capturing capturing;
 
+  /// The last recovery point before the present one at which no producer was known.
+  private long blankOffset;
+
   LogCaptures(
       LogState state,
       Segments segments,
@@ -43,6 +46,26 @@ public final class LogCaptures {
   /// What the last checkpoint says of this log.
   public Checkpoint.Entry checkpointed() {
     return checkpointed;
+  }
+
+  /// What the next checkpoint may say of a replicated log.
+  public Checkpoint.Entry withCommitted() {
+    return checkpointed.withCommittedOffset(
+        Math.min(state.offsets().committed(), checkpointed.durableEnd()));
+  }
+
+  /// A late offset, up to `limit`, at which no producer was known.
+  long blankOffset(long limit) {
+    if (state.producers().isBlank() && limit >= state.offsets().committed()) {
+      return limit;
+    }
+    return wasBlank() && checkpointed.point().offset() <= limit
+        ? checkpointed.point().offset()
+        : blankOffset;
+  }
+
+  private boolean wasBlank() {
+    return !checkpointed.hasProducers() && checkpointed.generation() == state.facts().generation();
   }
 
   /// Whether there is more in the log than the last checkpoint says.
@@ -126,6 +149,7 @@ public final class LogCaptures {
       capturing = null;
       if (stored) {
         pending.table.stored(pending.blocks);
+        blankOffset = wasBlank() ? checkpointed.point().offset() : blankOffset;
         checkpointed = pending.capture.entry();
         state.producers().ended().stored(pending.capture.aborted());
         LOG.debug("log {}: checkpointed up to {}", state.id(), checkpointed.point().offset());
@@ -165,6 +189,7 @@ public final class LogCaptures {
   /// Goes on with what the files hold after a cut.
   void restart(Checkpoint.Entry found) {
     checkpointed = found;
+    blankOffset = 0;
     storedEpochs = List.of();
     abandon();
   }

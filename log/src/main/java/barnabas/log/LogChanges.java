@@ -7,6 +7,7 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.recovery.LogCut;
 import barnabas.log.recovery.LogRebuild;
+import barnabas.log.recovery.LogRestart;
 import barnabas.log.recovery.LogTruncation;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.ErrorCode;
@@ -16,7 +17,7 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,9 @@ final class LogChanges {
 
   /// Cuts that are not done yet.
   private int cuts;
+
+  /// Who waits for those of them that were asked for.
+  private final ArrayDeque<Outcome<Long>> asking = new ArrayDeque<>(0);
 
   LogChanges(
       LogState state,
@@ -104,6 +108,10 @@ final class LogChanges {
   ///
   /// @param freed whether that is so now; not while the stored checkpoint isn't that far
   void freeBefore(long offset, Outcome<Boolean> freed) {
+    if (cuts > 0) {
+      freed.done(false);
+      return;
+    }
     changes.addLast(() -> freeBeforeNow(offset, freed));
     changeNext();
   }
@@ -172,30 +180,13 @@ final class LogChanges {
       undone.run();
       return;
     }
-    long syncedBefore = captures.checkpointed().point().segmentBase();
-    Outcome<Long> tried =
-        Outcome.of(
-            _ -> undone.run(),
-            cause -> {
-              if (!OutOfRoom.causedBy(cause)) {
-                environment.failed(state, cause);
-              } else if (!state.isClosed()) {
-                environment.tryAgain(() -> undo(lost, undone));
-                changed();
-              }
-            });
-    marked(
-        floor ->
-            rebuild(
-                () ->
-                    new LogCut(
-                        state.id(),
-                        state.facts(),
-                        placeOf(lost),
-                        syncedBefore,
-                        floor,
-                        state.epochs().entries()),
-                tried));
+    Runnable noRoom =
+        () -> {
+          segments.gate().swapped();
+          environment.tryAgain(() -> undo(lost, undone));
+          changed();
+        };
+    alone(floor -> rebuild(cutAt(placeOf(lost), floor), _ -> undone.run(), noRoom));
   }
 
   /// Where an append was to begin; behind the segment before, if it would have been the first of a
@@ -215,43 +206,65 @@ final class LogChanges {
 
   /// Cuts the log at an offset; the journal's older entries are void for it from then on.
   void truncate(long offset, Outcome<Long> truncated) {
+    ask(floor -> truncation(offset, floor), truncated);
+  }
+
+  /// Empties the log, which then begins at an offset.
+  void restartAt(long offset, Outcome<Long> restarted) {
+    ask(floor -> new LogRestart(state.id(), state.facts(), offset, floor), restarted);
+  }
+
+  /// Tells those who wait for a cut that the log is closed.
+  void closed(Refusal refusal) {
+    while (!asking.isEmpty()) {
+      asking.removeFirst().failed(new IOException(refusal.reason()));
+    }
+  }
+
+  private LogRebuild truncation(long offset, long floor) {
+    LOG.debug("log {}: is cut at {}", state.id(), offset);
+    if (offset < state.offsets().start()) {
+      return new LogRestart(state.id(), state.facts(), offset, floor);
+    }
+    long end = Math.min(offset, state.offsets().end());
+    return new LogTruncation(
+        cutAt(RecoveryPoint.start(end), floor), segments.facts(), captures.blankOffset(end));
+  }
+
+  private LogCut cutAt(RecoveryPoint point, long floor) {
+    long syncedBefore = captures.checkpointed().point().segmentBase();
+    return new LogCut(
+        state.id(), state.facts(), point, syncedBefore, floor, state.epochs().entries());
+  }
+
+  /// @param rebuild made of the journal floor, once it is its turn and no append is under way
+  private void ask(LongFunction<LogRebuild> rebuild, Outcome<Long> done) {
     state.refuseAppends(new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "being truncated"));
     cuts++;
-    changes.addLast(() -> queue.whenQuiet(() -> truncateNow(offset, truncated)));
+    asking.addLast(done);
+    changes.addLast(() -> queue.whenQuiet(() -> alone(floor -> insist(rebuild.apply(floor)))));
     changeNext();
   }
 
-  private void truncateNow(long offset, Outcome<Long> truncated) {
-    LOG.debug("log {}: is cut at {}", state.id(), offset);
-    long syncedBefore = captures.checkpointed().point().segmentBase();
-    Outcome<Long> done =
-        Outcome.of(
-            truncated::done,
-            cause -> {
-              if (OutOfRoom.causedBy(cause) && !state.isClosed()) {
-                environment.tryAgain(() -> truncateNow(offset, truncated));
-              } else {
-                environment.failed(state, cause);
-                truncated.failed(cause);
-              }
-            });
-    marked(
-        floor ->
-            rebuild(
-                () ->
-                    new LogTruncation(
-                        state.id(),
-                        state.facts(),
-                        segments.facts(),
-                        syncedBefore,
-                        Math.min(offset, state.offsets().end()),
-                        floor,
-                        state.epochs().entries()),
-                done));
+  private void insist(LogRebuild rebuild) {
+    rebuild(
+        rebuild,
+        end -> {
+          if (!state.isClosed()) {
+            asking.removeFirst().done(end);
+          }
+        },
+        () -> environment.tryAgain(() -> insist(rebuild)));
   }
 
-  private void marked(LongConsumer then) {
-    environment.journal().mark(Outcome.of(then::accept, cause -> environment.failed(state, cause)));
+  /// Gives `then` the journal floor once nobody else looks for segments by their names.
+  private void alone(LongConsumer then) {
+    environment
+        .journal()
+        .mark(
+            Outcome.of(
+                floor -> segments.gate().swap(() -> then.accept(floor)),
+                cause -> environment.failed(state, cause)));
   }
 
   private void changeNext() {
@@ -270,12 +283,12 @@ final class LogChanges {
     changeNext();
   }
 
-  /// Not while segments are being swapped, since it goes by their sizes.
-  private void rebuild(Supplier<LogRebuild> rebuild, Outcome<Long> done) {
-    segments.gate().enter(() -> rebuildNow(rebuild.get(), done));
-  }
-
-  private void rebuildNow(LogRebuild rebuild, Outcome<Long> done) {
+  /// @param noRoom runs with the gate still shut
+  private void rebuild(LogRebuild rebuild, LongConsumer done, Runnable noRoom) {
+    if (state.isClosed()) {
+      segments.gate().swapped();
+      return;
+    }
     environment
         .disk()
         .run(
@@ -284,15 +297,21 @@ final class LogChanges {
             rebuild::run,
             Outcome.of(
                 recovered -> {
-                  adopt(recovered);
-                  segments.gate().leave();
+                  if (!state.isClosed()) {
+                    adopt(recovered);
+                  }
+                  segments.gate().swapped();
                   cuts--;
                   changed();
-                  done.done(recovered.endOffset());
+                  done.accept(recovered.endOffset());
                 },
                 cause -> {
-                  segments.gate().leave();
-                  done.failed(cause);
+                  if (OutOfRoom.causedBy(cause) && !state.isClosed()) {
+                    noRoom.run();
+                  } else {
+                    environment.failed(state, cause);
+                    segments.gate().swapped();
+                  }
                 }));
   }
 

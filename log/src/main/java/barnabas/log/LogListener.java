@@ -12,6 +12,20 @@ public interface LogListener {
     return "log " + log;
   }
 
+  /// Whether the log has other replicas, so that what is not committed may be truncated.
+  default boolean isReplicated() {
+    return false;
+  }
+
+  /// Whether followers wait for what is appended. Then [#written] is heard before the journal's
+  /// write begins, so that they sync at the same time.
+  default boolean hasFollowers() {
+    return false;
+  }
+
+  /// [PartitionLog#writtenOffset] has moved forward to `end`. What is written is never undone.
+  default void written(long end) {}
+
   /// [PartitionLog#safeOffset] has moved forward to `end`.
   void safe(long end);
 

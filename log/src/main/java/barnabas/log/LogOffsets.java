@@ -6,6 +6,7 @@ package barnabas.log;
 final class LogOffsets {
 
   private long start;
+  private long committed;
   private long safe;
   private long synced;
   private long written;
@@ -44,6 +45,16 @@ final class LogOffsets {
   /// The offset that the next record gets.
   long end() {
     return end;
+  }
+
+  /// Up to where records are known to be committed.
+  long committed() {
+    return Math.max(start, committed);
+  }
+
+  /// Records are committed up to `to`, as far as they are safe here.
+  void committed(long to) {
+    committed = Math.max(committed, Math.min(to, safe));
   }
 
   /// Records were appended up to `to`.
@@ -90,6 +101,7 @@ final class LogOffsets {
   void cut(long from, long to) {
     require(from <= to);
     start = from;
+    committed = Math.min(committed, to);
     safe = Math.min(safe, to);
     synced = to;
     written = to;

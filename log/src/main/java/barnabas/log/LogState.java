@@ -22,6 +22,7 @@ final class LogState {
   private EpochHistory epochs;
   private ProducerStates producers;
   private List<Damage> damages;
+  private long purgedOffset;
 
   /// Why appends are refused; null as a rule.
   private @Nullable Refusal closedForAppends;
@@ -38,6 +39,8 @@ final class LogState {
     this.producers = recovered.producers();
     this.damages = recovered.damages();
     this.offsets = new LogOffsets(facts.startOffset(), recovered.endOffset());
+    this.purgedOffset = recovered.purgedOffset();
+    offsets.committed(recovered.checkpoint().committedOffset());
   }
 
   LogId id() {
@@ -96,6 +99,15 @@ final class LogState {
   /// See [PartitionLog#lastStableOffset].
   long lastStableOffset(long highWatermark) {
     return Math.max(offsets.start(), producers.stableOffset(highWatermark));
+  }
+
+  /// See [PartitionLog#purgedOffset].
+  long purgedOffset() {
+    return purgedOffset;
+  }
+
+  void purged(long offset) {
+    purgedOffset = Math.max(purgedOffset, offset);
   }
 
   List<Damage> damages() {

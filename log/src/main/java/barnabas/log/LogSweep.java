@@ -1,5 +1,7 @@
 package barnabas.log;
 
+import barnabas.log.file.PurgedFile;
+import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.time.Instant;
 import org.slf4j.Logger;
@@ -34,6 +36,12 @@ final class LogSweep {
   private boolean warnedOfFuture;
   private long committedOffset;
   private long stableOffset;
+  private long everywhereOffset;
+
+  /// That of the log's facts at the last sweep: after a cut, its offsets may be other records'.
+  private int generation;
+
+  private boolean purgedUnstored;
 
   LogSweep(
       LogState state,
@@ -55,11 +63,41 @@ final class LogSweep {
 
   /// Up to where records were committed and their transactions decided the last time.
   long stableOffset() {
-    return stableOffset;
+    return generation == state.facts().generation() ? stableOffset : 0;
+  }
+
+  long everywhereOffset() {
+    return everywhereOffset;
+  }
+
+  /// Stores the purged offset; on a full disk with a later sweep.
+  void storePurged() {
+    long offset = state.purgedOffset();
+    purgedUnstored = false;
+    environment
+        .disk()
+        .run(
+            environment.loop(),
+            state.id().lane(),
+            folder -> PurgedFile.raise(folder, state.id(), offset),
+            Outcome.of(
+                _ -> {},
+                cause -> {
+                  purgedUnstored = true;
+                  if (!OutOfRoom.causedBy(cause)) {
+                    environment.failed(state, cause);
+                  }
+                }));
   }
 
   /// @param highWatermark records at or behind it stay
-  void run(long highWatermark) {
+  void run(long highWatermark, long everywhere) {
+    generation = state.facts().generation();
+    everywhereOffset = everywhere;
+    state.offsets().committed(highWatermark);
+    if (purgedUnstored) {
+      storePurged();
+    }
     committedOffset = Math.min(highWatermark, state.offsets().safe());
     stableOffset = state.producers().stableOffset(committedOffset);
     state.producers().expire(environment.loop().nanos(), state.settings().producerExpirationMs());
@@ -95,7 +133,7 @@ final class LogSweep {
   }
 
   private void retain() {
-    if (learning) {
+    if (learning || generation != state.facts().generation()) {
       return;
     }
     Retention retention =

@@ -9,9 +9,6 @@ import barnabas.log.file.SegmentTimes;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;
-import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
-import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -32,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// works on these. The log makes them all, and hands calls on.
 public final class PartitionLog {
 
-  /// With so many pages of aborted transactions in memory, a checkpoint is asked for.
-  private static final int UNSTORED_PAGES_MAX = 8;
-
   private final LogEnvironment environment;
   private final LogState state;
   private final LogOffsets offsets;
@@ -46,6 +40,7 @@ public final class PartitionLog {
   private final SegmentCloser closer;
   private final LogChanges changes;
   private final LogSweep sweep;
+  private final LogAppends appends;
 
   public PartitionLog(
       RecoveredLog recovered,
@@ -64,6 +59,7 @@ public final class PartitionLog {
     this.closer = new SegmentCloser(state, segments, queue, roller, captures, environment);
     this.changes = new LogChanges(state, segments, queue, roller, captures, closer, environment);
     this.sweep = new LogSweep(state, segments, queue, roller, closer, changes, environment);
+    this.appends = new LogAppends(state, segments, queue, roller, environment);
     state.producers().usedAt(environment.loop().nanos());
   }
 
@@ -174,61 +170,18 @@ public final class PartitionLog {
   /// the written offset, has passed them.
   public AppendResult append(ByteBuffer batches) {
     environment.loop().requireCurrent();
-    Refusal refusal = state.refusal();
-    if (refusal != null) {
-      return new AppendResult.Refused(refusal);
-    }
-    int size = batches.remaining();
-    if (size > state.settings().segmentBytes()) {
-      String reason =
-          size + " bytes don't fit into a segment of " + state.settings().segmentBytes();
-      return new AppendResult.Refused(new Refusal(ErrorCode.RECORD_LIST_TOO_LARGE, reason));
-    }
-    long base = offsets.end();
-    long next = base;
-    long maxTimestamp = -1;
-    int records = 0;
-    for (RecordBatch batch : RecordBatches.in(batches)) {
-      if (batch.baseOffset() != next) {
-        throw new IllegalArgumentException(batch + " doesn't begin at " + next);
-      }
-      next = batch.nextOffset();
-      maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
-      records += batch.lastOffsetDelta() + 1;
-      size -= batch.sizeInBytes();
-    }
-    if (size != 0 || next == base) {
-      throw new IllegalArgumentException(size + " bytes are no whole batch");
-    }
-    roller.makeRoom(batches.remaining(), next, maxTimestamp);
-    long nowNanos = environment.loop().nanos();
-    note(batches, nowNanos);
-    Segment active = segments.active();
-    active.used(nowNanos);
-    Append append = new Append(queue, active, active.size(), base, next, records, batches);
-    long wallMs = maxTimestamp < 0 ? environment.loop().wallMs() : 0;
-    active.grow(batches.remaining(), next, maxTimestamp, wallMs);
-    offsets.appended(next);
-    queue.add(append);
-    environment.directory().appended(batches.remaining());
-    return new AppendResult.Appended(base, next);
+    return appends.append(batches);
   }
 
-  private void note(ByteBuffer batches, long nowNanos) {
-    ProducerStates producers = state.producers();
-    int before = producers.count();
-    for (RecordBatch batch : RecordBatches.in(batches)) {
-      state.epochs().wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
-      if (batch.isControl()) {
-        producers.applyControl(batch, nowNanos);
-      } else {
-        producers.apply(batch, nowNanos);
-      }
-    }
-    environment.directory().producersCame(producers.count() - before);
-    if (producers.ended().aborted().unstoredPages() >= UNSTORED_PAGES_MAX) {
-      environment.directory().checkpointSoon();
-    }
+  /// Appends what a read of the leader's log gave from [#endOffset] on. Damaged batches, and those
+  /// that don't continue the log, are refused with CORRUPT_MESSAGE. A placeholder may begin before
+  /// the end; another batch that does is refused with OFFSET_OUT_OF_RANGE.
+  ///
+  /// @param released runs once in every case, when the bytes are free; possibly before this call
+  ///   returns
+  public AppendResult appendCopied(ByteBuffer batches, Runnable released) {
+    environment.loop().requireCurrent();
+    return appends.appendCopied(batches, released);
   }
 
   /// Reads whole batches from the one that holds `offset` on.
@@ -328,17 +281,25 @@ public final class PartitionLog {
   }
 
   /// Cuts the log so that it ends at `offset`, or before the batch that holds it. Appends are
-  /// refused until that is done.
+  /// refused until that is done. Before the log's start, it is [#restartAt].
   ///
   /// @param truncated hears the new end
   public void truncate(long offset, Outcome<Long> truncated) {
     if (isRefused(truncated)) {
       return;
     }
-    if (offset >= offsets.end()) {
+    if (offset >= offsets.end() && state.takesAppends()) {
       truncated.done(offsets.end());
     } else {
       changes.truncate(offset, truncated);
+    }
+  }
+
+  /// Drops all records, epochs and producers, durably: the log is empty and begins at `offset`.
+  /// Appends are refused until that is done.
+  public void restartAt(long offset, Outcome<Long> restarted) {
+    if (!isRefused(restarted)) {
+      changes.restartAt(offset, restarted);
     }
   }
 
@@ -355,11 +316,55 @@ public final class PartitionLog {
   /// called every few seconds.
   ///
   /// @param highWatermark records at or behind it stay
-  public void sweep(long highWatermark) {
+  /// @param everywhereOffset all replicas have the log up to there; tombstones and markers at or
+  ///   behind it stay
+  public void sweep(long highWatermark, long everywhereOffset) {
     environment.loop().requireCurrent();
     if (!state.isClosed()) {
-      sweep.run(highWatermark);
+      sweep.run(highWatermark, everywhereOffset);
     }
+  }
+
+  /// The same for a log without other replicas.
+  public void sweep(long highWatermark) {
+    sweep(highWatermark, Long.MAX_VALUE);
+  }
+
+  /// Notes a high watermark for [#committedHint].
+  public void noteCommitted(long highWatermark) {
+    offsets.committed(highWatermark);
+  }
+
+  /// An earlier high watermark, between the start and the safe offset. Checkpoints keep that of a
+  /// replicated log.
+  public long committedHint() {
+    return offsets.committed();
+  }
+
+  /// The offset behind the last tombstone or marker that compaction has removed, here or in a log
+  /// that this one was copied from. A replica that ends before it can't go on from this log: it
+  /// would keep what they deleted.
+  public long purgedOffset() {
+    return state.purgedOffset();
+  }
+
+  /// Raises [#purgedOffset].
+  public void notePurged(long offset) {
+    if (offset > state.purgedOffset()) {
+      state.purged(offset);
+      sweep.storePurged();
+    }
+  }
+
+  /// Checks the batches from an offset on anew before they are served again: they arrived damaged
+  /// somewhere.
+  public void suspect(long offset) {
+    segments.holding(offset).doubtFrom(offset);
+  }
+
+  /// See [LogListener#isReplicated].
+  public boolean isReplicated() {
+    return state.listener().isReplicated();
   }
 
   /// Refuses everything from now on and closes the files.
@@ -370,6 +375,7 @@ public final class PartitionLog {
       queue.stop();
       captures.abandon();
       segments.closeAll();
+      changes.closed(refusal);
     }
   }
 
@@ -412,6 +418,11 @@ public final class PartitionLog {
     return sweep.stableOffset();
   }
 
+  /// Up to where all replicas had the log when it was last swept.
+  public long everywhereOffset() {
+    return sweep.everywhereOffset();
+  }
+
   /// Says durably that segments which begin before an offset may be written anew, see
   /// [LogChanges#freeBefore].
   public void freeBefore(long offset, Outcome<Boolean> freed) {
@@ -442,6 +453,9 @@ public final class PartitionLog {
     @Override
     public void written() {
       captures.advance();
+      if (!state.isClosed()) {
+        state.listener().written(offsets.written());
+      }
     }
 
     @Override

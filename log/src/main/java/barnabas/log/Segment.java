@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.file.BatchMap;
 import barnabas.log.file.BlockBuilder;
 import barnabas.log.file.BlockCheck;
+import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentTimes;
@@ -157,6 +158,19 @@ public final class Segment {
   /// its file. -1 if it has no record or nobody has looked yet.
   public long newestMs() {
     return maxTimestamp >= 0 ? maxTimestamp : changedMs;
+  }
+
+  /// Has the closed blocks from an offset on checked again before they are served.
+  void doubtFrom(long offset) {
+    if (isOpen()) {
+      BlockTable table = blocks().table();
+      for (int block = table.holding(Math.clamp(offset - baseOffset, 0, Integer.MAX_VALUE));
+          block < table.count();
+          block++) {
+        table.doubt(block);
+      }
+      opening = readBlocks.opening();
+    }
   }
 
   /// Takes in what a check of a block found.

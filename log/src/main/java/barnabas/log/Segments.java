@@ -222,6 +222,15 @@ public final class Segments {
       notOpened(added, closed ? gone(added) : null, asking);
       return;
     }
+    if (!state.takesAppends() && gate.isSwapping()) {
+      // A cut is at work, which would leave the new file behind.
+      gate.enter(
+          () -> {
+            create(added, asking);
+            gate.leave();
+          });
+      return;
+    }
     long base = added.baseOffset();
     // Empty, though something may have got its place in the segment by now.
     SegmentFacts facts = new SegmentFacts(base, 0, base);

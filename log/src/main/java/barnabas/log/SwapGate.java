@@ -1,23 +1,23 @@
 package barnabas.log;
 
 import barnabas.world.Outcome;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// Keeps those who find segments by their names apart from the swap of segments: it waits until
-/// they are done, and they until it is. Who holds an open file needs no gate. Owned by the log's
-/// loop.
+/// Keeps those who find segments by their names apart from a swap or cut of segments: it waits
+/// until they are done, and they until it is. Who holds an open file needs no gate. Owned by the
+/// log's loop.
 final class SwapGate {
 
   private final List<Runnable> waiting = new ArrayList<>();
-  private @Nullable Runnable swap;
+  private final ArrayDeque<Runnable> swaps = new ArrayDeque<>(0);
   private boolean swapping;
   private int inside;
 
   /// Runs `reader` once no swap is under way or waits; [#leave] is to follow.
   void enter(Runnable reader) {
-    if (swapping || swap != null) {
+    if (swapping || !swaps.isEmpty()) {
       waiting.add(reader);
     } else {
       inside++;
@@ -45,7 +45,7 @@ final class SwapGate {
 
   /// Runs `task` once nobody is inside; [#swapped] is to follow.
   void swap(Runnable task) {
-    swap = task;
+    swaps.addLast(task);
     advance();
   }
 
@@ -54,6 +54,7 @@ final class SwapGate {
     List<Runnable> readers = List.copyOf(waiting);
     waiting.clear();
     readers.forEach(this::enter);
+    advance();
   }
 
   /// Whether a swap is under way.
@@ -62,11 +63,9 @@ final class SwapGate {
   }
 
   private void advance() {
-    Runnable task = swap;
-    if (inside == 0 && task != null) {
-      swap = null;
+    if (inside == 0 && !swapping && !swaps.isEmpty()) {
       swapping = true;
-      task.run();
+      swaps.removeFirst().run();
     }
   }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
 /// - Aborted records go; committed ones are like any others.
 /// - A marker is like a tombstone once no record of its transaction is left, but the last one of a
 ///   producer that the log remembers stays, so that its epochs can be told from the log alone.
+/// - Tombstones and markers stay until every replica has them.
 ///
 /// Batches are shown in their order, from the log's first one on.
 final class BatchCompaction {
@@ -34,6 +35,9 @@ final class BatchCompaction {
   /// The producers of which records of a transaction have stayed since their last marker.
   private final Set<Long> awaitingMarker = new HashSet<>();
 
+  private final long everywhereOffset;
+  private long heldOffset = Long.MAX_VALUE;
+  private long purgedOffset;
   private long recordsSeen;
   private long recordsKept;
   private long tombstonesGoMs = Long.MAX_VALUE;
@@ -43,8 +47,15 @@ final class BatchCompaction {
   /// @param deleteRetentionMs how long others stay from now on
   /// @param remembered base offsets of batches that the log remembers of producers, ascending
   /// @param compactedTo no aborted transaction that ends before it is told to consumers any more
+  /// @param everywhereOffset all replicas have the log up to there
   BatchCompaction(
-      Superseded keys, long nowMs, long deleteRetentionMs, long[] remembered, long compactedTo) {
+      Superseded keys,
+      long nowMs,
+      long deleteRetentionMs,
+      long[] remembered,
+      long compactedTo,
+      long everywhereOffset) {
+    this.everywhereOffset = everywhereOffset;
     this.compactedTo = compactedTo;
     this.keys = keys;
     this.mappedTo = keys.mappedTo();
@@ -91,15 +102,16 @@ final class BatchCompaction {
     if (aborted) {
       return isRemembered ? part(BatchFilter.of(batch, bytes, _ -> false)) : Remains.Whole.GOES;
     }
-    boolean tombstonesGo =
+    boolean expired =
         batch.hasDeleteHorizon() && batch.baseTimestamp() <= nowMs && isDecided(batch);
+    boolean tombstonesGo = expired && !isHeld(batch);
     BatchFilter filter =
         BatchFilter.of(
             batch, bytes, record -> record.offset() >= mappedTo || keeps(record, tombstonesGo));
     if (filter.kept() == 0) {
       return isRemembered ? part(filter) : Remains.Whole.GOES;
     }
-    if (filter.keepsTombstones() && isDecided(batch)) {
+    if (filter.keepsTombstones() && isDecided(batch) && !expired) {
       boolean met = batch.hasDeleteHorizon();
       tombstonesGoMs = Math.min(tombstonesGoMs, met ? batch.baseTimestamp() : horizonMs);
       if (!met) {
@@ -122,10 +134,23 @@ final class BatchCompaction {
       return new Remains.Part(BatchFilter.of(marker, bytes, _ -> true), horizonMs);
     }
     if (marker.baseTimestamp() <= nowMs && marker.baseOffset() < compactedTo) {
+      if (isHeld(marker)) {
+        return Remains.Whole.STAYS;
+      }
+      purgedOffset = marker.nextOffset();
       return Remains.Whole.GOES;
     }
     tombstonesGoMs = Math.min(tombstonesGoMs, marker.baseTimestamp());
     return Remains.Whole.STAYS;
+  }
+
+  /// Whether a replica may lack a batch, and have what it deletes or decides.
+  private boolean isHeld(BatchHeader batch) {
+    boolean held = batch.nextOffset() > everywhereOffset;
+    if (held) {
+      heldOffset = Math.min(heldOffset, batch.lastOffset());
+    }
+    return held;
   }
 
   private static Remains part(BatchFilter filter) {
@@ -138,7 +163,24 @@ final class BatchCompaction {
   }
 
   private boolean keeps(RecordReader record, boolean tombstonesGo) {
-    return record.hasKey() && !keys.isSuperseded(record) && (!tombstonesGo || record.hasValue());
+    if (!record.hasKey() || keys.isSuperseded(record)) {
+      return false;
+    }
+    boolean purged = tombstonesGo && !record.hasValue();
+    if (purged) {
+      purgedOffset = record.offset() + 1;
+    }
+    return !purged;
+  }
+
+  /// The offset behind the last tombstone or marker whose time was over; 0 if there was none.
+  long purgedOffset() {
+    return purgedOffset;
+  }
+
+  /// The first offset that stayed only for a replica that lacks it; the largest number if none did.
+  long heldOffset() {
+    return heldOffset;
   }
 
   /// Records that were looked at.

@@ -5,6 +5,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.Segment;
 import barnabas.log.Segments;
 import barnabas.log.file.CompactedFile;
+import barnabas.log.file.PurgedFile;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.log.producer.ProducerSnapshot;
@@ -128,6 +129,11 @@ public final class CompactionPass {
         _ -> search.start());
   }
 
+  /// See [BatchCompaction#heldOffset].
+  long heldOffset() {
+    return compaction == null ? Long.MAX_VALUE : compaction.heldOffset();
+  }
+
   /// Ends as soon as it can.
   void stop() {
     stopping = true;
@@ -137,7 +143,12 @@ public final class CompactionPass {
     long deleteRetentionMs = log.settings().compaction().deleteRetentionMs();
     BatchCompaction made =
         new BatchCompaction(
-            found, environment.trustedWallMs(), deleteRetentionMs, remembered, compactedTo);
+            found,
+            environment.trustedWallMs(),
+            deleteRetentionMs,
+            remembered,
+            compactedTo,
+            log.everywhereOffset());
     superseded = found;
     compaction = made;
     copyNext(made);
@@ -180,10 +191,24 @@ public final class CompactionPass {
           if (!over) {
             tasks.rested(() -> copy(group, copy, by));
           } else if (copy.changed()) {
-            replace(group, copy, by);
+            notePurged(by.purgedOffset(), () -> replace(group, copy, by));
           } else {
             copied(group, bytes(group), by);
           }
+        });
+  }
+
+  /// Says durably that tombstones or markers are gone, before they are.
+  private void notePurged(long offset, Runnable then) {
+    if (offset <= log.purgedOffset()) {
+      then.run();
+      return;
+    }
+    tasks.inLogLane(
+        folder -> PurgedFile.raise(folder, log.id(), offset),
+        stored -> {
+          log.notePurged(stored);
+          then.run();
         });
   }
 
@@ -218,7 +243,11 @@ public final class CompactionPass {
   }
 
   private void finish(BatchCompaction by) {
-    CompactedFile.Content done = reached(by);
+    // After a start nobody knows what was held, so one pass has to look.
+    CompactedFile.Content done =
+        by.heldOffset() == Long.MAX_VALUE
+            ? reached(by)
+            : new CompactedFile.Content(generation, mappedTo(), 0);
     tasks.inLogLane(
         folder -> {
           CompactedFile.store(folder, log.id(), done);
@@ -252,10 +281,12 @@ public final class CompactionPass {
   }
 
   private boolean isVoid() {
-    return stopping
-        || log.isClosed()
-        || !log.takesAppends()
-        || log.facts().generation() != generation;
+    return stopping || log.isClosed() || wasCut();
+  }
+
+  /// Then its files may be gone, through no fault of the disk.
+  private boolean wasCut() {
+    return !log.takesAppends() || log.facts().generation() != generation;
   }
 
   private void failed(IOException cause) {
@@ -264,6 +295,9 @@ public final class CompactionPass {
           "{}: {}, so only as many keys are looked at as memory has room for",
           log.name(),
           OutOfRoom.words(cause));
+    } else if (wasCut()) {
+      LOG.debug("{}: a pass of compaction is given up", log.name(), cause);
+      giveUp();
     } else if (cause instanceof AbortedPageDamaged
         && (isVoid() || !aborted.isPartOf(log.producers().ended().aborted()))) {
       giveUp();

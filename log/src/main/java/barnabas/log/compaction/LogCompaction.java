@@ -1,17 +1,16 @@
 package barnabas.log.compaction;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.log.Compaction;
 import barnabas.log.LogEnvironment;
 import barnabas.log.PartitionLog;
 import barnabas.log.Segment;
 import barnabas.log.Segments;
 import barnabas.log.file.CompactedFile;
-import barnabas.log.producer.ProducerEntry;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +40,12 @@ public final class LogCompaction {
 
   /// Not before this time.
   private long pausedToNanos;
+
+  /// What the next pass over a replicated log goes by.
+  private @Nullable RememberedBatches remembered;
+
+  /// The first tombstone or marker that the last pass kept only for a replica that lacks it.
+  private long heldOffset = Long.MAX_VALUE;
 
   private boolean learning;
   private @Nullable CompactionPass underWay;
@@ -93,13 +98,27 @@ public final class LogCompaction {
       learnState();
       return null;
     }
+    if (remembered != null && remembered.generation() != log.facts().generation()) {
+      remembered = null;
+    }
     Scope scope = scope(settings, known.compactedTo());
     boolean due =
         scope.overdueMs > 0
             || scope.dirtyRatio > settings.dirtyRatioMin()
-            || known.tombstonesGoMs() <= environment.trustedWallMs()
-                && scope.to >= Math.max(scope.from, known.compactedTo());
-    return due ? scope : null;
+            || tombstonesMayGo(known) && scope.to >= Math.max(scope.from, known.compactedTo());
+    if (!due || !log.isReplicated()) {
+      remembered = null;
+      return due ? scope : null;
+    }
+    if (remembered == null) {
+      remembered = RememberedBatches.of(log);
+    }
+    return remembered.areCommitted(log) ? scope : null;
+  }
+
+  private boolean tombstonesMayGo(CompactedFile.Content known) {
+    return known.tombstonesGoMs() <= environment.trustedWallMs()
+        || heldOffset < log.everywhereOffset();
   }
 
   /// How far records were compacted, -1 while that is not known.
@@ -136,6 +155,7 @@ public final class LogCompaction {
   private boolean isSettled(Segment segment) {
     return segment != segments.active()
         && segment.nextOffset() <= log.sweptStableOffset()
+        && (remembered == null || segment.nextOffset() <= remembered.logEnd())
         && segment.baseOffset() < log.captures().checkpointed().point().segmentBase();
   }
 
@@ -206,6 +226,8 @@ public final class LogCompaction {
     int generation = log.facts().generation();
     long compactedTo = Math.min(compactedTo(), scope.from());
     log.captures().forgetAbortedBefore(compactedTo);
+    RememberedBatches kept = remembered != null ? remembered : RememberedBatches.of(log);
+    remembered = null;
     underWay =
         new CompactionPass(
             log,
@@ -213,9 +235,12 @@ public final class LogCompaction {
             segments,
             scope,
             settings,
-            remembered(),
+            kept.toArray(),
             compactedTo,
             end -> {
+              if (end.kind() == CompactionPass.End.Kind.DONE) {
+                heldOffset = requireNonNull(underWay).heldOffset();
+              }
               underWay = null;
               note(end, generation);
               ended.accept(end);
@@ -239,20 +264,8 @@ public final class LogCompaction {
         }
       }
       case NO_ROOM -> pausedToNanos = environment.loop().nanos() + NO_ROOM_PAUSE_NANOS;
-      case DAMAGED -> damagedGeneration = log.facts().generation();
+      case DAMAGED -> damagedGeneration = generation;
       case GIVEN_UP -> {}
     }
-  }
-
-  /// The base offsets of the batches that the log remembers of its producers, ascending.
-  private long[] remembered() {
-    List<Long> offsets = new ArrayList<>();
-    for (ProducerEntry entry : log.producers().entries()) {
-      entry.forEach((_, _, first, _, _) -> offsets.add(first));
-      if (entry.markerOffset() >= 0) {
-        offsets.add(entry.markerOffset());
-      }
-    }
-    return offsets.stream().mapToLong(Long::longValue).sorted().toArray();
   }
 }

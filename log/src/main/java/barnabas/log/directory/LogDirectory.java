@@ -54,6 +54,7 @@ public final class LogDirectory {
   private final Meter.Timing checkpointTimes;
   private final Map<LogId, RecoveredLog> recovered;
   private final List<LogId> found;
+  private final List<LogId> shortened = new ArrayList<>();
   private final TreeMap<LogId, Checkpoint.Entry> checkpoint = new TreeMap<>();
   private final List<LogShelf> shelves = new ArrayList<>();
   private final List<Consumer<IOException>> listeners = new ArrayList<>();
@@ -83,7 +84,12 @@ public final class LogDirectory {
     this.clean = from.clean();
     this.recovered = new TreeMap<>(from.logs());
     this.found = List.copyOf(from.logs().keySet());
-    from.logs().forEach((log, each) -> checkpoint.put(log, each.checkpoint()));
+    for (RecoveredLog each : from.logs().values()) {
+      checkpoint.put(each.log(), each.checkpoint());
+      if (each.isShortened()) {
+        shortened.add(each.log());
+      }
+    }
     this.journal = new Journal(from.journal(), disk, loop, settings.journal(), meter);
     this.compactor =
         new Compactor(loop, settings.compactor(), () -> List.copyOf(shelves), meter, disk.path());
@@ -131,6 +137,11 @@ public final class LogDirectory {
   /// The logs that were found when the directory was opened. Callable on any loop.
   public List<LogId> logs() {
     return found;
+  }
+
+  /// Those of them that lack synced records at their end. Callable on any loop.
+  public List<LogId> shortened() {
+    return List.copyOf(shortened);
   }
 
   /// Whether the last life ended with [#stop]. If not, leader epochs are to be raised. Callable on

@@ -414,6 +414,11 @@ public final class LogShelf {
       advancing = false;
       if (underWay == 0 && left.isEmpty()) {
         ended = true;
+        for (PartitionLog log : logs.values()) {
+          if (log.isReplicated()) {
+            entries.put(log.id(), log.captures().withCommitted());
+          }
+        }
         captured.accept(entries);
       }
     }

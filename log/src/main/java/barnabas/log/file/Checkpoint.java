@@ -21,6 +21,7 @@ public final class Checkpoint {
   private static final int MAGIC = 0x42434b32;
   private static final int CLEAN_MAGIC = 0x42434c4e;
 
+  private static final int COMMITTED_SINCE = 4;
   private static final byte NOT_CLEAN = 0;
   static final byte CLEAN = 1;
 
@@ -34,6 +35,7 @@ public final class Checkpoint {
   ///   found out how far the log goes and stored no more than that
   /// @param hasProducers whether there is a producer snapshot at the point's offset; if not, no
   ///   producer was known there
+  /// @param committedOffset an earlier high watermark; 0 for a log without other replicas
   /// @param tags what a later release says besides
   public record Entry(
       int generation,
@@ -41,31 +43,39 @@ public final class Checkpoint {
       RecoveryPoint point,
       long durableEnd,
       boolean hasProducers,
+      long committedOffset,
       List<UnknownTag> tags) {
 
     public Entry(int generation, long startOffset, RecoveryPoint point, boolean hasProducers) {
-      this(generation, startOffset, point, point.offset(), hasProducers, List.of());
+      this(generation, startOffset, point, point.offset(), hasProducers, 0, List.of());
     }
 
     public Entry at(RecoveryPoint other, boolean producersThere) {
-      return new Entry(generation, startOffset, other, other.offset(), producersThere, tags);
+      return new Entry(
+          generation, startOffset, other, other.offset(), producersThere, committedOffset, tags);
     }
 
     public Entry withDurableEnd(long offset) {
-      return new Entry(generation, startOffset, point, offset, hasProducers, tags);
+      return new Entry(generation, startOffset, point, offset, hasProducers, committedOffset, tags);
     }
 
     public Entry withStartOffset(long offset) {
-      return new Entry(generation, offset, point, durableEnd, hasProducers, tags);
+      return new Entry(generation, offset, point, durableEnd, hasProducers, committedOffset, tags);
+    }
+
+    public Entry withCommittedOffset(long offset) {
+      return new Entry(generation, startOffset, point, durableEnd, hasProducers, offset, tags);
     }
 
     public Entry withTags(List<UnknownTag> others) {
-      return new Entry(generation, startOffset, point, durableEnd, hasProducers, others);
+      return new Entry(
+          generation, startOffset, point, durableEnd, hasProducers, committedOffset, others);
     }
 
     /// The same for no start to believe: of a generation that is over.
     public Entry voided() {
-      return new Entry(generation - 1, startOffset, point, durableEnd, hasProducers, tags);
+      return new Entry(
+          generation - 1, startOffset, point, durableEnd, hasProducers, committedOffset, tags);
     }
 
     /// Whether the log's facts were durable as they are when this entry was made.
@@ -80,6 +90,7 @@ public final class Checkpoint {
           && startOffset == entry.startOffset
           && durableEnd == entry.durableEnd
           && hasProducers == entry.hasProducers
+          && committedOffset == entry.committedOffset
           && point.equals(entry.point)
           && tags.equals(entry.tags);
     }
@@ -96,6 +107,7 @@ public final class Checkpoint {
           RecoveryPoint.read(in),
           in.int64(),
           in.bool(),
+          version >= COMMITTED_SINCE ? in.int64() : 0,
           WholeFile.tail(version, in));
     }
 
@@ -105,6 +117,9 @@ public final class Checkpoint {
       point.write(out);
       out.int64(durableEnd);
       out.bool(hasProducers);
+      if (version >= COMMITTED_SINCE) {
+        out.int64(committedOffset);
+      }
       WholeFile.tail(version, out, tags);
     }
   }

@@ -52,6 +52,11 @@ public record LogFacts(
     return new LogFacts(generation + 1, Math.min(startOffset, point.offset()), floor, point, tags);
   }
 
+  /// Whether the log starts where a cut made a new segment begin.
+  public boolean wasEmptied() {
+    return generation > 0 && cut.equals(RecoveryPoint.start(startOffset));
+  }
+
   /// The facts of a log whose segments may be written anew where they begin before an offset.
   public LogFacts freedBefore(long offset) {
     return new LogFacts(generation, startOffset, journalFloor, RecoveryPoint.start(offset), tags);

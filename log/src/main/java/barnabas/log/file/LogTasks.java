@@ -34,6 +34,24 @@ public final class LogTasks {
     return reached;
   }
 
+  /// Carries over a cut how far the log is compacted, if all of that has stayed.
+  ///
+  /// @param facts those after the cut
+  public static void keepCompacted(Folder folder, LogId log, LogFacts facts) throws IOException {
+    try {
+      CompactedFile.Content before = CompactedFile.read(folder, log, facts.generation() - 1);
+      if (before.compactedTo() > 0 && before.compactedTo() <= facts.cut().offset()) {
+        CompactedFile.store(
+            folder,
+            log,
+            new CompactedFile.Content(
+                facts.generation(), before.compactedTo(), before.tombstonesGoMs()));
+      }
+    } catch (IOException cause) {
+      full(cause);
+    }
+  }
+
   /// Appends block entries to a segment's block file.
   ///
   /// @return false if there was no space
@@ -114,14 +132,22 @@ public final class LogTasks {
   /// Deletes producer snapshots of offsets before `offset`, and files of aborted transactions that
   /// are not needed; those that it can't find now, another time.
   ///
+  /// @param committedOffset the newest snapshot up to it stays: a truncation goes on from there
   /// @param aborted the offsets in the names of those that are needed
-  public static void deleteOldState(Folder folder, LogId log, long offset, Set<Long> aborted)
+  public static void deleteOldState(
+      Folder folder, LogId log, long offset, long committedOffset, Set<Long> aborted)
       throws IOException {
     try {
-      for (String name : folder.list(log.folderName())) {
+      List<String> names = folder.list(log.folderName());
+      long kept = -1;
+      for (String name : names) {
+        long at = LogFiles.producersOffset(name);
+        kept = at <= committedOffset ? Math.max(kept, at) : kept;
+      }
+      for (String name : names) {
         long at = LogFiles.producersOffset(name);
         long last = LogFiles.abortedOffset(name);
-        if ((at >= 0 && at < offset) || (last >= 0 && !aborted.contains(last))) {
+        if ((at >= 0 && at < offset && at != kept) || (last >= 0 && !aborted.contains(last))) {
           folder.delete(log.folderName() + "/" + name);
         }
       }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// 0  magic    int32   what kind of file
-/// 4  version  int32   of its content, 1 to 3
+/// 4  version  int32   of its content, 1 to 4
 /// 8  length   int32   bytes of content
 /// 12 content
 ///    crc      int32   CRC-32C of all before it
@@ -30,8 +30,9 @@ public final class WholeFile {
   /// The version that f18e3c6 wrote.
   static final int FIRST_VERSION = 1;
 
-  /// The version that is written. Since 2 contents have tags; since 3 producers have transactions.
-  public static final int VERSION = 3;
+  /// The version that is written. Since 2 contents have tags; since 3 producers have transactions;
+  /// since 4 checkpoints have high watermarks.
+  public static final int VERSION = 4;
 
   /// What a file is called until it is whole.
   public static final String UNFINISHED = ".unfinished";

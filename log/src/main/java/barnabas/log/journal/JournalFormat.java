@@ -33,7 +33,7 @@ public final class JournalFormat {
 
   /// The version of heads that is written. Since 2 they name the version of their groups and have
   /// tags; since 3 the directory may hold transactions.
-  static final int VERSION = 3;
+  static final int VERSION = 4;
 
   /// The only version of groups and their frames so far.
   static final int GROUP_VERSION = 1;

@@ -33,18 +33,22 @@ public record LogCut(
 
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
-    List<Long> later = new ArrayList<>();
+    LogFacts after = facts.truncated(journalFloor, point);
+    List<Long> gone = new ArrayList<>();
     for (String name : folder.list(log.folderName())) {
       long base = LogFiles.segmentBase(name);
-      if (base > point.segmentBase()) {
-        later.add(base);
+      if (base > point.segmentBase()
+          || (base >= 0 && base < point.segmentBase() && after.wasEmptied())) {
+        gone.add(base);
       } else if (base >= 0 && base >= syncedBefore) {
         sync(folder, base);
       }
     }
-    LogFacts after = facts.truncated(journalFloor, point);
     after.store(folder, log);
-    LogTasks.deleteSegments(folder, log, later);
+    LogTasks.deleteSegments(folder, log, gone);
+    if (!gone.isEmpty()) {
+      folder.sync(log.folderName());
+    }
     BlockFile.cutAt(folder, log, point.segmentBase(), point.position());
     DiskFile file = folder.open(LogFiles.segment(log, point.segmentBase()));
     try {
@@ -57,6 +61,11 @@ public record LogCut(
     }
     folder.sync(log.folderName());
     return LogRecovery.of(folder, log, after, epochs);
+  }
+
+  /// The same cut at another place.
+  LogCut at(RecoveryPoint other) {
+    return new LogCut(log, facts, other, syncedBefore, journalFloor, epochs);
   }
 
   private void sync(Folder folder, long base) throws IOException {

@@ -13,6 +13,7 @@ import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
+import barnabas.log.file.PurgedFile;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentFacts;
@@ -58,6 +59,9 @@ public final class LogRecovery {
   /// Whether a name was deleted that must not come back.
   private boolean deleted;
 
+  /// Whether there is a [PurgedFile].
+  private boolean purged;
+
   /// @param syncs takes the segments: what was recovered is durable once these are
   LogRecovery(Folder folder, LogId log, SyncBatch syncs) {
     this.folder = folder;
@@ -100,6 +104,9 @@ public final class LogRecovery {
       syncCut(facts.cut());
     }
     dropBefore(facts.startOffset());
+    if (current == null && facts.wasEmptied()) {
+      finishEmptying(facts.startOffset(), evidence);
+    }
     takeSealed(point);
     EpochHistory epochs =
         epochFile.at(point.offset(), found == null ? null : facts, current != null, before(point));
@@ -125,7 +132,8 @@ public final class LogRecovery {
         checkpoint(current, facts, end, epochs, producers).withStartOffset(facts.startOffset()),
         epochs,
         producers,
-        damages);
+        damages,
+        purged ? PurgedFile.read(folder, log, end.offset()) : 0);
   }
 
   /// The offset below which everything is known to have been acknowledged.
@@ -199,6 +207,8 @@ public final class LogRecovery {
         blockFiles.add(LogFiles.blocksBase(name));
       } else if (name.equals(CompactedFile.NAME)) {
         CompactedFile.checkVersion(folder, log);
+      } else if (name.equals(PurgedFile.NAME)) {
+        purged = true;
       } else if (name.endsWith(WholeFile.UNFINISHED)) {
         folder.delete(log.folderName() + "/" + name);
       }
@@ -225,6 +235,16 @@ public final class LogRecovery {
   private void dropBefore(long startOffset) throws IOException {
     while (bases.size() > 1 && bases.higher(bases.first()) <= startOffset) {
       long base = bases.pollFirst();
+      deleteSegment(base);
+    }
+  }
+
+  /// Deletes what an interrupted cut has left of a log that begins anew. Its first segment is made
+  /// last.
+  private void finishEmptying(long startOffset, Evidence evidence) throws IOException {
+    boolean begun =
+        bases.contains(startOffset) || evidence.pointsLost() || evidence.durableEnd() > startOffset;
+    for (long base : List.copyOf(begun ? bases.headSet(startOffset) : bases)) {
       deleteSegment(base);
     }
   }
@@ -283,7 +303,7 @@ public final class LogRecovery {
     if (deleted || bases.higher(point.segmentBase()) != null) {
       folder.sync(log.folderName());
     }
-    return finish();
+    return finish(point);
   }
 
   /// The last segment that is known to belong to the log, whatever is damaged before it: all before
@@ -348,11 +368,13 @@ public final class LogRecovery {
   }
 
   /// Makes sure that there is a segment to append to, and that no offset is given a second time.
-  private RecoveryPoint finish() throws IOException {
+  private RecoveryPoint finish(RecoveryPoint point) throws IOException {
     if (!segments.isEmpty() && segments.getLast().nextOffset() < committed) {
       damages.add(new Damage(segments.getLast().nextOffset(), committed, "the bytes are missing"));
     }
-    if (segments.isEmpty() || segments.getLast().nextOffset() < committed) {
+    if (segments.isEmpty()
+        || segments.getLast().nextOffset() < committed
+        || segments.getLast().baseOffset() < point.segmentBase()) {
       folder.open(LogFiles.segment(log, committed)).close();
       folder.sync(log.folderName());
       segments.add(new SegmentFacts(committed, 0, committed));

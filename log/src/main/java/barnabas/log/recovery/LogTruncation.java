@@ -2,45 +2,73 @@ package barnabas.log.recovery;
 
 import barnabas.log.file.BlockFile;
 import barnabas.log.file.BlockTable;
-import barnabas.log.file.EpochHistory;
+import barnabas.log.file.EpochFile;
 import barnabas.log.file.FileWindow;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentFacts;
+import barnabas.log.file.WholeFile;
+import barnabas.log.producer.ProducerSnapshot;
+import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchHeader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Cuts a log at an offset, as a follower does whose leader has another history.
-///
-/// @param syncedBefore segments with smaller base offsets are synced
-/// @param offset the new end, or the middle of the first batch to go
-/// @param journalFloor the first journal group that counts for the log afterwards
-/// @param epochs those that wrote the log
-public record LogTruncation(
-    LogId log,
-    LogFacts facts,
-    List<SegmentFacts> segments,
-    long syncedBefore,
-    long offset,
-    long journalFloor,
-    List<EpochHistory.Entry> epochs)
-    implements LogRebuild {
+/// Cuts a log at an offset, as a follower does whose leader has another history. Where it finds no
+/// room, the same object is run again.
+public final class LogTruncation implements LogRebuild {
+  private final LogCut whole;
+  private final List<SegmentFacts> segments;
+  private final long blankOffset;
+  private final LogId log;
+  private final long offset;
+
+  /// Kept from the first run, which may have changed the files.
+  private @Nullable RecoveryPoint place;
+
+  /// @param whole the cut as it would be if a segment began at its offset, which is not before the
+  ///   log's start
+  /// @param blankOffset one at which no producer was known
+  public LogTruncation(LogCut whole, List<SegmentFacts> segments, long blankOffset) {
+    this.whole = whole;
+    this.segments = segments;
+    this.blankOffset = blankOffset;
+    this.log = whole.log();
+    this.offset = whole.point().offset();
+  }
 
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
-    RecoveryPoint place = place(folder);
-    boolean startsThere = place.offset() < facts.startOffset() && facts.startOffset() <= offset;
-    RecoveryPoint cut = startsThere ? RecoveryPoint.start(facts.startOffset()) : place;
-    return new LogCut(log, facts, cut, syncedBefore, journalFloor, epochs).run(folder);
+    if (place == null) {
+      place = place(folder);
+    }
+    long start = whole.facts().startOffset();
+    RecoveryPoint cut = place.offset() < start ? RecoveryPoint.start(start) : place;
+    if (blankOffset > 0 && blankOffset <= cut.offset()) {
+      noteBlank(folder);
+    }
+    RecoveredLog recovered = whole.at(cut).run(folder);
+    LogTasks.keepCompacted(folder, log, recovered.facts());
+    return recovered;
   }
 
-  /// Where the first batch that goes begins. Damage before it stays where it is: what lies behind
-  /// it was not asked to go.
+  /// Without a snapshot, the whole log would be read to find its producers.
+  private void noteBlank(Folder folder) throws IOException {
+    if (!folder.exists(LogFiles.producers(log, blankOffset))) {
+      LogTasks.storeState(
+          folder,
+          log,
+          new EpochFile.Content(whole.facts().generation(), blankOffset, List.of()),
+          ProducerSnapshot.encode(WholeFile.VERSION, blankOffset, new ProducerStates()));
+    }
+  }
+
+  /// Where the first batch that goes begins.
   private RecoveryPoint place(Folder folder) throws IOException {
     SegmentFacts holding = segments.getFirst();
     for (SegmentFacts segment : segments) {
@@ -48,37 +76,50 @@ public record LogTruncation(
         holding = segment;
       }
     }
-    if (offset < holding.baseOffset()) {
+    long base = holding.baseOffset();
+    if (offset <= base) {
       return RecoveryPoint.start(offset);
     }
-    long base = holding.baseOffset();
-    BlockTable known = BlockFile.read(folder, log, base, holding.size());
-    BlockTable before =
-        known.first(known.holding((int) Math.min(offset - base, Integer.MAX_VALUE)));
     DiskFile file = folder.open(LogFiles.segment(log, base));
     try {
-      FileWindow window = new FileWindow(file, holding.size());
-      int position = before.endPosition();
-      long end = base + before.endDelta();
-      while (true) {
-        BatchHeader batch = window.batchAt(position);
-        if (batch == null || batch.baseOffset() != end) {
-          int next = window.next(position, end + 1, offset - 1);
-          batch = next < 0 ? null : window.batchAt(next);
-          if (batch == null) {
-            return new RecoveryPoint(base, position, end);
-          }
-          position = next;
-          end = batch.baseOffset();
-        }
-        if (batch.nextOffset() > offset) {
-          return new RecoveryPoint(base, position, end);
-        }
-        position += batch.sizeInBytes();
-        end = batch.nextOffset();
-      }
+      // Appends that found no space have their place in the segment, but not in its file.
+      int size = (int) Math.min(holding.size(), file.size());
+      BlockTable known = BlockFile.read(folder, log, base, size);
+      int block = known.holding((int) Math.min(offset - base, Integer.MAX_VALUE));
+      return walk(
+          new FileWindow(file, size),
+          size,
+          new RecoveryPoint(base, known.position(block), base + known.offsetDelta(block)));
     } finally {
       file.close();
     }
+  }
+
+  /// Damaged offsets before the cut stay: they may be committed, and must not be given again.
+  private RecoveryPoint walk(FileWindow window, int size, RecoveryPoint from) throws IOException {
+    long base = from.segmentBase();
+    int position = from.position();
+    long end = from.offset();
+    while (end < offset) {
+      BatchHeader batch = window.batchAt(position);
+      if (batch != null && batch.baseOffset() == end) {
+        if (batch.nextOffset() > offset) {
+          break;
+        }
+        position += batch.sizeInBytes();
+        end = batch.nextOffset();
+      } else {
+        int next = window.next(position, end + 1, base + Integer.MAX_VALUE);
+        BatchHeader behind = next < 0 ? null : window.batchAt(next);
+        if (behind == null) {
+          return position == size
+              ? RecoveryPoint.start(offset)
+              : new RecoveryPoint(base, size, offset);
+        }
+        position = next;
+        end = Math.min(offset, behind.baseOffset());
+      }
+    }
+    return new RecoveryPoint(base, position, end);
   }
 }

@@ -1,6 +1,7 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.BlockBuilder;
+import barnabas.log.file.BlockFile;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
@@ -88,7 +89,8 @@ final class ProducerRecovery {
       throws IOException {
     DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
     try {
-      BlockBuilder blocks = new BlockBuilder(log, segment.baseOffset(), new BlockTable());
+      BlockBuilder blocks =
+          new BlockBuilder(log, segment.baseOffset(), blocksBefore(from, segment));
       SegmentScan scan =
           new SegmentScan(
               file,
@@ -106,5 +108,14 @@ final class ProducerRecovery {
     } finally {
       file.close();
     }
+  }
+
+  /// The blocks of a segment that need not be read.
+  private BlockTable blocksBefore(long offset, SegmentFacts segment) throws IOException {
+    if (offset <= segment.baseOffset()) {
+      return new BlockTable();
+    }
+    BlockTable known = BlockFile.read(folder, log, segment.baseOffset(), segment.size());
+    return known.first(known.holding((int) (offset - segment.baseOffset())));
   }
 }

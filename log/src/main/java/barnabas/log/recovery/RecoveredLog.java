@@ -16,6 +16,7 @@ import java.util.List;
 /// @param endOffset the offset that the next record gets
 /// @param checkpoint what a checkpoint may say of it
 /// @param damages committed records that are not readable
+/// @param purgedOffset tombstones and markers before it may have been removed
 public record RecoveredLog(
     LogId log,
     LogFacts facts,
@@ -24,4 +25,11 @@ public record RecoveredLog(
     Checkpoint.Entry checkpoint,
     EpochHistory epochs,
     ProducerStates producers,
-    List<Damage> damages) {}
+    List<Damage> damages,
+    long purgedOffset) {
+
+  /// Whether records that were synced are missing at its end.
+  public boolean isShortened() {
+    return !damages.isEmpty() && damages.getLast().toOffset() == endOffset;
+  }
+}

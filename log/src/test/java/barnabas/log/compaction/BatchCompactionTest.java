@@ -108,7 +108,9 @@ final class BatchCompactionTest {
     RecordBatch latest = batch(1, "a=2");
 
     RecordBatch left =
-        thinned(new BatchCompaction(scan(old, latest), NOW_MS, 0, new long[] {0}, 0), old);
+        thinned(
+            new BatchCompaction(scan(old, latest), NOW_MS, 0, new long[] {0}, 0, Long.MAX_VALUE),
+            old);
 
     assertThat(left).isNotNull();
     assertThat(left.recordCount()).isZero();
@@ -118,7 +120,7 @@ final class BatchCompactionTest {
   }
 
   private static BatchCompaction thinning(long nowMs, RecordBatch... scanned) {
-    return new BatchCompaction(scan(scanned), nowMs, RETENTION_MS, NONE, 0);
+    return new BatchCompaction(scan(scanned), nowMs, RETENTION_MS, NONE, 0, Long.MAX_VALUE);
   }
 
   private static KeyScan scan(RecordBatch... batches) {

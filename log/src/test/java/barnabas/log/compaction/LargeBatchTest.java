@@ -146,7 +146,7 @@ final class LargeBatchTest {
             keys.scan(
                 folder, new BatchCursor(file, facts, epochs), noneAborted(), Integer.MAX_VALUE))
         .isTrue();
-    BatchCompaction thinning = new BatchCompaction(keys, 0, 1_000, new long[0], 0);
+    BatchCompaction thinning = new BatchCompaction(keys, 0, 1_000, new long[0], 0, Long.MAX_VALUE);
     List<SegmentCopy.Source> sources = List.of(new SegmentCopy.Source(file, facts, epochs));
     SegmentCopy copy = new SegmentCopy(LogWorld.LOG, sources, thinning, noneAborted());
     assertThat(copy.run(folder, Integer.MAX_VALUE)).isTrue();

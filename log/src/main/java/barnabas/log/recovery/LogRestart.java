@@ -1,0 +1,33 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.LogFacts;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.log.file.LogTasks;
+import barnabas.log.file.RecoveryPoint;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.util.List;
+
+/// Empties a log, which then begins at an offset: what a follower does that has nothing in common
+/// with its leader.
+///
+/// @param journalFloor the first journal group that counts for the log afterwards
+public record LogRestart(LogId log, LogFacts facts, long offset, long journalFloor)
+    implements LogRebuild {
+  @Override
+  public RecoveredLog run(Folder folder) throws IOException {
+    // First, since they would be believed of the empty log. The old one can do without them.
+    LogTasks.deleteIfThere(folder, log.folderName() + "/" + LogFiles.EPOCHS);
+    LogTasks.deleteIfThere(folder, LogFiles.producers(log, offset));
+    folder.sync(log.folderName());
+    return new LogCut(
+            log,
+            facts.withStartOffset(offset),
+            RecoveryPoint.start(offset),
+            Long.MAX_VALUE,
+            journalFloor,
+            List.of())
+        .run(folder);
+  }
+}
