@@ -13,15 +13,22 @@
   <description>Consensus on the cluster's metadata</description>
   <properties>
     <forkCount>2</forkCount>
+    <schema.phase>generate-sources</schema.phase>
+    <schema.package>barnabas.quorum.raft</schema.package>
   </properties>
 
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId></dependency>
-    <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sim-ports</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

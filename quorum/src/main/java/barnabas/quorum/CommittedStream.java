@@ -1,124 +1,63 @@
 package barnabas.quorum;
 
-import barnabas.quorum.Consensus.Entry;
-import barnabas.quorum.Consensus.Listener;
-import barnabas.quorum.Operation.NewTerm;
-import barnabas.quorum.Operation.Proposed;
-import barnabas.wire.Reader;
-import barnabas.wire.Writer;
-import io.microraft.statemachine.StateMachine;
+import barnabas.quorum.raft.LogEntry;
+import barnabas.quorum.raft.LogSnapshot;
+import barnabas.quorum.raft.Operation;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/// The library's state machine: what is committed, on its way to the listener. Owned by the
-/// quorum's loop.
-///
-/// The library calls it in the midst of its work, and the listener may well propose when it hears
-/// something. So what is heard waits here until the library's task is over. Nothing is told once
-/// the store has failed: what the library counts as committed may not be stored.
-///
-/// The first piece of a snapshot is the term of its last entry, int32; the listener's own follow.
-final class CommittedStream implements StateMachine {
-  private final Supplier<NewTerm> newTerm;
-  private final Listener listener;
-  private final BooleanSupplier stored;
-  private final Queue<Runnable> heard = new ArrayDeque<>();
-  private boolean delivering;
-  private long lastIndex;
-  private int term;
-  private int readyTerm;
+/// Tells the listener what is committed, and takes its snapshots. Owned by a [Driver].
+final class CommittedStream {
+  private final QuorumSettings settings;
+  private final Consensus.Listener listener;
+  private long heardIndex;
+  private long snapshotIndex;
+  private long grownBytes;
 
-  /// @param newTerm what the leader of a term says first
-  /// @param stored whether all that the store was given until now is stored
-  CommittedStream(Supplier<NewTerm> newTerm, Listener listener, BooleanSupplier stored) {
-    this.newTerm = newTerm;
+  CommittedStream(QuorumSettings settings, Consensus.Listener listener) {
+    this.settings = settings;
     this.listener = listener;
-    this.stored = stored;
   }
 
-  /// Queues something behind what was heard before.
-  void then(Runnable message) {
-    heard.add(message);
+  /// The last entry or snapshot that the listener has heard.
+  long heardIndex() {
+    return heardIndex;
   }
 
-  /// The last term of which the first entry was heard: its leader knows all that was committed
-  /// before.
-  int readyTerm() {
-    return readyTerm;
+  void restore(LogSnapshot snapshot) {
+    heardIndex = snapshot.index();
+    beginBehindSnapshot();
+    listener.restored(
+        heardIndex, snapshot.pieces().stream().map(ByteBuffer::asReadOnlyBuffer).toList());
   }
 
-  /// The last entry that is in the state, or is on its way there.
-  long lastIndex() {
-    return lastIndex;
-  }
-
-  /// Tells what was heard. Does nothing when called from inside of that.
-  void deliver() {
-    if (delivering) {
-      return;
+  void apply(LogEntry entry) {
+    grownBytes += entry.sizeBytes();
+    if (entry.operation() instanceof Operation.Proposed proposed) {
+      heardIndex = entry.index();
+      listener.committed(
+          new Consensus.Entry(heardIndex, entry.term(), proposed.bytes().duplicate()));
     }
-    delivering = true;
-    while (stored.getAsBoolean() && !heard.isEmpty()) {
-      heard.remove().run();
-    }
-    delivering = false;
   }
 
-  /// Forgets what was not told yet.
-  void drop() {
-    heard.clear();
+  boolean isSnapshotDue() {
+    long count = heardIndex - snapshotIndex;
+    return count >= settings.snapshotAfterEntries()
+        || (count > 0 && grownBytes > settings.snapshotAfterBytes());
   }
 
-  @Override
-  public @Nullable Object runOperation(long index, Object operation) {
-    lastIndex = index;
-    if (operation instanceof NewTerm begun) {
-      term = begun.term();
-      heard.add(() -> readyTerm = begun.term());
-    } else if (operation instanceof Proposed proposed) {
-      Entry entry = new Entry(index, term, proposed.bytes().duplicate());
-      heard.add(() -> listener.committed(entry));
-    } else {
-      throw new IllegalStateException("an entry of " + operation.getClass());
-    }
-    return null;
+  /// The state at [#heardIndex]. A snapshot never ends at one of Raft's own entries, so each index
+  /// that one node's listener has heard is reached by all others.
+  List<ByteBuffer> takeSnapshot() {
+    beginBehindSnapshot();
+    List<ByteBuffer> pieces = new ArrayList<>();
+    listener.snapshot().pieces().forEach(pieces::add);
+    return List.copyOf(pieces);
   }
 
-  @Override
-  public void takeSnapshot(long index, Consumer<Object> pieces) {
-    if (delivering) {
-      throw new IllegalStateException("a snapshot in the midst of entry " + index);
-    }
-    deliver();
-    Writer head = new Writer();
-    head.int32(term);
-    pieces.accept(head.toBuffer());
-    listener.snapshot().pieces().forEach(pieces);
-  }
-
-  @Override
-  public void installSnapshot(long index, List<Object> chunks) {
-    List<ByteBuffer> pieces = new ArrayList<>(chunks.size());
-    chunks.forEach(chunk -> pieces.add(((ByteBuffer) chunk).asReadOnlyBuffer()));
-    term = new Reader(pieces.removeFirst().duplicate()).int32();
-    lastIndex = index;
-    int restoredTerm = term;
-    heard.add(
-        () -> {
-          readyTerm = restoredTerm;
-          listener.restored(index, List.copyOf(pieces));
-        });
-  }
-
-  @Override
-  public Object getNewTermOperation() {
-    return newTerm.get();
+  private void beginBehindSnapshot() {
+    snapshotIndex = heardIndex;
+    grownBytes = 0;
   }
 }

@@ -1,15 +1,22 @@
 package barnabas.quorum;
 
+import barnabas.link.Peer;
+import barnabas.wire.Refusal;
+import barnabas.wire.Uuid;
+import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Agreement on one sequence of entries. Owned by the quorum's loop: every method is called there,
 /// and every call back happens there.
 ///
 /// Once [#start] was called, the listener hears in this order: the snapshot if there is one, the
 /// entries behind it that are known to be committed, then who leads, then whatever gets committed.
-/// A node that is told that it leads has heard every entry committed under earlier leaders, so what
-/// it decides from then on is decided on the newest state.
+/// A follower may hear who leads while it is still far behind. A node that is told that it leads
+/// has heard every entry committed under earlier leaders, so what it decides from then on is
+/// decided on the newest state.
 public interface Consensus {
 
   /// Recovers what is stored and begins to take part. Called once, first.
@@ -21,8 +28,49 @@ public interface Consensus {
   /// @param proposal hears the outcome exactly once, possibly before this call returns
   void propose(ByteBuffer entry, Proposal proposal);
 
+  /// The same for an entry without which nodes could not start or fail over: on a full disk it may
+  /// use the log's reserved room.
+  void proposeUrgent(ByteBuffer entry, Proposal proposal);
+
   /// Who leads, as far as this node knows.
   Leadership leadership();
+
+  /// Where the leader listens, if that is another node.
+  @Nullable Peer leader();
+
+  /// Asks how far the log is committed, for a linearizable read. On the leader only.
+  ///
+  /// @param proposal hears `committed` once a majority has confirmed that this node still leads,
+  ///   with the index of the last entry or snapshot that its listener has heard; else `NOT_LEADER`
+  ///   or `BUSY`. Possibly before this call returns
+  void read(Proposal proposal);
+
+  /// Makes an observer a voter (KIP-853). On the leader only; one change at a time.
+  ///
+  /// @param done hears null once the change is committed
+  void addVoter(
+      int nodeId,
+      Uuid directoryId,
+      String listener,
+      Network.Address address,
+      Consumer<@Nullable Refusal> done);
+
+  /// Makes a voter an observer (KIP-853). On the leader only; one change at a time.
+  ///
+  /// @param done hears null once the change is committed
+  void removeVoter(int nodeId, Uuid directoryId, Consumer<@Nullable Refusal> done);
+
+  /// Hands the lead over if this node has it and another voter can take it, and stands for election
+  /// no more. It goes on voting and following.
+  ///
+  /// @param done runs within a second, possibly before this call returns
+  void resign(Runnable done);
+
+  /// Whether this start's disk turned out to be an older copy.
+  boolean wasOutdated();
+
+  /// The quorum as this node sees it.
+  QuorumStatus status();
 
   /// Who takes part.
   Membership membership();
@@ -71,7 +119,7 @@ public interface Consensus {
   /// Why an entry was not committed. All but [#UNCERTAIN] come before the call that proposed it
   /// returns, and of all but that nothing happened.
   enum Rejection {
-    /// This node does not lead.
+    /// This node does not lead, or is handing the lead over.
     NOT_LEADER,
     /// Too many bytes wait already; trying again later helps.
     BUSY,

@@ -1,8 +1,11 @@
 package barnabas.quorum;
 
 import barnabas.link.Peer;
+import barnabas.quorum.raft.Voter;
 import barnabas.world.Network;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// How a node finds the quorum, and whether it may vote.
 ///
@@ -16,5 +19,22 @@ public record Discovery(List<Peer> voters, List<Network.Address> bootstrap, bool
   public Discovery {
     voters = List.copyOf(voters);
     bootstrap = List.copyOf(bootstrap);
+  }
+
+  /// The ids of the configured voters, ascending.
+  List<Integer> voterIds() {
+    SortedSet<Integer> ids = new TreeSet<>();
+    voters.forEach(voter -> ids.add(voter.nodeId()));
+    return List.copyOf(ids);
+  }
+
+  /// Whether it names no node but that one, which then forms a cluster without asking anybody.
+  boolean isAlone(Voter self) {
+    if (!voters.isEmpty()) {
+      return mayVote && voterIds().equals(List.of(self.nodeId()));
+    }
+    return mayVote
+        && (bootstrap.isEmpty()
+            || bootstrap.stream().allMatch(each -> each.equals(self.address())));
   }
 }

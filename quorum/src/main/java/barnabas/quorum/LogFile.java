@@ -1,5 +1,6 @@
 package barnabas.quorum;
 
+import barnabas.quorum.raft.EntryCodec;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.OutOfRoom;
@@ -89,6 +90,11 @@ record LogFile(
   /// Bytes that can be written on a full disk.
   long room() {
     return capacity - size;
+  }
+
+  /// Whether the disk has refused the room that a file should have.
+  boolean isCramped() {
+    return room() < ROOM_BYTES;
   }
 
   /// Grows the file to have so much room, with zeros that are written: a hole would be no room. On

@@ -2,87 +2,101 @@ package barnabas.quorum;
 
 import barnabas.quorum.Consensus.Proposal;
 import barnabas.quorum.Consensus.Rejection;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import barnabas.quorum.raft.LogEntry;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// What was proposed and has no outcome yet. Owned by a [RaftVoter].
+/// The entries and reads that a leader has begun and that have no outcome yet, in their order.
+/// Owned by a [Driver].
 final class Proposals {
-  /// More than what an entry, and a group, take besides its own bytes.
-  private static final int ENTRY_BYTES = 64;
+  /// Entries that may wait, and reads.
+  private static final int PENDING_MAX = 10_000;
 
   private final QuorumSettings settings;
-  private final Set<Pending> pending = new LinkedHashSet<>();
+  private final Queue<Pending> entries = new ArrayDeque<>();
+  private final Queue<Read> reads = new ArrayDeque<>();
   private long pendingBytes;
 
   Proposals(QuorumSettings settings) {
     this.settings = settings;
   }
 
-  /// Whether an entry of so many bytes may be proposed now; if not, the proposal is refused.
-  boolean admits(int sizeBytes, Proposal proposal) {
+  /// Why an entry of so many bytes may not be proposed now; null if it may.
+  @Nullable Rejection rejection(int sizeBytes) {
     if (sizeBytes > settings.entryBytesMax()) {
-      proposal.refused(Rejection.TOO_LARGE);
-      return false;
+      return Rejection.TOO_LARGE;
     }
-    if (pendingBytes + sizeBytes > settings.pendingBytesMax()
-        || pending.size() >= RaftPace.PENDING_MAX) {
-      proposal.refused(Rejection.BUSY);
-      return false;
-    }
-    return true;
+    boolean busy =
+        pendingBytes + sizeBytes > settings.pendingBytesMax() || entries.size() >= PENDING_MAX;
+    return busy ? Rejection.BUSY : null;
   }
 
   /// What the log needs for all that is under way and an entry of so many bytes.
   long loggedBytes(int sizeBytes) {
-    return pendingBytes + sizeBytes + (pending.size() + 1L) * ENTRY_BYTES;
+    return pendingBytes + sizeBytes + (entries.size() + 1L) * LogEntry.OVERHEAD_BYTES;
   }
 
-  /// Adds one that is under way.
-  ///
-  /// @param stream what carries its outcome, behind the entry itself
-  Pending add(int sizeBytes, Proposal proposal, CommittedStream stream) {
-    Pending added = new Pending(sizeBytes, proposal, stream);
-    pending.add(added);
+  void add(long index, int sizeBytes, Proposal proposal) {
+    entries.add(new Pending(index, sizeBytes, proposal));
     pendingBytes += sizeBytes;
-    return added;
   }
 
-  /// Ends all of them: nobody will learn any more what becomes of them.
-  void lose() {
-    List<Pending> lost = List.copyOf(pending);
-    pending.clear();
-    pendingBytes = 0;
-    lost.forEach(each -> each.proposal.refused(Rejection.UNCERTAIN));
+  void addChangeOfVoters(long index, Consumer<@Nullable Refusal> done) {
+    add(index, 0, new ChangeOfVoters(done));
   }
 
-  /// One that is under way.
-  final class Pending implements RaftCalls.Answer {
-    private final int sizeBytes;
-    private final Proposal proposal;
-    private final CommittedStream stream;
-
-    private Pending(int sizeBytes, Proposal proposal, CommittedStream stream) {
-      this.sizeBytes = sizeBytes;
-      this.proposal = proposal;
-      this.stream = stream;
+  void addRead(long round, Proposal proposal) {
+    if (reads.size() >= PENDING_MAX) {
+      proposal.refused(Rejection.BUSY);
+    } else {
+      reads.add(new Read(round, proposal));
     }
+  }
 
+  void committed(long index) {
+    if (!entries.isEmpty() && entries.element().index() == index) {
+      Pending done = entries.remove();
+      pendingBytes -= done.sizeBytes();
+      done.proposal().committed(index);
+    }
+  }
+
+  void confirmed(long round, long index) {
+    while (!reads.isEmpty() && reads.element().round() <= round) {
+      reads.remove().proposal().committed(index);
+    }
+  }
+
+  /// Ends all of them, since the node leads no more.
+  void lose() {
+    pendingBytes = 0;
+    while (!entries.isEmpty()) {
+      entries.remove().proposal().refused(Rejection.UNCERTAIN);
+    }
+    while (!reads.isEmpty()) {
+      reads.remove().proposal().refused(Rejection.NOT_LEADER);
+    }
+  }
+
+  private record Pending(long index, int sizeBytes, Proposal proposal) {}
+
+  private record Read(long round, Proposal proposal) {}
+
+  private record ChangeOfVoters(Consumer<@Nullable Refusal> done) implements Proposal {
     @Override
     public void committed(long index) {
-      stream.then(() -> end(() -> proposal.committed(index)));
+      done.accept(null);
     }
 
     @Override
-    public void failed(Throwable cause) {
-      stream.then(() -> end(() -> proposal.refused(Rejection.UNCERTAIN)));
-    }
-
-    private void end(Runnable answer) {
-      if (pending.remove(this)) {
-        pendingBytes -= sizeBytes;
-        answer.run();
-      }
+    public void refused(Rejection refusal) {
+      done.accept(
+          new Refusal(
+              ErrorCode.REQUEST_TIMED_OUT, "The leader has changed; the change may still happen."));
     }
   }
 }

@@ -1,9 +1,11 @@
 package barnabas.quorum;
 
-import barnabas.wire.MalformedMessageException;
+import barnabas.quorum.raft.LogSnapshot;
+import barnabas.quorum.raft.Recovered;
 import barnabas.world.Folder;
 import barnabas.world.OutOfRoom;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,26 +17,27 @@ import org.jspecify.annotations.Nullable;
 /// @param log open, its torn tail cleared, synced, and begun with a group of this start
 /// @param cutBytes bytes of a torn, never acknowledged group that were cleared
 record RaftLogRecovery(
-    @Nullable SnapshotFile snapshot, VoterState state, LogFile log, long cutBytes) {
+    @Nullable LogSnapshot snapshot, VoterState state, LogFile log, long cutBytes) {
   /// Room without which no start is tried: a term and its first entry take a few hundred bytes.
   private static final int START_BYTES = 4 << 10;
 
   /// Reads the folder and makes all of it durable that is kept.
   ///
   /// @param salt for a new log file, should one be needed
-  /// @param expected whether this directory is known to have held a metadata log
+  /// @param first the records with which a log begins if there is none; null if there must be one
   /// @throws DamagedException when what is there can't be trusted
-  static RaftLogRecovery recover(Folder folder, long salt, boolean expected) throws IOException {
+  static RaftLogRecovery recover(Folder folder, long salt, @Nullable List<ByteBuffer> first)
+      throws IOException {
     folder.makeFolders(StoredFiles.FOLDER);
     folder.sync("");
     removeTemporary(folder);
     long snapshotIndex = newest(folder, StoredFiles.SNAPSHOT);
     long baseIndex = newest(folder, StoredFiles.LOG);
-    SnapshotFile snapshot =
+    LogSnapshot snapshot =
         snapshotIndex < 0 ? null : SnapshotFile.read(folder, StoredFiles.snapshot(snapshotIndex));
     long covered = snapshot == null ? 0 : snapshot.index();
     if (baseIndex < 0) {
-      return fresh(folder, salt, expected || snapshot != null);
+      return fresh(folder, salt, snapshot == null ? first : null);
     }
     if (baseIndex > covered + 1) {
       throw new DamagedException(
@@ -44,34 +47,59 @@ record RaftLogRecovery(
     return begin(folder, snapshot, LogFile.scan(folder, StoredFiles.log(baseIndex)), salt);
   }
 
-  private static RaftLogRecovery fresh(Folder folder, long salt, boolean expected)
+  /// The same with more records, synced.
+  RaftLogRecovery append(List<ByteBuffer> records) throws IOException {
+    state.replay(log.codec(), records);
+    return records.isEmpty()
+        ? this
+        : new RaftLogRecovery(snapshot, state, log.append(records), cutBytes);
+  }
+
+  /// What Raft goes on with.
+  Recovered recovered() {
+    return new Recovered(
+        state.ballot(),
+        snapshot == null ? LogSnapshot.first(state.founders()) : snapshot,
+        state.entries());
+  }
+
+  long lastIndex() {
+    return (snapshot == null ? 0 : snapshot.index()) + state.entries().size();
+  }
+
+  private static RaftLogRecovery fresh(Folder folder, long salt, @Nullable List<ByteBuffer> first)
       throws IOException {
-    if (expected) {
+    if (first == null) {
       throw new DamagedException(
           "the metadata log is missing from this log directory; was the order of log.dirs changed,"
               + " or the folder '%s' removed?".formatted(StoredFiles.FOLDER));
     }
-    LogFile log = LogFile.prepare(folder, StoredFiles.log(1), salt, 1, List.of()).commit(folder);
-    return new RaftLogRecovery(null, new VoterState(), log, 0);
+    LogFile log = LogFile.prepare(folder, StoredFiles.log(1), salt, 1, first).commit(folder);
+    VoterState state = new VoterState();
+    state.replay(log.codec(), first);
+    return new RaftLogRecovery(null, state, log, 0);
   }
 
   private static RaftLogRecovery begin(
-      Folder folder, @Nullable SnapshotFile snapshot, LogFile.Scan scan, long salt)
+      Folder folder, @Nullable LogSnapshot snapshot, LogFile.Scan scan, long salt)
       throws IOException {
-    VoterState state = replayed(scan);
+    VoterState state = VoterState.of(scan);
     long covered = snapshot == null ? 0 : snapshot.index();
-    boolean whole = snapshot == null || state.holds(covered, (int) snapshot.term());
-    state.coveredUntil(covered);
-    if (!state.entries().isEmpty() && state.entries().getFirst().getIndex() != covered + 1) {
+    boolean inPlace = scan.log().baseIndex() > covered;
+    boolean whole = inPlace || snapshot == null || state.holds(covered, snapshot.term());
+    // A log that lacks the last entry of a leader's snapshot has another leader's behind that
+    // place.
+    state.dropUpTo(whole ? covered : Long.MAX_VALUE);
+    if (!state.entries().isEmpty() && state.entries().getFirst().index() != covered + 1) {
       throw new DamagedException(
           "%s: it begins with entry %d, but the snapshot ends with entry %d"
-              .formatted(scan.log().file().path(), state.entries().getFirst().getIndex(), covered));
+              .formatted(scan.log().file().path(), state.entries().getFirst().index(), covered));
     }
     makeEndDurable(scan);
     LogFile log = scan.log();
-    boolean inPlace = log.baseIndex() > covered;
+
     LogFile.Prepared next =
-        inPlace && log.isNewest() ? null : next(folder, covered + 1, salt, state, whole || inPlace);
+        inPlace && log.isNewest() ? null : next(folder, covered + 1, salt, state, whole);
     if (next == null) {
       log = log.append(List.of()).withRoom(START_BYTES);
     } else {
@@ -100,20 +128,6 @@ record RaftLogRecovery(
       removeTemporary(folder);
       return null;
     }
-  }
-
-  private static VoterState replayed(LogFile.Scan scan) throws DamagedException {
-    VoterState state = new VoterState();
-    try {
-      scan.groups()
-          .forEach(
-              group -> group.records().forEach(record -> state.replay(scan.log().codec(), record)));
-    } catch (MalformedMessageException | IllegalStateException e) {
-      throw new DamagedException(
-          "%s: %s, which this release can't read"
-              .formatted(scan.log().file().path(), e.getMessage()));
-    }
-    return state;
   }
 
   /// Clears a torn tail, and writes the last group once more: if the last process ended because its

@@ -1,6 +1,9 @@
 package barnabas.quorum;
 
-import barnabas.quorum.Consensus.Snapshot;
+import barnabas.quorum.raft.EntryCodec;
+import barnabas.quorum.raft.LogSnapshot;
+import barnabas.quorum.raft.VoterSet;
+import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.UnknownFormatException;
@@ -22,8 +25,8 @@ import java.util.List;
 ///     checksum  int32   CRC-32C of index, position of the end, the header, and the count
 /// ```
 ///
-/// @param codec for the voters in its first piece
-record SnapshotFile(long index, long term, EntryCodec codec, List<ByteBuffer> pieces) {
+/// The first piece has the voters, the second the term again; the others are the state.
+final class SnapshotFile {
   private static final long MAGIC = 0x4241524E4D534E50L;
   private static final int FIRST_VERSION = 1;
   private static final int VERSION = 2;
@@ -32,21 +35,30 @@ record SnapshotFile(long index, long term, EntryCodec codec, List<ByteBuffer> pi
   private static final int END_BYTES = 12;
   private static final int END = -1;
 
-  /// Writes a snapshot whole, synced, under its name.
-  static void write(Folder folder, String path, long index, long term, Snapshot snapshot)
-      throws IOException {
-    String temporary = path + StoredFiles.TEMPORARY;
-    DiskFile file = folder.open(temporary);
+  private SnapshotFile() {}
+
+  /// Writes a snapshot whole and synced, for [#commit]. Until that, it counts for nothing.
+  static void prepare(Folder folder, LogSnapshot snapshot) throws IOException {
+    List<ByteBuffer> pieces = new ArrayList<>();
+    pieces.add(EntryCodec.encode(snapshot.voters()));
+    pieces.add(ByteBuffer.allocate(Integer.BYTES).putInt(0, snapshot.term()));
+    pieces.addAll(snapshot.pieces());
+    DiskFile file = folder.open(StoredFiles.snapshot(snapshot.index()) + StoredFiles.TEMPORARY);
     try {
-      write(file, index, term, snapshot);
+      write(file, snapshot.index(), snapshot.term(), pieces);
     } finally {
       file.close();
     }
-    folder.rename(temporary, path);
+  }
+
+  /// Gives a prepared snapshot its name.
+  static void commit(Folder folder, long index) throws IOException {
+    String path = StoredFiles.snapshot(index);
+    folder.rename(path + StoredFiles.TEMPORARY, path);
     folder.sync(StoredFiles.FOLDER);
   }
 
-  private static void write(DiskFile file, long index, long term, Snapshot snapshot)
+  private static void write(DiskFile file, long index, long term, List<ByteBuffer> pieces)
       throws IOException {
     file.resize(0);
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
@@ -54,7 +66,7 @@ record SnapshotFile(long index, long term, EntryCodec codec, List<ByteBuffer> pi
     file.write(0, header.duplicate());
     long position = HEADER_BYTES;
     int count = 0;
-    for (ByteBuffer piece : snapshot.pieces()) {
+    for (ByteBuffer piece : pieces) {
       int size = piece.remaining();
       ByteBuffer framed = ByteBuffer.allocate(PIECE_HEADER_BYTES + size);
       framed.putInt(size).putInt(0).put(piece.duplicate()).flip();
@@ -74,7 +86,7 @@ record SnapshotFile(long index, long term, EntryCodec codec, List<ByteBuffer> pi
   /// @throws DamagedException when any byte of it is not what was written
   /// @throws UnknownFormatException when it is whole, and of a version that this release doesn't
   ///   know
-  static SnapshotFile read(Folder folder, String path) throws IOException {
+  static LogSnapshot read(Folder folder, String path) throws IOException {
     DiskFile file = folder.open(path);
     ByteBuffer bytes = StoredFiles.readAll(file);
     file.close();
@@ -105,7 +117,9 @@ record SnapshotFile(long index, long term, EntryCodec codec, List<ByteBuffer> pi
       throw damaged(path, position);
     }
     EntryCodec codec = version == FIRST_VERSION ? EntryCodec.FIRST : EntryCodec.NEWEST;
-    return new SnapshotFile(index, bytes.getLong(20), codec, List.copyOf(pieces));
+    VoterSet voters = codec.readVoterSet(new Reader(pieces.getFirst()));
+    return new LogSnapshot(
+        index, (int) bytes.getLong(20), voters, List.copyOf(pieces.subList(2, pieces.size())));
   }
 
   /// Refuses a snapshot of a version that this release doesn't know.

@@ -1,8 +1,8 @@
 package barnabas.quorum;
 
-import barnabas.wire.MalformedMessageException;
+import barnabas.quorum.raft.LogEntry;
+import barnabas.quorum.raft.Operation;
 import barnabas.world.Folder;
-import io.microraft.model.log.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,8 +26,7 @@ public final class StoredEntries {
     }
     long covered = RaftLogRecovery.newest(folder, StoredFiles.SNAPSHOT);
     if (covered >= 0) {
-      List<ByteBuffer> pieces = SnapshotFile.read(folder, StoredFiles.snapshot(covered)).pieces();
-      found.addAll(pieces.subList(1, pieces.size()));
+      found.addAll(SnapshotFile.read(folder, StoredFiles.snapshot(covered)).pieces());
     }
     long base = RaftLogRecovery.newest(folder, StoredFiles.LOG);
     if (base >= 0) {
@@ -40,16 +39,8 @@ public final class StoredEntries {
       throws IOException {
     LogFile.Scan scan = LogFile.scan(folder, StoredFiles.log(base));
     scan.log().file().close();
-    VoterState state = new VoterState();
-    try {
-      scan.groups()
-          .forEach(
-              group -> group.records().forEach(record -> state.replay(scan.log().codec(), record)));
-    } catch (MalformedMessageException | IllegalStateException e) {
-      throw new DamagedException(StoredFiles.log(base) + ": " + e.getMessage());
-    }
-    for (LogEntry entry : state.entries()) {
-      if (entry.getIndex() > covered && entry.getOperation() instanceof Operation.Proposed one) {
+    for (LogEntry entry : VoterState.of(scan).entries()) {
+      if (entry.index() > covered && entry.operation() instanceof Operation.Proposed one) {
         found.add(one.bytes().duplicate());
       }
     }

@@ -1,185 +1,157 @@
 package barnabas.quorum;
 
+import barnabas.quorum.raft.Ballot;
+import barnabas.quorum.raft.EntryCodec;
+import barnabas.quorum.raft.LogEntry;
+import barnabas.quorum.raft.Voter;
+import barnabas.quorum.raft.VoterSet;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
-import barnabas.wire.Writer;
-import io.microraft.RaftEndpoint;
-import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.RaftGroupMembersView;
-import io.microraft.model.persistence.RaftEndpointPersistentState;
-import io.microraft.model.persistence.RaftTermPersistentState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a voter must not forget, besides its snapshot: its term and vote, who it is, who began the
-/// cluster, and the entries behind the snapshot. It is what the records of its log make of nothing.
-/// Owned by its [WriteAheadLog].
-///
-/// ```
-/// record  kind int8, then
-///           1 entry      as in EntryCodec
-///           2 term       term int32, voted bool, voter if so
-///           3 self       voter, votes bool
-///           4 begun by   members
-///           5 cut        entries from index int64 on are void
-/// ```
+/// What the [Records] of a log file say. Owned by the disk task that reads the file, then by the
+/// [WriteAheadLog], which keeps all but the entries up to date.
 final class VoterState {
-  private static final byte ENTRY = 1;
-  private static final byte TERM = 2;
-  private static final byte SELF = 3;
-  private static final byte BEGUN_BY = 4;
-  private static final byte CUT = 5;
-
-  private int term;
-  private @Nullable RaftEndpoint vote;
-  private @Nullable RaftEndpointPersistentState self;
-  private @Nullable RaftGroupMembersView begunBy;
   private final List<LogEntry> entries = new ArrayList<>();
+  private final WriteCounts counts = new WriteCounts();
+  private Ballot ballot = Ballot.FIRST;
+  private @Nullable Voter self;
+  private VoterSet founders = VoterSet.NONE;
 
-  int term() {
-    return term;
+  /// Replays a file.
+  static VoterState of(LogFile.Scan scan) throws DamagedException {
+    VoterState state = new VoterState();
+    try {
+      for (Group group : scan.groups()) {
+        state.replay(scan.log().codec(), group.records());
+      }
+    } catch (MalformedMessageException e) {
+      throw new DamagedException(
+          "%s: %s, which this release can't read"
+              .formatted(scan.log().file().path(), e.getMessage()));
+    }
+    return state;
   }
 
-  @Nullable RaftEndpointPersistentState self() {
+  Ballot ballot() {
+    return ballot;
+  }
+
+  /// Who writes here. Earlier releases began a file without saying so.
+  @Nullable Voter self() {
     return self;
   }
 
-  @Nullable RaftGroupMembersView begunBy() {
-    return begunBy;
+  /// The cluster's first voters; empty until the node has joined one.
+  VoterSet founders() {
+    return founders;
   }
 
-  RaftTermPersistentState termAndVote() {
-    return EntryCodec.MODELS
-        .createRaftTermPersistentStateBuilder()
-        .setTerm(term)
-        .setVotedFor(vote)
-        .build();
+  WriteCounts counts() {
+    return counts;
   }
 
   List<LogEntry> entries() {
     return List.copyOf(entries);
   }
 
-  /// Takes an entry in and gives its record.
-  ///
-  /// @param codec that of the file that the record is going to be in, here and below
-  ByteBuffer add(EntryCodec codec, LogEntry entry) {
-    if (!entries.isEmpty() && entry.getIndex() != entries.getLast().getIndex() + 1) {
-      throw new IllegalStateException(
-          "entry %d follows entry %d".formatted(entry.getIndex(), entries.getLast().getIndex()));
-    }
-    entries.add(entry);
-    return record(codec, entry);
-  }
-
-  private static ByteBuffer record(EntryCodec codec, LogEntry entry) {
-    Writer out = new Writer();
-    out.int8(ENTRY);
-    codec.writeEntry(out, entry);
-    return out.toBuffer();
-  }
-
-  ByteBuffer become(EntryCodec codec, RaftTermPersistentState termAndVote) {
-    term = termAndVote.getTerm();
-    vote = termAndVote.getVotedFor();
-    Writer out = new Writer();
-    out.int8(TERM);
-    out.int32(term);
-    out.bool(vote != null);
-    if (vote != null) {
-      codec.writeVoter(out, vote);
-    }
-    return out.toBuffer();
-  }
-
-  ByteBuffer become(EntryCodec codec, RaftEndpointPersistentState newSelf) {
-    self = newSelf;
-    Writer out = new Writer();
-    out.int8(SELF);
-    codec.writeVoter(out, newSelf.getLocalEndpoint());
-    out.bool(newSelf.isVoting());
-    return out.toBuffer();
-  }
-
-  ByteBuffer beginBy(EntryCodec codec, RaftGroupMembersView members) {
-    begunBy = members;
-    Writer out = new Writer();
-    out.int8(BEGUN_BY);
-    codec.writeMembers(out, members);
-    return out.toBuffer();
-  }
-
-  /// Drops the entries from an index on.
-  ByteBuffer cutFrom(long index) {
-    entries.removeIf(entry -> entry.getIndex() >= index);
-    Writer out = new Writer();
-    out.int8(CUT);
-    out.int64(index);
-    return out.toBuffer();
-  }
-
-  /// Drops the entries that a snapshot covers.
-  void coveredUntil(long index) {
-    entries.removeIf(entry -> entry.getIndex() <= index);
+  /// Drops the entries up to an index.
+  void dropUpTo(long index) {
+    entries.removeIf(entry -> entry.index() <= index);
   }
 
   /// Whether it has this very entry, and so all of that leader's before it.
-  boolean holds(long index, int entryTerm) {
-    return entries.stream()
-        .anyMatch(entry -> entry.getIndex() == index && entry.getTerm() == entryTerm);
+  boolean holds(long index, long term) {
+    return entries.stream().anyMatch(entry -> entry.index() == index && entry.term() == term);
+  }
+
+  /// Takes the ballot of the next write, and gives the records for what has changed.
+  ///
+  /// @param withEntries whether that write is to change the log too
+  List<ByteBuffer> advance(Records form, Ballot next, boolean withEntries) {
+    List<ByteBuffer> records = new ArrayList<>();
+    boolean newBallot = !next.equals(ballot);
+    ballot = next;
+    if (newBallot) {
+      records.add(form.term(next));
+    }
+    if ((newBallot || withEntries) && counts.countWrite()) {
+      records.add(standing(form));
+    }
+    return records;
   }
 
   /// The records that make all of this of nothing, in the newest form.
   List<ByteBuffer> records() {
-    return recordsBehind(0);
-  }
-
-  /// The same without the entries up to an index.
-  List<ByteBuffer> recordsBehind(long index) {
-    EntryCodec codec = EntryCodec.NEWEST;
+    Records form = Records.NEWEST;
     List<ByteBuffer> records = new ArrayList<>();
-    records.add(become(codec, termAndVote()));
+    records.add(form.term(ballot));
     if (self != null) {
-      records.add(become(codec, self));
+      records.add(form.self(self));
     }
-    if (begunBy != null) {
-      records.add(beginBy(codec, begunBy));
+    if (!founders.isEmpty()) {
+      records.add(form.founders(founders));
     }
-    entries.stream()
-        .filter(entry -> entry.getIndex() > index)
-        .forEach(entry -> records.add(record(codec, entry)));
+    if (counts.own() > 0) {
+      records.add(standing(form));
+    }
+    counts.seen().forEach(seen -> records.add(form.seen(seen)));
+    records.addAll(form.entries(entries));
     return records;
   }
 
-  /// Applies what a record says.
+  /// Applies what records say.
   ///
-  /// @param codec that of the file that it is in
-  /// @throws MalformedMessageException if this release doesn't know it
-  void replay(EntryCodec codec, ByteBuffer record) {
-    Reader in = new Reader(record.duplicate());
-    byte kind = in.int8();
+  /// @param codec that of the file that they are in
+  /// @throws MalformedMessageException if this release doesn't know one
+  void replay(EntryCodec codec, List<ByteBuffer> records) {
+    for (ByteBuffer record : records) {
+      Reader in = new Reader(record.duplicate());
+      replay(codec, in.int8(), in);
+      in.end();
+    }
+  }
+
+  private void replay(EntryCodec codec, byte kind, Reader in) {
     switch (kind) {
-      case ENTRY -> add(codec, codec.readEntry(in));
-      case TERM -> {
-        term = in.int32();
-        vote = in.bool() ? codec.readVoter(in) : null;
+      case Records.ENTRY -> add(codec.readEntry(in));
+      case Records.TERM ->
+          ballot =
+              new Ballot(
+                  in.int32(), in.bool() ? codec.readVoter(in).key() : null, ballot.outdated());
+      case Records.SELF -> {
+        self = codec.readVoter(in);
+        in.bool();
       }
-      case SELF ->
-          self =
-              EntryCodec.MODELS
-                  .createRaftEndpointPersistentStateBuilder()
-                  .setLocalEndpoint(codec.readVoter(in))
-                  .setVoting(in.bool())
-                  .build();
-      case BEGUN_BY -> begunBy = codec.readMembers(in);
-      case CUT -> {
+      case Records.FOUNDERS -> founders = codec.readVoterSet(in);
+      case Records.CUT -> {
         long from = in.int64();
-        entries.removeIf(entry -> entry.getIndex() >= from);
+        entries.removeIf(entry -> entry.index() >= from);
       }
+      case Records.STANDING -> {
+        long writeCount = in.int64();
+        ballot = new Ballot(ballot.term(), ballot.vote(), in.bool());
+        counts.recover(writeCount, ballot.outdated(), in.bool());
+      }
+      case Records.SEEN ->
+          counts.recover(new WriteCounts.Seen(codec.readVoter(in).key(), in.int64(), in.int64()));
       default -> throw new MalformedMessageException("a record of kind " + kind);
     }
-    in.end();
+  }
+
+  private ByteBuffer standing(Records form) {
+    return form.standing(
+        counts.own(), ballot.outdated(), ballot.outdated() && counts.isOlderCopy());
+  }
+
+  private void add(LogEntry entry) {
+    if (!entries.isEmpty() && entry.index() != entries.getLast().index() + 1) {
+      throw new MalformedMessageException(
+          "entry %d follows entry %d".formatted(entry.index(), entries.getLast().index()));
+    }
+    entries.add(entry);
   }
 }

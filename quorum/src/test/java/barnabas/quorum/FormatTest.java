@@ -2,6 +2,8 @@ package barnabas.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.quorum.raft.EntryCodec;
+import barnabas.quorum.raft.Voter;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;

@@ -1,5 +1,6 @@
 package barnabas.quorum;
 
+import barnabas.quorum.raft.Voter;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;

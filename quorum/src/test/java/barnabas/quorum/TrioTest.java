@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.quorum.Consensus.Leadership;
 import barnabas.quorum.Consensus.Rejection;
+import barnabas.quorum.raft.Voter;
 import barnabas.wire.Uuid;
 import java.util.List;
 import org.junit.jupiter.api.Test;

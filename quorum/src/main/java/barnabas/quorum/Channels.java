@@ -1,0 +1,156 @@
+package barnabas.quorum;
+
+import barnabas.link.Dialer;
+import barnabas.link.Link;
+import barnabas.link.LinkHandler;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.world.Network;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// The quorum's links: those that others have dialled, and one to each address at which a voter may
+/// listen. Owned by the quorum's loop.
+///
+/// Every node keeps a link to every voter. So nobody has to dial during an election, and a new
+/// leader reaches at once even the observers, which have no listener.
+final class Channels implements LinkHandler {
+  private final Links links;
+  private final Channel.Listener listener;
+  private final Map<Link, Channel> open = new LinkedHashMap<>();
+  private final Map<Network.Address, Dial> dials = new LinkedHashMap<>();
+  private boolean closed;
+
+  Channels(Links links, Channel.Listener listener) {
+    this.links = links;
+    this.listener = listener;
+  }
+
+  List<Channel> all() {
+    return List.copyOf(open.values());
+  }
+
+  boolean isEmpty() {
+    return open.isEmpty() && dials.isEmpty();
+  }
+
+  /// Keeps dialling these and no others. Of two with one address, the first counts.
+  void dial(List<Peer> peers) {
+    Map<Network.Address, Peer> wanted = new LinkedHashMap<>();
+    peers.forEach(peer -> wanted.putIfAbsent(peer.address(), peer));
+    for (Dial dial : List.copyOf(dials.values())) {
+      Peer peer = dial.dialer.peer();
+      if (!peer.equals(wanted.get(peer.address()))) {
+        dials.remove(peer.address());
+        dial.dialer.close();
+        closed(dial.dialer.link(), "no longer needed");
+      }
+    }
+    for (Peer peer : wanted.values()) {
+      if (!closed && !dials.containsKey(peer.address())) {
+        dials.put(peer.address(), new Dial(peer));
+      }
+    }
+  }
+
+  /// What the nodes that were dialled have said, by their addresses.
+  Map<Network.Address, Introduction> answers() {
+    Map<Network.Address, Introduction> answers = new LinkedHashMap<>();
+    dials.forEach(
+        (address, dial) -> {
+          Channel channel = open.get(dial.dialer.link());
+          if (channel != null && channel.isGreeted()) {
+            answers.put(address, channel.peer());
+          }
+        });
+    return answers;
+  }
+
+  /// Whether each address has answered or has failed to.
+  boolean allWereTried() {
+    Set<Network.Address> answered = answers().keySet();
+    return dials.values().stream()
+        .allMatch(dial -> dial.failed || answered.contains(dial.dialer.peer().address()));
+  }
+
+  void close() {
+    closed = true;
+    dial(List.of());
+    all().forEach(channel -> channel.close("the quorum is closed"));
+  }
+
+  /// Another node has dialled, so it is back if it was away.
+  @Override
+  public void opened(Link link) {
+    for (Dial dial : List.copyOf(dials.values())) {
+      if (dial.nodeId == link.peerId()) {
+        dial.dialer.hurry();
+      }
+    }
+    add(link, false);
+  }
+
+  @Override
+  public void received(Link link, ByteBuffer message) {
+    Objects.requireNonNull(open.get(link)).received(message);
+  }
+
+  @Override
+  public void closed(Link link, String reason) {
+    Channel channel = open.remove(link);
+    if (channel != null) {
+      listener.closed(channel);
+    }
+  }
+
+  private void add(Link link, boolean dialled) {
+    if (closed) {
+      link.close("the quorum is closed");
+      return;
+    }
+    Channel channel = new Channel(link, dialled, listener);
+    open.put(link, channel);
+    listener.opened(channel);
+  }
+
+  /// The attempts to reach one address.
+  private final class Dial implements LinkHandler {
+    private final Dialer dialer;
+
+    /// Who is expected there, or has answered last.
+    private int nodeId;
+
+    private boolean failed;
+
+    Dial(Peer peer) {
+      nodeId = peer.nodeId();
+      dialer = new Dialer(links, peer, Service.QUORUM, this);
+    }
+
+    @Override
+    public void opened(Link link) {
+      nodeId = link.peerId();
+      add(link, true);
+    }
+
+    @Override
+    public void received(Link link, ByteBuffer message) {
+      Channels.this.received(link, message);
+    }
+
+    @Override
+    public void closed(Link link, String reason) {
+      failed = true;
+      if (open.containsKey(link)) {
+        Channels.this.closed(link, reason);
+      } else {
+        listener.unreached(link.wasRefused() ? nodeId : Peer.ANY);
+      }
+    }
+  }
+}

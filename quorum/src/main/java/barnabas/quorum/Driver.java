@@ -1,0 +1,224 @@
+package barnabas.quorum;
+
+import barnabas.quorum.Consensus.Leadership;
+import barnabas.quorum.Consensus.Proposal;
+import barnabas.quorum.Consensus.Rejection;
+import barnabas.quorum.raft.Effect;
+import barnabas.quorum.raft.LogEntry;
+import barnabas.quorum.raft.NodeKey;
+import barnabas.quorum.raft.Raft;
+import barnabas.quorum.raft.RaftMessage;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs [Raft] on the quorum's loop, which owns it: at the end of each turn that had inputs, it
+/// carries out the effects. So all entries of a turn share a write and a message, and the listener
+/// may propose while it is being told something.
+final class Driver {
+  private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
+
+  private final Loop loop;
+  private final NodeKey self;
+  private final Raft raft;
+  private final WriteAheadLog store;
+  private final Consensus.Listener listener;
+  private final Owner owner;
+  private final Proposals proposals;
+  private final CommittedStream stream;
+  private Leadership told = new Leadership(0, Leadership.NOBODY);
+  private boolean flushDue;
+  private boolean stopped;
+
+  /// What a driver needs besides disk and listener.
+  interface Owner {
+    void send(NodeKey to, RaftMessage message);
+
+    /// The effects of a turn are carried out.
+    void flushed();
+
+    void failed(IOException cause);
+  }
+
+  Driver(
+      Loop loop,
+      QuorumSettings settings,
+      Raft raft,
+      WriteAheadLog store,
+      Consensus.Listener listener,
+      Owner owner) {
+    this.loop = loop;
+    this.self = raft.self();
+    this.raft = raft;
+    this.store = store;
+    this.listener = listener;
+    this.owner = owner;
+    this.proposals = new Proposals(settings);
+    this.stream = new CommittedStream(settings, listener);
+    flushLater();
+  }
+
+  /// The core, for an input.
+  Raft input() {
+    flushLater();
+    return raft;
+  }
+
+  /// The core, for questions.
+  Raft raft() {
+    return raft;
+  }
+
+  Leadership leadership() {
+    return told;
+  }
+
+  boolean hasLeader() {
+    return told.leaderId() != Leadership.NOBODY;
+  }
+
+  boolean isIdle() {
+    return !flushDue;
+  }
+
+  /// Whether this is the only voter and has lost something, which nobody can give back.
+  boolean isBeyondRepair() {
+    return raft.ballot().outdated()
+        && store.state().counts().isOlderCopy()
+        && raft.voters().isOnly(self);
+  }
+
+  void propose(ByteBuffer entry, boolean urgent, Proposal proposal) {
+    int sizeBytes = entry.remaining();
+    Rejection rejection = takesProposals() ? proposals.rejection(sizeBytes) : Rejection.NOT_LEADER;
+    if (rejection != null) {
+      proposal.refused(rejection);
+    } else if (store.admits(proposals.loggedBytes(sizeBytes), urgent)) {
+      input().propose(entry);
+      proposals.add(raft.lastIndex(), sizeBytes, proposal);
+    } else {
+      input().storeAgain();
+      proposal.refused(Rejection.FULL);
+    }
+  }
+
+  void read(Proposal proposal) {
+    if (!leads()) {
+      proposal.refused(Rejection.NOT_LEADER);
+    } else if (raft.leadsAlone()) {
+      proposal.committed(stream.heardIndex());
+    } else {
+      proposals.addRead(input().read(), proposal);
+    }
+  }
+
+  /// Only while it [#takesProposals].
+  void changeVoters(Function<Raft, @Nullable Refusal> change, Consumer<@Nullable Refusal> done) {
+    Refusal refusal = change.apply(input());
+    if (refusal == null) {
+      proposals.addChangeOfVoters(raft.lastIndex(), done);
+    } else {
+      done.accept(refusal);
+    }
+  }
+
+  boolean takesProposals() {
+    return leads() && raft.takesProposals();
+  }
+
+  /// Carries out nothing more, and ends what is under way.
+  void stop() {
+    stopped = true;
+    told = new Leadership(told.term(), Leadership.NOBODY);
+    proposals.lose();
+  }
+
+  /// The core may be ahead of what the listener was told, and has decided upon.
+  private boolean leads() {
+    return told.leads(self.nodeId()) && raft.leads() && raft.ballot().term() == told.term();
+  }
+
+  private void flushLater() {
+    if (!flushDue) {
+      flushDue = true;
+      loop.atTurnEnd(this::flush);
+    }
+  }
+
+  private void flush() {
+    for (Effect effect : takeEffects()) {
+      if (!stopped) {
+        carryOut(effect);
+      }
+    }
+    if (stopped) {
+      return;
+    }
+    if (stream.isSnapshotDue()) {
+      input().compact(stream.heardIndex(), stream.takeSnapshot());
+    }
+    if (isBeyondRepair() && !store.isBusy()) {
+      owner.failed(olderCopyOfOnlyVoter());
+    } else {
+      owner.flushed();
+    }
+  }
+
+  private List<Effect> takeEffects() {
+    flushDue = false;
+    return stopped ? List.of() : raft.effects();
+  }
+
+  private void carryOut(Effect effect) {
+    switch (effect) {
+      case Effect.Store write -> store.store(write, stored -> input().stored(stored));
+      case Effect.Apply(LogEntry entry) -> {
+        stream.apply(entry);
+        proposals.committed(entry.index());
+      }
+      case Effect.Announce announce -> tell(announce);
+      case Effect.Restore restore -> stream.restore(restore.snapshot());
+      case Effect.Send send -> owner.send(send.to(), send.message());
+      case Effect.Confirm confirm -> proposals.confirmed(confirm.round(), stream.heardIndex());
+      case Effect.Halt halt -> owner.failed(contradicted(halt.index()));
+    }
+  }
+
+  private void tell(Effect.Announce announce) {
+    NodeKey leader = announce.leader();
+    if (leader == null) {
+      LOG.info(
+          "node {} no longer takes node {} for the leader of term {}: {}",
+          self.nodeId(),
+          told.leaderId(),
+          told.term(),
+          announce.reason());
+    }
+    told = new Leadership(announce.term(), leader == null ? Leadership.NOBODY : leader.nodeId());
+    proposals.lose();
+    listener.leadership(told);
+  }
+
+  private static DamagedException olderCopyOfOnlyVoter() {
+    return new DamagedException(
+        ("its metadata is an older copy, in which this node is the only voter, and other nodes have"
+                + " seen a newer one; put that one back. If there are other voters by now, remove the"
+                + " folder '%s' here. To go on without what is lost, remove that folder on all other"
+                + " nodes and restore the copy once more")
+            .formatted(StoredFiles.FOLDER));
+  }
+
+  private static DamagedException contradicted(long index) {
+    return new DamagedException(
+        ("the leader lacks entry %d of the metadata, which was committed: a majority of the voters"
+                + " has lost data. To follow it all the same, remove the folder '%s' and start again")
+            .formatted(index, StoredFiles.FOLDER));
+  }
+}

@@ -1,0 +1,128 @@
+package barnabas.quorum;
+
+import barnabas.link.Peer;
+import barnabas.quorum.raft.Voter;
+import barnabas.quorum.raft.VoterSet;
+import barnabas.world.Network;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Decides which cluster a node without metadata belongs to, by what the nodes that it has dialled
+/// say of themselves.
+///
+/// If any of them belongs to a cluster, the node joins that. A new cluster is formed only by the
+/// configured voter with the lowest id, and only while all others say that their disks are empty. A
+/// majority would not do: two of three that have lost their disks would begin anew.
+///
+/// @param clusterId the one that the node is configured for or has stored; else empty
+/// @param blank whether its own disk has never been part of a cluster
+record Formation(Discovery discovery, Voter self, String clusterId, boolean blank) {
+
+  /// What the node is to do.
+  sealed interface Step {}
+
+  /// @param clusterId empty if one is to be drawn
+  record Join(String clusterId, VoterSet founders, String reason) implements Step {}
+
+  /// @param what goes on from "waits for"
+  record Wait(String what) implements Step {}
+
+  record Refuse(String reason) implements Step {}
+
+  Step decide(Map<Network.Address, Introduction> answers) {
+    for (Introduction other : answers.values()) {
+      if (other.hasJoined()) {
+        return join(other);
+      }
+    }
+    if (!blank) {
+      return new Wait("a voter from which to fetch the metadata that its log directory has lost");
+    }
+    if (discovery.voters().isEmpty()) {
+      return new Wait("a cluster at " + discovery.bootstrap() + advice(answers));
+    }
+    if (!discovery.mayVote() || !discovery.voterIds().contains(self.nodeId())) {
+      return new Wait("the voters " + discovery.voters() + " to form a cluster");
+    }
+    return form(answers);
+  }
+
+  private Step join(Introduction member) {
+    String its = member.greeting().clusterId();
+    int id = member.key().nodeId();
+    if (id == self.nodeId()) {
+      return new Refuse(
+          "node.id %d is that of the controller at %s".formatted(id, member.sender().address()));
+    }
+    return clusterId.isEmpty() || clusterId.equals(its)
+        ? new Join(its, member.founders(), "node " + id + " belongs to it")
+        : new Refuse("node %d belongs to cluster %s, not to %s".formatted(id, its, clusterId));
+  }
+
+  private Step form(Map<Network.Address, Introduction> answers) {
+    SortedMap<Integer, Voter> founders = new TreeMap<>();
+    SortedSet<String> clusterIds = new TreeSet<>(List.of(clusterId));
+    List<String> awaited = new ArrayList<>();
+    for (Peer voter : discovery.voters()) {
+      Introduction its = answers.get(voter.address());
+      if (voter.nodeId() == self.nodeId()) {
+        founders.put(self.nodeId(), self);
+      } else if (its == null || its.key().nodeId() != voter.nodeId()) {
+        awaited.add(voter.toString());
+      } else if (!its.greeting().blank()) {
+        awaited.add(voter + ", whose disk was part of a cluster");
+      } else if (!its.greeting().configured().equals(discovery.voterIds())) {
+        awaited.add(
+            voter + ", whose controller.quorum.voters names " + its.greeting().configured());
+      } else {
+        founders.put(voter.nodeId(), its.sender());
+        clusterIds.add(its.greeting().clusterId());
+      }
+    }
+    clusterIds.remove("");
+    if (!allHaveAnswered(awaited)) {
+      return new Wait(
+          String.join(" and ", awaited)
+              + ": a new cluster forms once every voter has answered that its disk is empty");
+    }
+    if (clusterIds.size() > 1) {
+      return new Wait("the voters to be given the same cluster id; they have " + clusterIds);
+    }
+    if (founders.firstKey() != self.nodeId()) {
+      return new Wait("node " + founders.firstKey() + " to reach all voters and form the cluster");
+    }
+    return new Join(
+        clusterIds.isEmpty() ? "" : clusterIds.first(),
+        new VoterSet(0, List.copyOf(founders.values())),
+        "it is new, since all voters " + founders.keySet() + " have empty disks");
+  }
+
+  private static boolean allHaveAnswered(List<String> awaited) {
+    return awaited.isEmpty();
+  }
+
+  /// Kafka's controllers learn the first voters when their storage is formatted. Here they need a
+  /// setting, which is spelled out once all ids are known.
+  private String advice(Map<Network.Address, Introduction> answers) {
+    if (!discovery.mayVote()) {
+      return "";
+    }
+    List<String> voters = new ArrayList<>();
+    for (Network.Address address : discovery.bootstrap()) {
+      Introduction its = answers.get(address);
+      if (address.equals(self.address())) {
+        voters.add(self.nodeId() + "@" + address);
+      } else {
+        voters.add((its == null ? "ID" : String.valueOf(its.key().nodeId())) + "@" + address);
+      }
+    }
+    return ": controller.quorum.bootstrap.servers only finds one that exists. To form a new one,"
+        + " start its controllers with controller.quorum.voters="
+        + String.join(",", voters);
+  }
+}

@@ -1,0 +1,98 @@
+package barnabas.quorum;
+
+import barnabas.quorum.raft.LogEntry;
+import barnabas.quorum.raft.LogSnapshot;
+import barnabas.quorum.raft.Operation;
+import barnabas.quorum.raft.Stored;
+import barnabas.world.Disk;
+import barnabas.world.Folder;
+import barnabas.world.OutOfRoom;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The disk task for one [Effect.Store]: a group at the end of the log file, or a snapshot with a
+/// new file behind it.
+///
+/// @param changes records that are written in any case
+/// @param lastIndex the last entry that the file has
+/// @param keptBytes room that proposed entries must leave
+/// @param replacement tried first, if there is one
+record LogWrite(
+    LogFile log,
+    List<ByteBuffer> changes,
+    List<LogEntry> entries,
+    long lastIndex,
+    int keptBytes,
+    @Nullable Replacement replacement)
+    implements Disk.Task<LogWrite.Result> {
+
+  /// A snapshot, and what the file behind it begins with.
+  record Replacement(
+      LogSnapshot snapshot, List<ByteBuffer> head, List<LogEntry> entries, long salt) {}
+
+  /// @param lastIndex the last entry that the file has now
+  record Result(LogFile log, long lastIndex, Stored stored) {}
+
+  @Override
+  public Result run(Folder folder) throws IOException {
+    Result replaced = replacement == null ? null : replace(folder, replacement);
+    return replaced == null ? append() : replaced;
+  }
+
+  private Result append() throws IOException {
+    long neededBytes = neededBytes();
+    LogFile file = log.withRoom(neededBytes);
+    boolean fits = file.room() >= neededBytes;
+    List<ByteBuffer> group = new ArrayList<>(changes);
+    long newLastIndex = lastIndex;
+    if (fits && !entries.isEmpty()) {
+      Records form = new Records(log.codec());
+      if (entries.getFirst().index() <= lastIndex) {
+        group.add(form.cutFrom(entries.getFirst().index()));
+      }
+      group.addAll(form.entries(entries));
+      newLastIndex = entries.getLast().index();
+    }
+    file = group.isEmpty() ? file.withRoom(LogFile.ROOM_BYTES) : file.append(group);
+    return new Result(file, newLastIndex, new Stored(false, fits, file.isCramped()));
+  }
+
+  /// Raft's own entries are small, and may take the last of the room.
+  private long neededBytes() {
+    long bytes = keptBytes;
+    boolean proposed = false;
+    for (LogEntry entry : entries) {
+      bytes += entry.sizeBytes();
+      proposed |= entry.operation() instanceof Operation.Proposed;
+    }
+    return proposed ? bytes : 0;
+  }
+
+  /// A crash between any two steps leaves the old pair or the new one whole, or the new snapshot
+  /// with the old log, which a start completes. Both files are written before either gets its name,
+  /// so a full disk only means that the old pair goes on; then this gives null.
+  private @Nullable Result replace(Folder folder, Replacement by) throws IOException {
+    long index = by.snapshot().index();
+    List<ByteBuffer> records = new ArrayList<>(by.head());
+    records.addAll(Records.NEWEST.entries(by.entries()));
+    LogFile.Prepared prepared;
+    try {
+      prepared = LogFile.prepare(folder, StoredFiles.log(index + 1), by.salt(), index + 1, records);
+      SnapshotFile.prepare(folder, by.snapshot());
+    } catch (IOException cause) {
+      if (!OutOfRoom.causedBy(cause)) {
+        throw cause;
+      }
+      RaftLogRecovery.removeTemporary(folder);
+      return null;
+    }
+    SnapshotFile.commit(folder, index);
+    LogFile next = prepared.commit(folder);
+    log.file().close();
+    RaftLogRecovery.removeOlder(folder, index + 1);
+    return new Result(next, index + by.entries().size(), new Stored(true, true, false));
+  }
+}

@@ -1,0 +1,91 @@
+package barnabas.quorum;
+
+import barnabas.quorum.raft.NodeKey;
+import barnabas.quorum.raft.Voter;
+import barnabas.quorum.raft.VoterSet;
+import barnabas.world.Disk;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The disk task with which a start begins: reads the metadata, checks it and makes it whole.
+///
+/// An empty directory gets its id at once, in the log, so that it keeps it through any crash while
+/// a cluster forms. Its [Identity] follows when the cluster is known.
+///
+/// @param self this node with its listener, and with the directory id that an empty directory gets
+/// @param freshClusterId for a cluster that it forms alone, if none is wanted
+/// @param alone whether it knows of no other node
+/// @param salt for a new log file, should one be needed
+record Opening(Identity.Wanted wanted, Voter self, String freshClusterId, boolean alone, long salt)
+    implements Disk.Task<Opening.Opened> {
+
+  /// @param identity null until the node has joined a cluster
+  record Opened(@Nullable Identity identity, NodeKey self, RaftLogRecovery recovery) {}
+
+  @Override
+  public Opened run(Folder folder) throws IOException {
+    Identity identity = Identity.read(folder, wanted);
+    NodeKey key =
+        identity == null ? self.key() : new NodeKey(identity.nodeId(), identity.directoryId());
+    RaftLogRecovery recovery = recover(folder, key, identity != null);
+    VoterState state = recovery.state();
+    Voter writer = state.self();
+    if (writer != null) {
+      key = identity == null ? new NodeKey(key.nodeId(), writer.key().directoryId()) : key;
+      requireOwn(writer.key(), key);
+    }
+    if (identity == null && state.ballot().term() > 0) {
+      throw new DamagedException(Identity.FILE + " is missing; restore it from a backup");
+    }
+    recovery = recovery.append(missing(state, key, new Records(recovery.log().codec())));
+    if (identity == null && !state.founders().isEmpty()) {
+      identity =
+          Identity.claim(folder, wanted, new Identity.Fresh(freshClusterId, key.directoryId()));
+    }
+    return new Opened(identity, key, recovery);
+  }
+
+  /// A directory of a cluster that has lost only its metadata keeps its id, and so its partitions.
+  /// It fetches the metadata again, and is outdated until then.
+  private RaftLogRecovery recover(Folder folder, NodeKey key, boolean wasUsed) throws IOException {
+    List<ByteBuffer> first = missing(new VoterState(), key, Records.NEWEST);
+    if (wasUsed) {
+      first.add(Records.NEWEST.standing(1, true, false));
+    }
+    try {
+      return RaftLogRecovery.recover(folder, salt, wasUsed && alone ? null : first);
+    } catch (DamagedException damaged) {
+      if (alone) {
+        throw damaged;
+      }
+      throw new DamagedException(
+          "%s. If the other voters are intact, remove the folder '%s' instead, and nothing else: the next start fetches it from them"
+              .formatted(damaged.getMessage(), StoredFiles.FOLDER));
+    }
+  }
+
+  /// The first records that a log lacks: who writes it and, if that node is alone, its founder.
+  private List<ByteBuffer> missing(VoterState state, NodeKey key, Records form) {
+    List<ByteBuffer> records = new ArrayList<>();
+    if (state.self() == null) {
+      records.add(form.self(new Voter(key)));
+    }
+    if (alone && state.founders().isEmpty() && !state.ballot().outdated()) {
+      Voter founder = new Voter(key).at(self.listener(), self.address());
+      records.add(form.founders(new VoterSet(0, List.of(founder))));
+    }
+    return records;
+  }
+
+  private static void requireOwn(NodeKey writer, NodeKey self) throws DamagedException {
+    if (!writer.equals(self)) {
+      throw new DamagedException(
+          "the metadata in this log directory is that of voter %s, not of %s"
+              .formatted(writer, self));
+    }
+  }
+}

@@ -1,0 +1,412 @@
+package barnabas.quorum;
+
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.quorum.raft.LogSnapshot;
+import barnabas.quorum.raft.NodeKey;
+import barnabas.quorum.raft.Raft;
+import barnabas.quorum.raft.RaftMessage;
+import barnabas.quorum.raft.RaftSettings;
+import barnabas.quorum.raft.Recovered;
+import barnabas.quorum.raft.Voter;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.wire.Uuid;
+import barnabas.world.Disk;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import barnabas.world.OutOfRoom;
+import barnabas.world.Outcome;
+import barnabas.world.Randomness;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Consensus by Raft, from a node's start to its stop. Owned by the quorum's loop, which it never
+/// blocks.
+///
+/// A start reads the disk ([Opening]), finds or forms a cluster if the disk knows of none
+/// ([Formation]), and then runs Raft ([Driver]).
+public final class Quorum implements Consensus {
+  private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);
+  private static final int MESSAGE_BYTES = 1 << 20;
+  private static final long RESIGN_MS_MAX = 900;
+
+  private final Links links;
+  private final Loop loop;
+  private final Disk disk;
+  private final Randomness randomness;
+  private final QuorumSettings settings;
+  private final Identity.Wanted wanted;
+  private final Discovery discovery;
+  private final List<Runnable> afterHandover = new ArrayList<>();
+
+  /// Its directory id is known once the disk is read.
+  private Voter self;
+
+  private @Nullable Listener listener;
+  private @Nullable Transport transport;
+  private @Nullable WriteAheadLog store;
+  private @Nullable Identity identity;
+  private @Nullable Driver driver;
+  private @Nullable Runnable afterClose;
+  private Phase phase = Phase.NEW;
+  private boolean resigned;
+  private boolean ticking;
+
+  private enum Phase {
+    NEW,
+    RUNNING,
+    CLOSING,
+    ENDED
+  }
+
+  /// Begins nothing yet; [#start] does.
+  ///
+  /// @param links those of the quorum's loop
+  /// @param disk the first log directory
+  /// @param wanted whose data is expected there
+  public Quorum(
+      Links links,
+      Disk disk,
+      Randomness randomness,
+      QuorumSettings settings,
+      Identity.Wanted wanted,
+      Discovery discovery) {
+    this.links = links;
+    this.loop = links.loop();
+    this.disk = disk;
+    this.randomness = randomness;
+    this.settings = settings;
+    this.wanted = wanted;
+    this.discovery = discovery;
+    this.self = new Voter(new NodeKey(wanted.nodeId(), Uuid.ZERO));
+  }
+
+  /// Says where this node's controller listener is reached. Before [#start], if it has one.
+  public void advertise(String listenerName, Network.Address address) {
+    if (phase == Phase.NEW && discovery.mayVote()) {
+      self = self.at(listenerName, address);
+      transport();
+    }
+  }
+
+  @Override
+  public void start(Listener heard) {
+    if (phase != Phase.NEW) {
+      throw new IllegalStateException("started twice");
+    }
+    listener = heard;
+    phase = Phase.RUNNING;
+    long salt = randomness.nextLong();
+    Identity.Fresh fresh = Identity.Fresh.draw(randomness);
+    Voter ifEmpty = self.as(new NodeKey(wanted.nodeId(), fresh.directoryId()));
+    Opening opening =
+        new Opening(wanted, ifEmpty, fresh.clusterId(), discovery.isAlone(self), salt);
+    disk.run(loop, WriteAheadLog.LANE, opening, Outcome.of(this::opened, this::fail));
+  }
+
+  @Override
+  public void propose(ByteBuffer entry, Proposal proposal) {
+    ifRunning(proposal, running -> running.propose(entry, false, proposal));
+  }
+
+  @Override
+  public void proposeUrgent(ByteBuffer entry, Proposal proposal) {
+    ifRunning(proposal, running -> running.propose(entry, true, proposal));
+  }
+
+  @Override
+  public void read(Proposal proposal) {
+    ifRunning(proposal, running -> running.read(proposal));
+  }
+
+  @Override
+  public void addVoter(
+      int nodeId,
+      Uuid directoryId,
+      String listenerName,
+      Network.Address address,
+      Consumer<@Nullable Refusal> done) {
+    Voter voter = new Voter(new NodeKey(nodeId, directoryId)).at(listenerName, address);
+    changeVoters(raft -> raft.addVoter(voter), done);
+  }
+
+  @Override
+  public void removeVoter(int nodeId, Uuid directoryId, Consumer<@Nullable Refusal> done) {
+    changeVoters(raft -> raft.removeVoter(new NodeKey(nodeId, directoryId)), done);
+  }
+
+  @Override
+  public void resign(Runnable done) {
+    resigned = true;
+    if (driver != null) {
+      driver.input().resign();
+    }
+    if (driver != null && leadership().leads(self.nodeId()) && !driver.raft().leadsAlone()) {
+      afterHandover.add(done);
+      loop.after(RESIGN_MS_MAX, this::endHandover);
+    } else {
+      done.run();
+    }
+  }
+
+  @Override
+  public Leadership leadership() {
+    return driver == null ? new Leadership(0, Leadership.NOBODY) : driver.leadership();
+  }
+
+  @Override
+  public @Nullable Peer leader() {
+    int id = leadership().leaderId();
+    return transport == null || id == Leadership.NOBODY || id == self.nodeId()
+        ? null
+        : transport.peer(id);
+  }
+
+  @Override
+  public Membership membership() {
+    return new Membership(driver == null ? List.of() : driver.raft().voters().nodeIds());
+  }
+
+  @Override
+  public QuorumStatus status() {
+    return driver == null
+        ? new QuorumStatus(Leadership.NOBODY, 0, 0, List.of(), List.of())
+        : new StatusView(driver.raft(), loop.wallMs()).status(leadership());
+  }
+
+  @Override
+  public Identity identity() {
+    return Objects.requireNonNull(identity, "not part of a cluster yet");
+  }
+
+  @Override
+  public boolean wasOutdated() {
+    return store != null && store.state().counts().isOlderCopy();
+  }
+
+  @Override
+  public void close(Runnable closed) {
+    switch (phase) {
+      case NEW, ENDED -> {
+        end();
+        closed.run();
+      }
+      case RUNNING -> {
+        phase = Phase.CLOSING;
+        afterClose = closed;
+        loop.atTurnEnd(this::sealIfIdle);
+      }
+      case CLOSING -> throw new IllegalStateException("closed twice");
+    }
+  }
+
+  private void opened(Opening.Opened found) {
+    RaftLogRecovery recovery = found.recovery();
+    if (recovery.cutBytes() > 0) {
+      LOG.info(
+          "cut {} bytes of an unfinished write off the metadata log of {}",
+          recovery.cutBytes(),
+          disk.path());
+    }
+    Recovered recovered = recovery.recovered();
+    self = self.as(found.self());
+    identity = found.identity();
+    store = new WriteAheadLog(loop, disk, randomness, recovery, this::fail);
+    if (phase == Phase.RUNNING && store.state().founders().isEmpty()) {
+      String clusterId = identity == null ? wanted.clusterId() : identity.clusterId();
+      transport().seek(self, clusterId == null ? "" : clusterId, store);
+      tickLater();
+    } else {
+      run(store, recovered);
+    }
+  }
+
+  private void run(WriteAheadLog open, Recovered recovered) {
+    if (phase != Phase.RUNNING) {
+      sealIfIdle();
+      return;
+    }
+    links.join(identity().clusterId());
+    Raft raft =
+        new Raft(
+            new RaftSettings(self, discovery.voterIds(), MESSAGE_BYTES), recovered, randomness);
+    boolean onlyVoter = raft.voters().isOnly(self.key());
+    // Nobody could send commands to a leader without a listener.
+    if (resigned || !discovery.mayVote() || (self.address() == null && !onlyVoter)) {
+      raft.resign();
+    }
+    driver =
+        new Driver(loop, settings, raft, open, Objects.requireNonNull(listener), new DriverOwner());
+    if (transport != null || !onlyVoter || !discovery.isAlone(self)) {
+      transport().run(self, identity().clusterId(), open, driver);
+    }
+  }
+
+  private Transport transport() {
+    if (transport == null) {
+      transport = new Transport(links, discovery, randomness.nextLong(), new TransportOwner());
+    }
+    return transport;
+  }
+
+  private void ifRunning(Proposal proposal, Consumer<Driver> request) {
+    if (phase == Phase.RUNNING && driver != null) {
+      request.accept(driver);
+    } else {
+      proposal.refused(Rejection.NOT_LEADER);
+    }
+  }
+
+  private void changeVoters(
+      Function<Raft, @Nullable Refusal> change, Consumer<@Nullable Refusal> done) {
+    if (phase == Phase.RUNNING && driver != null && driver.takesProposals()) {
+      driver.changeVoters(change, done);
+    } else {
+      done.accept(
+          new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "This node does not lead the quorum."));
+    }
+  }
+
+  private void tickLater() {
+    if (!ticking
+        && ((driver != null && driver.raft().needsTicks())
+            || (transport != null && transport.needsTicks()))) {
+      ticking = true;
+      loop.after(Raft.TICK_MS, this::tick);
+    }
+  }
+
+  private void tick() {
+    ticking = false;
+    if (phase != Phase.RUNNING) {
+      return;
+    }
+    if (driver != null) {
+      driver.input().tick();
+    }
+    if (transport != null) {
+      transport.tick();
+    }
+    tickLater();
+  }
+
+  private void endHandover() {
+    while (!afterHandover.isEmpty()) {
+      afterHandover.removeFirst().run();
+    }
+  }
+
+  /// Takes nothing more from others, and waits until what it has is written.
+  private void sealIfIdle() {
+    if (phase != Phase.CLOSING) {
+      return;
+    }
+    if (transport != null) {
+      transport.close();
+    }
+    if (store != null && !store.isBusy() && (driver == null || driver.isIdle())) {
+      end();
+      store.seal(this::closed);
+    }
+  }
+
+  private void fail(IOException cause) {
+    if (cause instanceof DamagedException) {
+      fail("log directory %s: %s".formatted(disk.path(), cause.getMessage()));
+    } else {
+      String advice = OutOfRoom.causedBy(cause) ? "; make room there and start again" : "";
+      fail(
+          "the metadata log in %s failed: %s%s".formatted(disk.path(), cause.getMessage(), advice));
+    }
+  }
+
+  private void fail(String reason) {
+    boolean wasRunning = phase == Phase.RUNNING;
+    end();
+    if (wasRunning) {
+      Objects.requireNonNull(listener).failed(reason);
+    } else {
+      LOG.error("{}", reason);
+      closed();
+    }
+  }
+
+  private void end() {
+    phase = Phase.ENDED;
+    if (transport != null) {
+      transport.close();
+    }
+    if (driver != null) {
+      driver.stop();
+    }
+    endHandover();
+  }
+
+  private void closed() {
+    Runnable waiting = afterClose;
+    afterClose = null;
+    if (waiting != null) {
+      waiting.run();
+    }
+  }
+
+  private final class DriverOwner implements Driver.Owner {
+    @Override
+    public void send(NodeKey to, RaftMessage message) {
+      transport().send(to, message);
+    }
+
+    /// A hand-over has ended when another node leads, for that may have needed this one's vote, or
+    /// when this one goes on for lack of a successor.
+    @Override
+    public void flushed() {
+      Driver running = Objects.requireNonNull(driver);
+      boolean replaced = running.hasLeader() && !leadership().leads(self.nodeId());
+      if (running.isIdle() && (replaced || running.takesProposals())) {
+        endHandover();
+      }
+      tickLater();
+      sealIfIdle();
+    }
+
+    @Override
+    public void failed(IOException cause) {
+      fail(cause);
+    }
+  }
+
+  private final class TransportOwner implements Transport.Owner {
+    @Override
+    public void join(Formation.Join cluster) {
+      WriteAheadLog open = Objects.requireNonNull(store);
+      String id =
+          cluster.clusterId().isEmpty()
+              ? Identity.drawId(randomness).toString()
+              : cluster.clusterId();
+      LOG.info("node {} joins cluster {}: {}", self.nodeId(), id, cluster.reason());
+      identity = new Identity(id, self.nodeId(), self.key().directoryId());
+      Recovered empty =
+          new Recovered(open.state().ballot(), LogSnapshot.first(cluster.founders()), List.of());
+      open.join(identity, cluster.founders(), () -> run(open, empty));
+    }
+
+    @Override
+    public void refuse(String reason) {
+      fail(reason);
+    }
+
+    @Override
+    public void needsTicks() {
+      tickLater();
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package barnabas.quorum;
+
+import barnabas.quorum.raft.NodeKey;
+import barnabas.quorum.raft.RaftMessage;
+import barnabas.world.Network;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Over which channel each peer is reached, and the inputs for Raft that follow from that. Owned by
+/// the quorum's loop.
+///
+/// Two voters have two channels, since each dials the other. They use the one that was heard last.
+final class Routes {
+  private final Driver driver;
+  private final Channels channels;
+  private final WriteCounts counts;
+  private final Map<NodeKey, Channel> routes = new TreeMap<>();
+
+  Routes(Driver driver, Channels channels, WriteCounts counts) {
+    this.driver = driver;
+    this.channels = channels;
+    this.counts = counts;
+  }
+
+  void admit(Channel channel) {
+    Introduction peer = channel.peer();
+    closeOtherLives(peer);
+    if (routes.put(peer.key(), channel) == null) {
+      driver.input().connected(peer.sender());
+    }
+    channel.tell(counts.synced());
+    channel.admit();
+  }
+
+  void closed(Channel channel) {
+    if (!channel.isAdmitted() || !routes.remove(channel.peer().key(), channel)) {
+      return;
+    }
+    NodeKey key = channel.peer().key();
+    List<Channel> others = admitted(key);
+    if (others.isEmpty()) {
+      driver.input().disconnected(key);
+    } else {
+      routes.put(key, others.getLast());
+    }
+  }
+
+  /// A port that refuses means a dead process, unless the node has only moved away from there.
+  void refused(int nodeId) {
+    if (addressOf(nodeId) == null) {
+      driver.input().died(nodeId);
+    }
+  }
+
+  void received(Channel channel, RaftMessage message) {
+    routes.put(channel.peer().key(), channel);
+    driver.input().received(channel.peer().key(), message);
+  }
+
+  /// The write count goes first, so whoever relies on a vote or a sync can tell if it is forgotten.
+  void send(NodeKey to, RaftMessage message) {
+    Channel channel = routes.get(to);
+    if (channel != null) {
+      channel.tell(counts.synced());
+      channel.send(message);
+    }
+  }
+
+  /// Tells the write count also to the peers that get no messages.
+  void tellCount() {
+    for (Channel channel : List.copyOf(routes.values())) {
+      channel.tell(counts.synced());
+    }
+  }
+
+  /// Where a node says that it listens, if there is a channel to it.
+  Network.@Nullable Address addressOf(int nodeId) {
+    for (Channel channel : routes.values()) {
+      if (channel.peerId() == nodeId && channel.peer().sender().address() != null) {
+        return channel.peer().sender().address();
+      }
+    }
+    return null;
+  }
+
+  /// After a power cut, the links of the node's last process still look open.
+  private void closeOtherLives(Introduction peer) {
+    for (Channel other : admitted(peer.key())) {
+      if (other.peer().life() != peer.life()) {
+        other.close("the node has started again");
+        driver.input().died(other.peerId());
+      }
+    }
+  }
+
+  private List<Channel> admitted(NodeKey key) {
+    return channels.all().stream()
+        .filter(each -> each.isAdmitted() && each.peer().key().equals(key))
+        .toList();
+  }
+}

@@ -1,0 +1,336 @@
+package barnabas.quorum;
+
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.quorum.raft.EntryCodec;
+import barnabas.quorum.raft.Greeting;
+import barnabas.quorum.raft.NodeKey;
+import barnabas.quorum.raft.RaftMessage;
+import barnabas.quorum.raft.Voter;
+import barnabas.quorum.raft.VoterSet;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Writer;
+import barnabas.world.Network;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node among others: whom it dials, how it greets, and whom it lets talk to Raft. Owned by the
+/// quorum's loop. A node without a controller listener that knows of no other has none.
+///
+/// Links may open at any time. They are greeted once the disk is read, and admitted once both ends
+/// belong to the same cluster.
+final class Transport implements Channel.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
+
+  /// So long a start waits for silent voters, any of which may know that its disk is an older copy.
+  private static final int WITNESS_TICKS = 3;
+
+  /// Between two looks at the addresses, and two writes of nothing but peers' write counts.
+  private static final int CHORE_TICKS = 10;
+
+  private final Discovery discovery;
+  private final Owner owner;
+  private final Channels channels;
+  private final Waiting waiting;
+  private final long life;
+  private @Nullable Local local;
+  private @Nullable Running running;
+  private VoterSet voters = VoterSet.NONE;
+  private String awaited = "its disk";
+  private boolean joining;
+  private boolean admitting;
+  private long ticks;
+
+  /// What a transport needs from the node.
+  interface Owner {
+    /// Stores that the node belongs to a cluster, and then calls [Transport#run].
+    void join(Formation.Join cluster);
+
+    void refuse(String reason);
+
+    /// There is something to do at the next tick.
+    void needsTicks();
+  }
+
+  /// @param life differs at each start
+  Transport(Links links, Discovery discovery, long life, Owner owner) {
+    this.discovery = discovery;
+    this.owner = owner;
+    this.life = life;
+    this.channels = new Channels(links, this);
+    this.waiting = new Waiting(links.nodeId());
+    links.serve(Service.QUORUM, () -> channels);
+  }
+
+  /// The disk is read, and belongs to no cluster yet.
+  ///
+  /// @param clusterId the one that is wanted; empty if any will do
+  void seek(Voter self, String clusterId, WriteAheadLog store) {
+    local = new Local(self, clusterId, store);
+    changed();
+  }
+
+  /// The node belongs to a cluster.
+  void run(Voter self, String clusterId, WriteAheadLog store, Driver driver) {
+    local = new Local(self, clusterId, store);
+    running = new Running(driver, new Routes(driver, channels, store.state().counts()));
+    voters = driver.raft().voters();
+    waiting.end();
+    changed();
+  }
+
+  void send(NodeKey to, RaftMessage message) {
+    Objects.requireNonNull(running).routes.send(to, message);
+  }
+
+  /// Where a node is reached: at an address that is known to work, if there is one.
+  @Nullable Peer peer(int nodeId) {
+    if (local == null) {
+      return null;
+    }
+    for (var answer : channels.answers().entrySet()) {
+      if (answer.getValue().key().nodeId() == nodeId && belongs(answer.getValue())) {
+        return new Peer(nodeId, answer.getKey());
+      }
+    }
+    Network.Address told = running == null ? null : running.routes.addressOf(nodeId);
+    return told != null
+        ? new Peer(nodeId, told)
+        : contacts().stream().filter(peer -> peer.nodeId() == nodeId).findFirst().orElse(null);
+  }
+
+  boolean needsTicks() {
+    return local != null && (running == null || !channels.isEmpty());
+  }
+
+  void tick() {
+    ticks++;
+    boolean hasLeader = running != null && running.driver.hasLeader();
+    channels.all().forEach(channel -> channel.tick(!hasLeader));
+    if (running != null) {
+      tend(running);
+    }
+    if (hasLeader) {
+      waiting.end();
+    } else {
+      waiting.tick(() -> running == null ? awaited : Waiting.forLeader(running.driver.raft()));
+    }
+  }
+
+  void close() {
+    local = null;
+    channels.close();
+  }
+
+  @Override
+  public void opened(Channel channel) {
+    if (local != null) {
+      greet(channel);
+      owner.needsTicks();
+    }
+  }
+
+  @Override
+  public void greeted(Channel channel) {
+    if (local != null && running != null) {
+      warnOfStranger(channel.peer());
+      if (channel.wasDialled()) {
+        channels.dial(contacts());
+      }
+    }
+    review();
+  }
+
+  @Override
+  public void counted(Channel channel, long writeCount) {
+    if (channel.isGreeted() && belongs(channel.peer())) {
+      state()
+          .counts()
+          .heard(new WriteCounts.Seen(channel.peer().key(), channel.peer().life(), writeCount));
+    }
+  }
+
+  @Override
+  public void received(Channel channel, RaftMessage message) {
+    try {
+      Objects.requireNonNull(running).routes.received(channel, message);
+    } catch (MalformedMessageException e) {
+      LOG.warn("the link with node {} is closed: {}", channel.peerId(), e.getMessage());
+      channel.close(e.toString());
+    }
+  }
+
+  @Override
+  public void closed(Channel channel) {
+    if (running != null) {
+      running.routes.closed(channel);
+    }
+  }
+
+  @Override
+  public void unreached(int deadId) {
+    if (running != null && !admitting) {
+      review();
+    } else if (running != null && deadId != Peer.ANY) {
+      running.routes.refused(deadId);
+    }
+  }
+
+  private void tend(Running node) {
+    node.routes.tellCount();
+    if (!voters.equals(node.driver.raft().voters())) {
+      voters = node.driver.raft().voters();
+      changed();
+    } else if (!admitting) {
+      review();
+    } else if (ticks % CHORE_TICKS == 0) {
+      channels.dial(contacts());
+      if (local().store.hasUnwrittenCounts()) {
+        node.driver.input().storeAgain();
+      }
+    }
+  }
+
+  private void changed() {
+    channels.dial(contacts());
+    channels.all().forEach(this::greet);
+    review();
+  }
+
+  /// Does what the greetings so far allow.
+  private void review() {
+    if (local != null && running != null) {
+      admit(running);
+    } else if (local != null && !joining) {
+      switch (new Formation(discovery, local.self, local.clusterId, isBlank())
+          .decide(channels.answers())) {
+        case Formation.Wait wait -> awaited = wait.what();
+        case Formation.Refuse refuse -> owner.refuse(refuse.reason());
+        case Formation.Join cluster -> {
+          joining = true;
+          awaited = "its disk";
+          channels.all().forEach(this::greet);
+          owner.join(cluster);
+        }
+      }
+    }
+  }
+
+  private void admit(Running node) {
+    List<Channel> fresh =
+        channels.all().stream()
+            .filter(each -> each.isGreeted() && !each.isAdmitted() && belongs(each.peer()))
+            .toList();
+    fresh.forEach(channel -> checkOwnDisk(channel.peer(), node.driver));
+    admitting = admitting || ticks >= WITNESS_TICKS || channels.allWereTried();
+    if (admitting && !node.driver.isBeyondRepair()) {
+      fresh.stream().filter(Channel::isGreeted).forEach(node.routes::admit);
+    }
+  }
+
+  private void checkOwnDisk(Introduction witness, Driver driver) {
+    NodeKey self = local().self.key();
+    for (Greeting.Seen seen : witness.greeting().seen()) {
+      if (seen.directoryId().equals(self.directoryId())
+          && seen.life() != life
+          && state().counts().revealsLoss(seen.writeCount())) {
+        LOG.warn(
+            "the metadata of node {} is an older copy, for node {} has seen a later state of that disk; it is part of no majority until it has caught up",
+            self.nodeId(),
+            witness.key().nodeId());
+        driver.input().outdated();
+      }
+    }
+  }
+
+  private boolean belongs(Introduction peer) {
+    return local != null
+        && peer.hasJoined()
+        && peer.stemsFrom(state().founders())
+        && peer.key().nodeId() != local.self.nodeId();
+  }
+
+  private void warnOfStranger(Introduction peer) {
+    int ownId = local().self.nodeId();
+    if (peer.key().nodeId() == ownId && peer.life() != life) {
+      LOG.error("another process has node.id {} too, and is ignored", ownId);
+    } else if (peer.hasJoined() && !peer.stemsFrom(state().founders())) {
+      LOG.error(
+          "node {} ignores node {}: their clusters were formed separately, so their metadata differs. Empty the log directories of the node that is to join the other",
+          ownId,
+          peer.key().nodeId());
+    }
+  }
+
+  /// What is configured, and the voters that this node or one that it has dialled knows of. A
+  /// configured voter is sought elsewhere only once its configured address has failed for a while.
+  private List<Peer> contacts() {
+    Voter self = local().self;
+    Map<Network.Address, Introduction> answers = channels.answers();
+    List<Voter> known = new ArrayList<>(voters.voting());
+    answers.values().stream()
+        .filter(this::belongs)
+        .forEach(peer -> known.addAll(peer.voters().voting()));
+    List<Peer> contacts = new ArrayList<>(discovery.voters());
+    for (Peer configured : discovery.voters()) {
+      if (ticks < CHORE_TICKS || answers.containsKey(configured.address())) {
+        known.removeIf(voter -> voter.nodeId() == configured.nodeId());
+      }
+    }
+    discovery.bootstrap().forEach(address -> contacts.add(new Peer(Peer.ANY, address)));
+    for (Voter voter : known) {
+      if (voter.address() != null) {
+        contacts.add(new Peer(voter.nodeId(), voter.address()));
+      }
+    }
+    contacts.removeIf(
+        peer -> peer.nodeId() == self.nodeId() || peer.address().equals(self.address()));
+    return contacts;
+  }
+
+  private void greet(Channel channel) {
+    Writer sender = new Writer();
+    EntryCodec.NEWEST.writeVoter(sender, local().self);
+    List<Greeting.Seen> seen =
+        state().counts().seen().stream()
+            .filter(each -> each.key().nodeId() == channel.peerId())
+            .map(
+                each ->
+                    new Greeting.Seen(
+                        each.key().directoryId(), each.life(), each.writeCount(), List.of()))
+            .toList();
+    channel.send(
+        new Greeting(
+            sender.toBuffer(),
+            life,
+            local().clusterId,
+            isBlank(),
+            discovery.voterIds(),
+            EntryCodec.encode(state().founders()),
+            EntryCodec.encode(voters),
+            seen,
+            List.of()));
+  }
+
+  private boolean isBlank() {
+    return running == null && !joining && !state().ballot().outdated();
+  }
+
+  private VoterState state() {
+    return local().store.state();
+  }
+
+  private Local local() {
+    return Objects.requireNonNull(local, "the disk is not open");
+  }
+
+  private record Local(Voter self, String clusterId, WriteAheadLog store) {}
+
+  private record Running(Driver driver, Routes routes) {}
+}

@@ -1,0 +1,163 @@
+package barnabas.quorum.raft;
+
+import barnabas.wire.MalformedMessageException;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Leads for one term: appends, commits (sections 5.3 and 5.4.2) and confirms reads (section 8).
+/// Owned by its [Raft].
+///
+/// Entries are sent while the leader syncs them itself, and its own disk counts like any other
+/// (dissertation, section 10.2.1).
+final class Leading {
+  private final RaftState state;
+  private final RaftLog log;
+
+  /// Of all nodes with a link, and of voters that have had one.
+  private final SortedMap<NodeKey, Progress> followers = new TreeMap<>();
+
+  private final long firstIndex;
+
+  /// The commit index at the last tick, but at least the term's first entry.
+  private long recentIndex;
+
+  /// The round that the next messages carry.
+  private long round = 1;
+
+  private long readRound;
+  private long confirmedRound;
+
+  Leading(RaftState state) {
+    this.state = state;
+    this.log = state.log;
+    state.peers.keySet().forEach(this::connected);
+    firstIndex = appendBarrier();
+    recentIndex = firstIndex;
+  }
+
+  /// Whether it has committed an entry of its own, and with it all of earlier terms.
+  boolean isReady() {
+    return log.commitIndex() >= firstIndex;
+  }
+
+  @Nullable Progress progress(NodeKey peer) {
+    return followers.get(peer);
+  }
+
+  /// Whether a peer's progress is known and passes a test.
+  boolean is(NodeKey peer, Predicate<Progress> test) {
+    Progress progress = followers.get(peer);
+    return progress != null && test.test(progress);
+  }
+
+  /// The peer may be a new process, so what was known of it is void.
+  void connected(NodeKey peer) {
+    Progress progress = new Progress(state, peer);
+    Progress earlier = followers.put(peer, progress);
+    if (earlier != null) {
+      progress.inheritSilence(earlier);
+    }
+  }
+
+  long append(Operation operation) {
+    log.append(new LogEntry(log.lastIndex() + 1, state.term(), operation));
+    return log.lastIndex();
+  }
+
+  /// Only answers to messages that are sent from now on confirm a read.
+  long read() {
+    readRound = round;
+    return readRound;
+  }
+
+  void tick() {
+    followers
+        .keySet()
+        .removeIf(peer -> !state.peers.containsKey(peer) && !log.voters().votes(peer));
+    followers.values().forEach(Progress::tick);
+    recentIndex = Math.max(firstIndex, log.commitIndex());
+  }
+
+  /// Whether a quorum has answered lately (dissertation, section 6.2).
+  boolean hearsQuorum() {
+    return isQuorum(log.voters(), progress -> progress.silentTicks() < Ticks.QUORUM);
+  }
+
+  /// Whether the leader and the followers that pass a test are a quorum of these voters.
+  boolean isQuorum(VoterSet voters, Predicate<Progress> test) {
+    return voters.isQuorum(voter -> voter.equals(state.self) || is(voter, test), this::isOutdated);
+  }
+
+  void answered(NodeKey peer, AppendAnswer answer) {
+    if (answer.round() >= round
+        || Math.max(answer.index(), answer.storedIndex()) > log.lastIndex()) {
+      throw new MalformedMessageException("an answer to what was never sent");
+    }
+    if (answer.round() == 0) {
+      // It refuses a message that this node sent in an earlier term.
+      return;
+    }
+    Progress progress = Objects.requireNonNull(followers.get(peer));
+    progress.answered(answer, recentIndex);
+    if (progress.needsBarrier()) {
+      progress.readmitBehind(appendBarrier());
+    }
+  }
+
+  /// Commits what a quorum has synced, and confirms the reads that a quorum has answered.
+  void advance() {
+    if (log.commitIndex() < log.lastIndex()) {
+      long synced = reached(log.storedIndex(), Progress::storedIndex);
+      if (isOfThisTerm(synced)) {
+        state.commitUpTo(synced);
+      }
+    }
+    if (isReady()) {
+      state.readmit(state.self);
+      state.announce(state.self, "a quorum has elected it");
+    }
+    long answered = confirmedRound < readRound ? reached(readRound, Progress::answeredRound) : 0;
+    if (answered > confirmedRound) {
+      confirmedRound = answered;
+      state.emit(new Effect.Confirm(answered));
+    }
+  }
+
+  void flush() {
+    for (NodeKey peer : state.peers.keySet()) {
+      long neededRound = Math.max(1, log.voters().votes(peer) ? readRound : 0);
+      Objects.requireNonNull(followers.get(peer)).flush(round, neededRound);
+    }
+    round++;
+  }
+
+  /// An entry of an earlier term may be overwritten although a majority has it (figure 8).
+  private boolean isOfThisTerm(long index) {
+    return index >= firstIndex;
+  }
+
+  private long appendBarrier() {
+    return append(new Operation.Barrier(state.self.nodeId()));
+  }
+
+  private long reached(long own, ToLongFunction<Progress> value) {
+    return log.voters()
+        .reached(
+            voter -> {
+              Progress progress = followers.get(voter);
+              if (progress == null) {
+                return voter.equals(state.self) ? own : 0;
+              }
+              return value.applyAsLong(progress);
+            },
+            this::isOutdated);
+  }
+
+  private boolean isOutdated(NodeKey voter) {
+    return voter.equals(state.self) ? state.isOutdated() : is(voter, Progress::isOutdated);
+  }
+}

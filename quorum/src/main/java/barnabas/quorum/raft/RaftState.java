@@ -1,0 +1,136 @@
+package barnabas.quorum.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a node has in every role, and the effects that it has gathered. Owned by its [Raft].
+final class RaftState {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftState.class);
+
+  final RaftSettings settings;
+  final NodeKey self;
+  final RaftLog log;
+  final Writes writes;
+
+  /// The nodes to which there is a link, as they describe themselves.
+  final SortedMap<NodeKey, Voter> peers = new TreeMap<>();
+
+  private final List<Effect> effects = new ArrayList<>();
+  private Ballot ballot;
+  private @Nullable NodeKey announced;
+  private boolean resigned;
+
+  RaftState(RaftSettings settings, Recovered recovered) {
+    this.settings = settings;
+    this.self = settings.self().key();
+    this.log = new RaftLog(recovered.snapshot(), recovered.entries());
+    this.ballot = recovered.ballot();
+    this.writes = new Writes(log, ballot);
+    if (log.lastTerm() > term()) {
+      // A crash came between a leader's snapshot and the log file behind it.
+      enter(log.lastTerm());
+    }
+  }
+
+  Ballot ballot() {
+    return ballot;
+  }
+
+  int term() {
+    return ballot.term();
+  }
+
+  void enter(int term) {
+    if (term <= term()) {
+      throw new IllegalStateException("term " + term + " follows term " + term());
+    }
+    ballot = new Ballot(term, null, isOutdated());
+  }
+
+  void voteFor(NodeKey candidate) {
+    ballot = new Ballot(term(), candidate, isOutdated());
+  }
+
+  /// Whether it has voted in this term, and a crash would undo that.
+  boolean voteIsUnsynced() {
+    Ballot stored = writes.storedBallot();
+    return ballot.vote() != null && (stored.term() != term() || stored.vote() == null);
+  }
+
+  boolean isOutdated() {
+    return ballot.outdated();
+  }
+
+  void outdate() {
+    ballot = new Ballot(term(), ballot.vote(), true);
+  }
+
+  /// Counts again. It may have voted in this term, so it gives no further vote in it.
+  void readmit(NodeKey leader) {
+    if (isOutdated()) {
+      ballot = new Ballot(term(), leader, false);
+      LOG.info("node {} has all metadata that it may have lost, in term {}", self.nodeId(), term());
+    }
+  }
+
+  void resign() {
+    resigned = true;
+  }
+
+  boolean hasResigned() {
+    return resigned;
+  }
+
+  /// Whether it would make a good leader.
+  boolean isFit() {
+    return !resigned && !isOutdated() && !writes.isFull() && !writes.lasts(Ticks.SLOW_DISK);
+  }
+
+  /// Whether it votes, or its removal is not committed: its log may then be the only one that can
+  /// win (dissertation, section 4.2.2).
+  boolean mayLead() {
+    return log.voters().votes(self)
+        || (!log.votersAreCommitted() && log.votersAt(log.voters().index() - 1).votes(self));
+  }
+
+  void commitUpTo(long index) {
+    while (log.commitIndex() < index) {
+      emit(new Effect.Apply(log.commitNext()));
+    }
+  }
+
+  void announce(@Nullable NodeKey leader, String reason) {
+    if (!Objects.equals(leader, announced)) {
+      announced = leader;
+      emit(new Effect.Announce(term(), leader, reason));
+    }
+  }
+
+  void send(NodeKey to, RaftMessage message) {
+    if (peers.containsKey(to)) {
+      emit(new Effect.Send(to, message));
+    }
+  }
+
+  /// Forgets a link. What was meant for this process of the peer must not reach its next one.
+  void disconnect(NodeKey peer) {
+    peers.remove(peer);
+    effects.removeIf(effect -> effect instanceof Effect.Send send && send.to().equals(peer));
+  }
+
+  void emit(Effect effect) {
+    effects.add(effect);
+  }
+
+  List<Effect> takeEffects() {
+    List<Effect> taken = List.copyOf(effects);
+    effects.clear();
+    return taken;
+  }
+}

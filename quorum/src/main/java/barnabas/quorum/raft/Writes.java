@@ -1,0 +1,90 @@
+package barnabas.quorum.raft;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Brings the disk up to what is in memory, one write at a time. Owned by its [Raft].
+///
+/// Each write holds all that the disk lacks, so nothing queues behind a slow disk, and a vote does
+/// not wait behind entries for which a full one has no room.
+final class Writes {
+  private final RaftLog log;
+  private Ballot storedBallot;
+  private long storedSnapshotIndex;
+  private Effect.@Nullable Store underWay;
+  private boolean asked;
+  private boolean entriesWait;
+  private boolean full;
+
+  /// Since the last write began.
+  private long ticks;
+
+  Writes(RaftLog log, Ballot stored) {
+    this.log = log;
+    this.storedBallot = stored;
+    this.storedSnapshotIndex = log.snapshot().index();
+  }
+
+  Ballot storedBallot() {
+    return storedBallot;
+  }
+
+  /// Has a write begun although ballot and entries may be stored.
+  void ask() {
+    asked = true;
+  }
+
+  void tick() {
+    ticks++;
+    if (underWay == null && ticks >= Ticks.FULL_DISK && (full || lacksSnapshot())) {
+      ask();
+    }
+  }
+
+  /// The write to begin now, if any.
+  Effect.@Nullable Store next(Ballot ballot) {
+    boolean lacksEntries = log.storedIndex() < log.lastIndex() && !entriesWait;
+    if (underWay != null || !(asked || lacksEntries || !ballot.equals(storedBallot))) {
+      return null;
+    }
+    List<LogEntry> entries =
+        log.storedIndex() < log.baseIndex() ? List.of() : log.behind(log.storedIndex());
+    underWay =
+        lacksSnapshot()
+            ? new Effect.Store(ballot, entries, log.snapshot(), log.behind(log.snapshot().index()))
+            : new Effect.Store(ballot, entries, null, List.of());
+    log.beginWrite();
+    entriesWait = log.storedIndex() < log.lastIndex();
+    asked = false;
+    ticks = 0;
+    return underWay;
+  }
+
+  void done(Stored stored) {
+    Effect.Store write = Objects.requireNonNull(underWay, "no write is under way");
+    underWay = null;
+    storedBallot = write.ballot();
+    if (stored.snapshot()) {
+      storedSnapshotIndex = Objects.requireNonNull(write.snapshot()).index();
+    }
+    if (stored.snapshot() || (stored.entries() && !write.entries().isEmpty())) {
+      log.endWrite();
+      entriesWait = false;
+    }
+    full = stored.full() || entriesWait;
+  }
+
+  boolean isFull() {
+    return full;
+  }
+
+  /// Whether the write under way has lasted so many ticks.
+  boolean lasts(int ticksMin) {
+    return underWay != null && ticks >= ticksMin;
+  }
+
+  private boolean lacksSnapshot() {
+    return storedSnapshotIndex < log.snapshot().index();
+  }
+}
