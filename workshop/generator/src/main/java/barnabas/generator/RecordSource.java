@@ -74,6 +74,9 @@ final class RecordSource {
       new ErrorsSource(message, struct, out).write(outer);
     }
     fields.forEach(field -> with(struct, fields, field, outer));
+    if (isOfFamily()) {
+      withUnknownTags(name, fields);
+    }
     if (outer) {
       message
           .nested()
@@ -137,6 +140,18 @@ final class RecordSource {
             + " "
             + field.name()
             + ") {");
+    out.line("return new " + name + "(" + ReadSource.arguments(fields) + ");");
+    out.line("}");
+  }
+
+  private boolean isOfFamily() {
+    return !supertype.matches(" implements (RequestMessage|ResponseMessage|StoredRecord)");
+  }
+
+  private void withUnknownTags(String name, List<FieldSource> fields) {
+    out.blank();
+    out.line("/// The same with other unknown tags.");
+    out.line("public " + name + " withUnknownTags(List<UnknownTag> unknownTags) {");
     out.line("return new " + name + "(" + ReadSource.arguments(fields) + ");");
     out.line("}");
   }
