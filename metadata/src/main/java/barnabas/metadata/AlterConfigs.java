@@ -76,7 +76,25 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
               : alter(situation, change, events);
       answers.add(new Altered(change.resource(), refusal));
     }
-    return new Decision<>(validateOnly ? List.of() : events, new Answer(List.copyOf(answers)));
+    Answer answer = new Answer(List.copyOf(answers));
+    if (validateOnly) {
+      return Decision.nothing(answer);
+    }
+    if (!bearsOnElections(events)) {
+      return new Decision<>(events, answer);
+    }
+    Elections elections = new Elections(situation, events);
+    elections.settleAll();
+    return elections.decision(answer, "the configs of replication changed");
+  }
+
+  /// A lower `min.insync.replicas` lets the high watermark pass the eligible leader replicas.
+  private static boolean bearsOnElections(List<Event> events) {
+    return events.stream()
+        .anyMatch(
+            event ->
+                event instanceof ConfigSet set
+                    && (set.key().equals(MinIsr.KEY) || set.key().equals(Elections.UNCLEAN_KEY)));
   }
 
   private Verdict alter(Situation situation, Change change, List<Event> events) {
@@ -193,7 +211,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       current =
           switch (resource.kind()) {
             case TOPIC -> configs.topic(situation.image(), after, key.name());
-            case BROKER -> configs.find(situation.image(), key.name());
+            case BROKER -> configsOf(situation, resource).find(situation.image(), key.name());
             case GROUP -> configs.group(situation.image(), resource.name(), key.name());
           };
     }
@@ -213,6 +231,17 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return Verdict.NONE;
   }
 
+  /// The static configuration of the broker that is altered, which is not the controller's. Clients
+  /// send such a request to that broker; of any other, only the dynamic configs are known.
+  private static Configs configsOf(Situation situation, ConfigResource broker) {
+    Asker asker = situation.asker();
+    int id = broker.name().isEmpty() ? asker.nodeId() : Integer.parseInt(broker.name());
+    return new Configs(
+        situation.configs().catalogue(),
+        id,
+        id == asker.nodeId() ? asker.settings() : new TreeMap<>());
+  }
+
   /// Checks what is set anew, and all of it together. What was legal once stays.
   private static Verdict check(
       Situation situation,
@@ -224,7 +253,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return switch (resource.kind()) {
       case TOPIC ->
           ConfigRules.topic(situation.configs(), situation.image(), resource.name(), after);
-      case BROKER -> ConfigRules.broker(situation.configs(), after, changed);
+      case BROKER -> ConfigRules.broker(configsOf(situation, resource), after, changed);
       case GROUP -> ConfigRules.group(situation.configs(), situation.image(), changed);
     };
   }

@@ -4,6 +4,8 @@ import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -13,8 +15,9 @@ import java.util.TreeSet;
 /// @param createdTopics as they are in `after`; all their partitions are in `changedPartitions` too
 /// @param deletedTopics as they were in `before`; no partition of theirs is in `changedPartitions`
 /// @param changedPartitions new and changed ones
-/// @param changedConfigs resources whose dynamic configs changed; deleted topics are not among them
-/// @param changedBrokers registered anew or removed
+/// @param changedConfigs resources whose configs changed, also by a new default of
+///   `min.insync.replicas`; deleted topics are not among them
+/// @param changedBrokers registered anew, fenced, unfenced or removed
 public record ClusterDelta(
     long index,
     ClusterImage before,
@@ -26,7 +29,7 @@ public record ClusterDelta(
     List<Integer> changedBrokers) {
 
   /// The change from the empty image to all of `after`: the first delta that anybody hears.
-  static ClusterDelta whole(long index, ClusterImage after) {
+  public static ClusterDelta whole(long index, ClusterImage after) {
     List<PartitionId> partitions = new ArrayList<>();
     for (Topic topic : after.topics().values()) {
       for (int i = 0; i < topic.partitions().size(); i++) {
@@ -49,6 +52,19 @@ public record ClusterDelta(
       long index, ClusterImage before, ClusterImage after, List<? extends Event> events) {
     Touched touched = new Touched();
     events.forEach(event -> touched.event(event, after));
+    return of(index, before, after, touched);
+  }
+
+  /// The difference of two images, where a snapshot has replaced the events between them.
+  static ClusterDelta between(long index, ClusterImage before, ClusterImage after) {
+    Touched touched = new Touched();
+    touched.difference(before, after);
+    return of(index, before, after, touched);
+  }
+
+  private static ClusterDelta of(
+      long index, ClusterImage before, ClusterImage after, Touched touched) {
+    touched.defaults(before, after);
     List<Topic> created = new ArrayList<>();
     List<Topic> deleted = new ArrayList<>();
     for (Uuid id : touched.topics) {
@@ -105,6 +121,41 @@ public record ClusterDelta(
         ConfigResource.Kind kind = ConfigResource.Kind.of(set.resourceType());
         if (kind != null) {
           configs.add(new ConfigResource(kind, set.resourceName()));
+        }
+      } else if (event instanceof BrokerStateSet set) {
+        brokers.add(set.brokerId());
+      }
+    }
+
+    void difference(ClusterImage before, ClusterImage after) {
+      before.topics().values().forEach(topic -> topics.add(topic.id()));
+      for (Topic topic : after.topics().values()) {
+        topics.add(topic.id());
+        for (int index = 0; index < topic.partitions().size(); index++) {
+          PartitionId id = new PartitionId(topic.id(), index);
+          if (!topic.partitions().get(index).equals(before.partition(id))) {
+            partitions.add(id);
+          }
+        }
+      }
+      differing(before.configs(), after.configs(), configs);
+      differing(before.brokers(), after.brokers(), brokers);
+    }
+
+    private static <K> void differing(Map<K, ?> before, Map<K, ?> after, Set<K> keys) {
+      keys.addAll(before.keySet());
+      keys.addAll(after.keySet());
+      keys.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
+    }
+
+    /// Adds what [MinIsr] sees differently, although none of its own configs changed.
+    void defaults(ClusterImage before, ClusterImage after) {
+      if (!Objects.equals(MinIsr.ofBrokers(before), MinIsr.ofBrokers(after))) {
+        configs.add(ConfigResource.ALL_BROKERS);
+      }
+      for (String name : InternalTopics.NAMES) {
+        if (before.topic(name) != null && MinIsr.of(before, name) != MinIsr.of(after, name)) {
+          configs.add(ConfigResource.topic(name));
         }
       }
     }

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.wire.UnknownTag;
 import barnabas.wire.Uuid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.pcollections.TreePMap;
 /// @param partitionCount over all topics
 /// @param nextBrokerEpoch larger than every broker epoch that was given
 /// @param nextProducerId larger than every producer id that was given
+/// @param unknownTags what a newer release wrote into events, by what it is about
 public record ClusterImage(
     String clusterId,
     PSortedMap<Integer, Broker> brokers,
@@ -34,7 +36,8 @@ public record ClusterImage(
     PSortedMap<QuotaEntity, PSortedMap<String, Double>> quotas,
     int partitionCount,
     long nextBrokerEpoch,
-    long nextProducerId) {
+    long nextProducerId,
+    PSortedMap<String, List<UnknownTag>> unknownTags) {
 
   /// Before the first event.
   public static final ClusterImage EMPTY =
@@ -49,13 +52,31 @@ public record ClusterImage(
           TreePMap.empty(),
           0,
           1,
-          0);
+          0,
+          TreePMap.empty());
 
   /// The image after these events.
   public ClusterImage with(List<? extends Event> events) {
     ImageDraft draft = new ImageDraft(this);
     events.forEach(draft::apply);
     return draft.image();
+  }
+
+  /// Whether that broker is registered and not fenced.
+  public boolean isActive(int brokerId) {
+    Broker broker = brokers.get(brokerId);
+    return broker != null && !broker.fenced();
+  }
+
+  /// Whether that is the broker's newest registration.
+  boolean isRegistered(int brokerId, long brokerEpoch) {
+    Broker broker = brokers.get(brokerId);
+    return broker != null && broker.epoch() == brokerEpoch;
+  }
+
+  /// Whether a broker with another id is registered.
+  boolean hasBrokerBesides(int brokerId) {
+    return brokers.size() > (brokers.containsKey(brokerId) ? 1 : 0);
   }
 
   /// The topic of that name, or null.

@@ -9,35 +9,69 @@ import java.util.List;
 /// happen; the [Controller] makes it happen.
 ///
 /// @param <A> its answer
-public sealed interface Command<A>
+public sealed interface Command<A> extends ControllerRequest<A>
     permits AlterConfigs,
+        AlterIsr,
         AlterQuotas,
         BeginCluster,
+        ChangeBrokerState,
         CreatePartitions,
         CreateTopics,
         DeleteTopics,
+        ElectLeaders,
+        ReadIndex,
         RegisterBroker,
+        SettlePartitions,
+        StepAside,
         TakeProducerIds,
+        UnregisterBroker,
         UpdateFeatures {
 
   /// What should happen, and what is answered once it has. Changes nothing.
   Decision<A> decide(Situation situation);
 
-  /// The answer when none of it was done.
-  A refused(Verdict refusal);
+  /// Whether partitions stay without a leader unless it is done. Such a command may use the log's
+  /// reserved room, and several entries if one is too small: every prefix of its events must be
+  /// safe.
+  default boolean urgent() {
+    return false;
+  }
 
   /// What was decided: events that happen together, or none.
-  record Decision<A>(List<Event> events, A answer) {
+  ///
+  /// @param notes what the controller logs once they are committed
+  record Decision<A>(List<Event> events, A answer, List<Note> notes) {
     public Decision {
       events = List.copyOf(events);
+      notes = List.copyOf(notes);
+    }
+
+    Decision(List<Event> events, A answer) {
+      this(events, answer, List.of());
+    }
+
+    static <A> Decision<A> nothing(A answer) {
+      return new Decision<>(List.of(), answer);
+    }
+  }
+
+  /// A line for the log.
+  record Note(boolean warns, String text) {
+    static Note info(String text) {
+      return new Note(false, text);
+    }
+
+    static Note warning(String text) {
+      return new Note(true, text);
     }
   }
 
   /// What is decided upon.
   ///
   /// @param image the newest state: what is committed and what was decided since
-  /// @param configs what the controller's own configuration says
-  record Situation(ClusterImage image, Configs configs, Randomness randomness) {
+  /// @param configs the asker's configuration, and the controller's where that says nothing
+  record Situation(
+      ClusterImage image, Configs configs, Asker asker, int controllerId, Randomness randomness) {
 
     /// An id for something new.
     Uuid drawId() {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// @param fixed this broker's configuration, by key; keys that are not in the catalogue do nothing
 public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, String> fixed) {
 
+  /// The replicas of a topic where nothing is configured, and there are so many brokers.
+  static final int DEFAULT_REPLICAS = 3;
+
   public Configs {
     fixed = Collections.unmodifiableSortedMap(new TreeMap<>(fixed));
   }
@@ -62,6 +65,24 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   /// @throws NullPointerException when it is not in the catalogue
   public String topic(ClusterImage image, Map<String, String> own, String name) {
     return topic(dynamic(image), own, name);
+  }
+
+  /// How many replicas of a topic must be in sync for its high watermark to move:
+  /// `min.insync.replicas`, but no more than it has. The same on every node.
+  public int inSyncReplicasMin(ClusterImage image, String topic) {
+    return MinIsr.of(image, topic);
+  }
+
+  /// What counts on another broker, as far as it has registered its static configuration.
+  Configs of(Broker broker) {
+    return new Configs(catalogue, broker.id(), broker.settings());
+  }
+
+  /// What counts for a node's request: its static configuration in front of this one.
+  Configs askedBy(Asker asker) {
+    SortedMap<String, String> both = new TreeMap<>(fixed);
+    both.putAll(asker.settings());
+    return new Configs(catalogue, asker.nodeId(), both);
   }
 
   /// The value of a group's key.
@@ -113,8 +134,17 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   }
 
   /// A topic's configs as they are shown.
-  public List<ConfigEntry> describeTopic(ClusterImage image, Map<String, String> own) {
-    return describe(image, catalogue.topicKeys().values(), own, Source.TOPIC);
+  ///
+  /// @param replicas its [Topic#settledReplicas]; it need not be in the image
+  public List<ConfigEntry> describeTopic(
+      ClusterImage image, String topic, int replicas, Map<String, String> own) {
+    List<ConfigEntry> entries = describe(image, catalogue.topicKeys().values(), own, Source.TOPIC);
+    entries.replaceAll(
+        each ->
+            each.key().name().equals(MinIsr.KEY)
+                ? entry(each.key(), MinIsr.synonyms(image, topic, replicas, own), false)
+                : each);
+    return entries;
   }
 
   /// A group's configs as they are shown.
@@ -224,9 +254,19 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     }
     ConfigKey key = catalogue.broker(name);
     if (key != null && key.defaultValue() != null) {
-      set.add(new Synonym(name, key.defaultValue(), Source.DEFAULT));
+      set.add(new Synonym(name, defaultValue(image, key), Source.DEFAULT));
     }
     return set;
+  }
+
+  /// Two defaults grow with the cluster.
+  private static @Nullable String defaultValue(ClusterImage image, ConfigKey key) {
+    int replicas = Math.clamp(image.brokers().size(), 1, DEFAULT_REPLICAS);
+    return switch (key.name()) {
+      case "default.replication.factor" -> Integer.toString(replicas);
+      case MinIsr.KEY -> MinIsr.byDefault(replicas);
+      default -> key.defaultValue();
+    };
   }
 
   /// What a topic's key inherits, in the broker's units: what is set anywhere comes before any

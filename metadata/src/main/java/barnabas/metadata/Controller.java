@@ -1,327 +1,224 @@
 package barnabas.metadata;
 
 import barnabas.metadata.Command.Decision;
+import barnabas.metadata.Command.Note;
 import barnabas.metadata.Command.Situation;
 import barnabas.quorum.Consensus;
-import barnabas.quorum.Consensus.Entry;
-import barnabas.quorum.Consensus.Leadership;
 import barnabas.quorum.Consensus.Proposal;
-import barnabas.quorum.Consensus.Snapshot;
+import barnabas.quorum.Consensus.Rejection;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.MalformedMessageException;
-import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides on changes of the cluster's metadata and follows those that are committed. Owned by the
-/// quorum's loop; every method is called there and every answer is given there.
+/// Decides on changes of the cluster's metadata, while this node leads the quorum. Owned by the
+/// quorum's loop.
 ///
 /// A command is decided on the newest state: the committed image and, on it, what was decided
-/// since. Its events are proposed as one entry, and its answer, also that of a command which
-/// changes nothing, waits until everything it was decided upon is committed. When that fails, the
-/// newest state is the committed one again. The committed image is made of committed events alone.
-public final class Controller implements Consensus.Listener {
+/// since. Its answer waits until everything that it was decided upon is committed. If it has no
+/// events, a majority confirms instead that no other controller has been deciding meanwhile.
+final class Controller {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 
-  /// Commands that wait for their commit; those beyond are refused.
+  /// Commands that wait for their commit; those beyond have to come again.
   private static final int PENDING_MAX = 10_000;
 
-  private final Loop loop;
+  /// The events of an urgent command in one entry: some 2 MB.
+  private static final int ENTRY_EVENTS_MAX = 30_000;
+
   private final Consensus consensus;
+  private final ImageFollower committed;
   private final Configs configs;
   private final Randomness randomness;
-  private final int nodeId;
   private final ClusterListener listener;
-
-  private ClusterImage committed = ClusterImage.EMPTY;
-  private ClusterImage newest = ClusterImage.EMPTY;
-  private long index;
-  private boolean leading;
-  private boolean told;
-  private boolean unreadable;
   private final Queue<Pending<?>> pending = new ArrayDeque<>();
+  private ClusterImage newest = ClusterImage.EMPTY;
+  private boolean active;
 
-  /// Who follows the cluster's metadata. Called on the quorum's loop.
-  public interface ClusterListener {
-    /// The image changed. The first call, once the log is read and somebody leads, gives all of it.
-    void changed(ClusterDelta delta);
-
-    /// A bug was met and cost no more than the command that met it.
-    void bug(RuntimeException bug);
-
-    /// This node can't go on and has to stop; see [Consensus.Listener#failed].
-    void failed(String reason);
-  }
-
-  /// Begins nothing yet; [#start] does.
-  ///
-  /// @param configs this broker's configuration and the catalogue
-  public Controller(
-      Loop loop,
+  Controller(
       Consensus consensus,
+      ImageFollower committed,
       Configs configs,
       Randomness randomness,
       ClusterListener listener) {
-    this.loop = loop;
     this.consensus = consensus;
+    this.committed = committed;
     this.configs = configs;
     this.randomness = randomness;
-    this.nodeId = configs.nodeId();
     this.listener = listener;
   }
 
-  /// Reads the log and begins to lead or follow.
-  public void start() {
-    consensus.start(this);
+  boolean isActive() {
+    return active;
   }
 
-  /// The committed image.
-  public ClusterImage image() {
-    return committed;
+  /// What the next command is decided on.
+  ClusterImage newest() {
+    return newest;
   }
 
-  /// Who keeps the metadata. Once the first image was told.
-  public QuorumState quorum() {
-    Leadership leadership = consensus.leadership();
-    return new QuorumState(
-        nodeId,
-        consensus.identity().directoryId(),
-        leadership.leaderId(),
-        leadership.term(),
-        index + 1,
-        consensus.membership().voters());
+  /// This node leads, and has every entry of earlier leaders.
+  void activate() {
+    active = true;
+    newest = committed.image();
   }
 
-  /// Decides on a command.
-  ///
-  /// @param timeoutMs how long the answer may take; after that the command may still happen
-  /// @param answer called once, possibly before this call returns
-  public <A> void submit(Command<A> command, int timeoutMs, Consumer<? super A> answer) {
-    if (!leading) {
-      answer.accept(command.refused(notController()));
+  /// This node leads no more. What it has proposed may still be committed.
+  void deactivate() {
+    active = false;
+    newest = ClusterImage.EMPTY;
+    List<Pending<?>> lost = List.copyOf(pending);
+    pending.clear();
+    for (Pending<?> each : lost) {
+      each.reply.failed("the controller changed", each.proposed > 0);
+    }
+  }
+
+  /// Decides on a command. The reply may come before this returns.
+  <A> void submit(Command<A> command, Asker asker, Reply<A> reply) {
+    if (!active || pending.size() >= PENDING_MAX) {
+      reply.failed(active ? "too many changes wait already" : "the controller changed", false);
       return;
     }
-    if (pending.size() >= PENDING_MAX) {
-      answer.accept(
-          command.refused(
-              Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "Too many changes wait already.")));
-      return;
-    }
-    Decision<A> decision = decided(command);
-    if (LOG.isDebugEnabled()) {
-      LOG.debug(
-          "{}: {}",
-          command.getClass().getSimpleName(),
-          decision.events().isEmpty() ? decision.answer() : decision.events());
-    }
-    if (decision.events().isEmpty() && pending.isEmpty()) {
-      answer.accept(decision.answer());
-      return;
-    }
-    Pending<A> waiting = new Pending<>(command, decision, answer);
-    pending.add(waiting);
-    waiting.timer = loop.after(Math.max(0, timeoutMs), waiting::timedOut);
-    if (!decision.events().isEmpty()) {
-      ClusterImage before = newest;
-      newest = before.with(decision.events());
-      consensus.propose(Entries.encode(decision.events()), waiting);
-      if (waiting.neverProposed) {
-        newest = before;
-      }
-    }
-  }
-
-  /// Deciding changes nothing, so a bug that is met there costs the command and no more.
-  private <A> Decision<A> decided(Command<A> command) {
+    Decision<A> decision;
+    List<Step> steps;
     try {
-      return command.decide(new Situation(newest, configs, randomness));
+      decision =
+          command.decide(
+              new Situation(newest, configs.askedBy(asker), asker, configs.nodeId(), randomness));
+      steps = steps(decision.events(), command.urgent());
     } catch (RuntimeException bug) {
+      // Nothing has changed yet, so it costs the command and no more.
       listener.bug(bug);
       Verdict refusal = Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "The controller met a bug.");
-      return new Decision<>(List.of(), command.refused(refusal));
-    }
-  }
-
-  private static Verdict notController() {
-    return Verdict.of(ErrorCode.NOT_CONTROLLER, "This node is not the active controller.");
-  }
-
-  @Override
-  public void restored(long restoredIndex, List<ByteBuffer> pieces) {
-    List<Event> events = new ArrayList<>();
-    if (pieces.stream().allMatch(piece -> readable(piece, events))) {
-      become(restoredIndex, ClusterImage.EMPTY.with(events));
-      if (told) {
-        listener.changed(ClusterDelta.whole(index, committed));
-      }
-    }
-  }
-
-  @Override
-  public void committed(Entry entry) {
-    List<Event> events = new ArrayList<>();
-    if (readable(entry.bytes(), events)) {
-      ClusterImage before = committed;
-      become(entry.index(), before.with(events));
-      if (told) {
-        listener.changed(ClusterDelta.of(index, before, committed, events));
-        ConfigWarnings.of(configs.catalogue(), events).forEach(LOG::warn);
-      }
-    }
-  }
-
-  /// Reads the events of an entry. One that can't be read was written by a newer release (its bytes
-  /// are checksummed), and nothing behind it may be believed.
-  private boolean readable(ByteBuffer bytes, List<Event> events) {
-    if (unreadable) {
-      return false;
-    }
-    try {
-      events.addAll(Entries.decode(bytes));
-      return true;
-    } catch (MalformedMessageException e) {
-      unreadable = true;
-      failed("the metadata log holds what this release can't read: " + e.getMessage());
-      return false;
-    }
-  }
-
-  private void become(long newIndex, ClusterImage image) {
-    index = newIndex;
-    committed = image;
-    if (!leading) {
-      newest = image;
-    }
-  }
-
-  @Override
-  public void leadership(Leadership leadership) {
-    if (unreadable) {
+      reply.answered(command.refused(refusal), 0);
       return;
     }
-    LOG.info(
-        "node {} leads the cluster's metadata in term {}",
-        leadership.leaderId(),
-        leadership.term());
-    loseWhatIsPending(notController());
-    leading = leadership.leads(nodeId);
-    newest = committed;
-    if (!told) {
-      told = true;
-      listener.changed(ClusterDelta.whole(index, committed));
-      ConfigWarnings.of(configs.catalogue(), committed).forEach(LOG::warn);
-    }
-    if (leading && committed.clusterId().isEmpty()) {
-      submit(new BeginCluster(consensus.identity().clusterId()), Integer.MAX_VALUE, refusal -> {});
+    LOG.debug("node {} asks {}: {}", asker.nodeId(), command, decision.answer());
+    Pending<A> waiting = new Pending<>(command, decision, reply, Math.max(1, steps.size()));
+    pending.add(waiting);
+    if (steps.isEmpty()) {
+      consensus.read(waiting);
+    } else {
+      waiting.propose(steps);
     }
   }
 
-  @Override
-  public Snapshot snapshot() {
-    ClusterImage image = committed;
-    return () -> Entries.pieces(image);
+  private List<Step> steps(List<Event> events, boolean divisible) {
+    Features.requireReadable(newest, events);
+    int most = divisible ? ENTRY_EVENTS_MAX : events.size();
+    List<Step> steps = new ArrayList<>();
+    ClusterImage image = newest;
+    for (int from = 0; from < events.size(); from += most) {
+      List<Event> some = events.subList(from, Math.min(events.size(), from + most));
+      image = image.with(some);
+      steps.add(new Step(Entries.encode(some), image));
+    }
+    return steps;
   }
 
-  @Override
-  public void failed(String reason) {
-    leading = false;
-    loseWhatIsPending(notController());
-    listener.failed(reason);
-  }
-
-  private void loseWhatIsPending(Verdict refusal) {
-    List<Pending<?>> lost = new ArrayList<>(pending);
-    pending.clear();
-    newest = committed;
-    lost.forEach(each -> each.refuse(refusal));
-  }
-
-  /// Answers in the order of the commands, up to one that still waits for its commit.
+  /// Answers in the order of the commands, up to one that still waits.
   private void answerWhatIsCommitted() {
-    for (Pending<?> first = pending.peek(); first != null && first.done; first = pending.peek()) {
-      pending.remove();
+    while (!pending.isEmpty() && pending.element().awaited == 0) {
+      Pending<?> first = pending.remove();
       if (pending.isEmpty()) {
-        newest = committed;
+        newest = committed.image();
       }
       first.answer();
     }
   }
 
+  /// An entry, and the image after it.
+  private record Step(ByteBuffer entry, ClusterImage image) {}
+
   /// A command that was decided, and whose answer waits. Owned by its controller.
   private final class Pending<A> implements Proposal {
     private final Command<A> command;
     private final Decision<A> decision;
-    private @Nullable Consumer<? super A> answer;
-    private Loop.@Nullable Timer timer;
-    private boolean done;
-    private boolean neverProposed;
+    private final Reply<A> reply;
+    private int awaited;
+    private int proposed;
+    private @Nullable Rejection rejection;
 
-    Pending(Command<A> command, Decision<A> decision, Consumer<? super A> answer) {
+    Pending(Command<A> command, Decision<A> decision, Reply<A> reply, int awaited) {
       this.command = command;
       this.decision = decision;
-      this.answer = answer;
-      this.done = decision.events().isEmpty();
+      this.reply = reply;
+      this.awaited = awaited;
+    }
+
+    void propose(List<Step> steps) {
+      for (int i = 0; i < steps.size() && active; i++) {
+        ClusterImage before = newest;
+        newest = steps.get(i).image();
+        proposed++;
+        if (command.urgent()) {
+          consensus.proposeUrgent(steps.get(i).entry(), this);
+        } else {
+          consensus.propose(steps.get(i).entry(), this);
+        }
+        if (rejection != null) {
+          newest = before;
+          proposed--;
+          arrived(steps.size() - i);
+          return;
+        }
+      }
     }
 
     @Override
-    public void committed(long committedIndex) {
-      done = true;
+    public void committed(long index) {
+      arrived(1);
+    }
+
+    @Override
+    public void refused(Rejection why) {
+      if (decision.events().isEmpty()) {
+        rejection = why;
+        arrived(1);
+      } else if (why != Rejection.UNCERTAIN) {
+        rejection = why;
+      } else if (pending.contains(this)) {
+        deactivate();
+      }
+    }
+
+    private void arrived(int outcomes) {
+      awaited -= outcomes;
       answerWhatIsCommitted();
     }
 
-    @Override
-    public void refused(Consensus.Rejection refusal) {
-      switch (refusal) {
-        case UNCERTAIN -> loseWhatIsPending(notController());
-        case NOT_LEADER -> drop(notController());
-        case BUSY -> drop(Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "The controller is busy."));
-        case FULL ->
-            drop(Verdict.of(ErrorCode.KAFKA_STORAGE_ERROR, "The disk of the metadata is full."));
-        case TOO_LARGE ->
-            drop(
-                Verdict.of(ErrorCode.POLICY_VIOLATION, "The request is too large for one change."));
-      }
-    }
-
-    /// Nothing happened, and as this comes before the proposing call returns, nothing was decided
-    /// upon it either.
-    private void drop(Verdict refusal) {
-      neverProposed = true;
-      pending.remove(this);
-      refuse(refusal);
-    }
-
-    void timedOut() {
-      refuse(
-          Verdict.of(
-              ErrorCode.REQUEST_TIMED_OUT,
-              "The change was not committed in time; it may still happen."));
-    }
-
     void answer() {
-      give(decision.answer());
-    }
-
-    void refuse(Verdict refusal) {
-      give(command.refused(refusal));
-    }
-
-    private void give(A value) {
-      Consumer<? super A> waiting = answer;
-      if (timer != null) {
-        timer.cancel();
+      if (rejection == null) {
+        decision.notes().forEach(this::log);
+        reply.answered(decision.answer(), committed.index());
+      } else if (proposed > 0) {
+        reply.failed("the metadata log took only a part of it", true);
+      } else {
+        reject(rejection);
       }
-      if (waiting != null) {
-        answer = null;
-        waiting.accept(value);
+    }
+
+    private void reject(Rejection why) {
+      switch (why) {
+        case NOT_LEADER, UNCERTAIN -> reply.failed("the controller changed", false);
+        case BUSY -> reply.failed("the controller is busy", false);
+        case FULL -> reply.answered(command.refused(Verdict.DISK_FULL), 0);
+        case TOO_LARGE -> reply.answered(command.refused(Verdict.TOO_LARGE), 0);
+      }
+    }
+
+    private void log(Note note) {
+      if (note.warns()) {
+        LOG.warn(note.text());
+      } else {
+        LOG.info(note.text());
       }
     }
   }

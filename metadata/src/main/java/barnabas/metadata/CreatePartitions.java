@@ -89,8 +89,9 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
     }
     List<List<Integer>> replicas = new ArrayList<>();
     Verdict refusal = replicas(situation, image, topic, wanted, replicas);
+    int minIsr = MinIsr.of(image, topic.name());
     for (int i = 0; i < replicas.size() && !refusal.refused(); i++) {
-      PartitionState fresh = PartitionRules.fresh(replicas.get(i));
+      PartitionState fresh = Eligibility.fresh(replicas.get(i), image::isActive, minIsr);
       events.add(ImageEvents.partition(topic.id(), before + i, fresh));
     }
     return refusal;

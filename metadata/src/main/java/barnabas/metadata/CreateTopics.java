@@ -233,12 +233,15 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       }
       List<Event> own = new ArrayList<>();
       own.add(new TopicCreated(id, wanted.name(), List.of()));
-      for (int i = 0; i < replicas.size(); i++) {
-        own.add(ImageEvents.partition(id, i, PartitionRules.fresh(replicas.get(i))));
-      }
+
       SortedMap<String, String> set = new TreeMap<>();
       for (Config config : wanted.configs()) {
         set.put(config.key(), Objects.requireNonNull(config.value()));
+      }
+      int minIsr = MinIsr.of(image, wanted.name(), replicas.getFirst().size(), set);
+      for (int i = 0; i < replicas.size(); i++) {
+        PartitionState fresh = Eligibility.fresh(replicas.get(i), image::isActive, minIsr);
+        own.add(ImageEvents.partition(id, i, fresh));
       }
       ConfigResource resource = ConfigResource.topic(wanted.name());
       for (Map.Entry<String, String> config : set.entrySet()) {

@@ -51,8 +51,8 @@ final class Entries {
   }
 
   /// An image as the events that make it of the empty one, in pieces made as they are asked for.
-  static Iterable<ByteBuffer> pieces(ClusterImage image) {
-    return () -> new Pieces(new ImageEvents(image).iterator());
+  static Iterable<ByteBuffer> pieces(ClusterImage image, long index) {
+    return () -> new Pieces(new ImageEvents(image, index).iterator());
   }
 
   private static final class Pieces implements Iterator<ByteBuffer> {

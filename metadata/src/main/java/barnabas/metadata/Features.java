@@ -21,12 +21,16 @@ public final class Features {
   /// (KIP-890). Clients choose their protocol by it.
   public static final String TRANSACTION_VERSION = "transaction.version";
 
+  /// What Barnabas may write into its metadata. Level 1: brokers are fenced. It is never lowered.
+  public static final String BARNABAS_VERSION = "barnabas.version";
+
   /// The features that are whole here, by name. A client believes what it reads of them.
   public static final List<Feature> SUPPORTED =
       List.of(
           new Feature(METADATA_VERSION, (short) 33, (short) 33),
           new Feature(GROUP_VERSION, (short) 0, (short) 1),
-          new Feature(TRANSACTION_VERSION, (short) 0, (short) 2));
+          new Feature(TRANSACTION_VERSION, (short) 0, (short) 2),
+          new Feature(BARNABAS_VERSION, (short) 0, (short) 1));
 
   private Features() {}
 
@@ -64,6 +68,28 @@ public final class Features {
       }
     }
     return levels;
+  }
+
+  /// Whether a node that supports these features can work at a level.
+  static boolean knows(List<Feature> supported, String name, short level) {
+    for (Feature feature : supported) {
+      if (feature.name().equals(name)) {
+        return feature.lowest() <= level && level <= feature.highest();
+      }
+    }
+    return level == 0;
+  }
+
+  /// Asserts that every node of the cluster can read these events.
+  static void requireReadable(ClusterImage image, List<Event> events) {
+    if (level(image, BARNABAS_VERSION) > 0) {
+      return;
+    }
+    for (Event event : events) {
+      if (event instanceof BrokerStateSet) {
+        throw new IllegalStateException(event + " needs level 1 of " + BARNABAS_VERSION);
+      }
+    }
   }
 
   /// What a new cluster begins with: all that this release can do.

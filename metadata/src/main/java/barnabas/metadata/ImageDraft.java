@@ -2,6 +2,8 @@ package barnabas.metadata;
 
 import barnabas.wire.Uuid;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 import org.pcollections.PSortedMap;
@@ -23,6 +25,7 @@ final class ImageDraft {
   private int partitionCount;
   private long nextBrokerEpoch;
   private long nextProducerId;
+  private final UnknownTags unknownTags;
 
   /// The topic that is being changed, newer than in the maps: partitions come in runs of one topic.
   private @Nullable Topic open;
@@ -39,6 +42,7 @@ final class ImageDraft {
     partitionCount = from.partitionCount();
     nextBrokerEpoch = from.nextBrokerEpoch();
     nextProducerId = from.nextProducerId();
+    unknownTags = new UnknownTags(from.unknownTags());
   }
 
   ClusterImage image() {
@@ -54,7 +58,8 @@ final class ImageDraft {
         quotas,
         partitionCount,
         nextBrokerEpoch,
-        nextProducerId);
+        nextProducerId,
+        unknownTags.kept());
   }
 
   /// Applies one event. Events are decided with care, so one that does not fit is a bug or damage.
@@ -63,6 +68,7 @@ final class ImageDraft {
   /// switch of a JVM takes 20 to 40 ms, which no AOT cache keeps. A test proves that none is
   /// missed.
   void apply(Event event) {
+    unknownTags.keep(event);
     if (event instanceof PartitionSet set) {
       setPartition(set);
     } else if (event instanceof ConfigSet set) {
@@ -75,6 +81,7 @@ final class ImageDraft {
       register(registered);
     } else if (event instanceof BrokerRemoved removed) {
       brokers = brokers.minus(removed.brokerId());
+      unknownTags.forgetBroker(removed.brokerId());
     } else if (event instanceof ProducerIdsTaken taken) {
       nextProducerId = taken.nextProducerId();
     } else if (event instanceof BrokerEpochsTaken taken) {
@@ -86,12 +93,24 @@ final class ImageDraft {
           set.level() == 0 ? features.minus(set.name()) : features.plus(set.name(), set.level());
     } else if (event instanceof QuotaSet set) {
       setQuota(set);
+    } else if (event instanceof BrokerStateSet set) {
+      setState(set);
     } else {
       throw new AssertionError("nobody applies " + event);
     }
   }
 
+  private void setState(BrokerStateSet event) {
+    Broker broker = brokers.get(event.brokerId());
+    if (broker == null) {
+      throw new IllegalStateException("no broker for " + event);
+    }
+    brokers = brokers.plus(broker.id(), broker.withState(Broker.State.of(event.state())));
+  }
+
   private void register(BrokerRegistered event) {
+    SortedMap<String, String> settings = new TreeMap<>();
+    event.settings().forEach(setting -> settings.put(setting.key(), setting.value()));
     Broker broker =
         new Broker(
             event.brokerId(),
@@ -106,7 +125,13 @@ final class ImageDraft {
             event.directories(),
             event.absent().stream()
                 .map(a -> new Broker.AbsentDirectory(a.directoryId(), a.incarnationId()))
-                .toList());
+                .toList(),
+            event.interBrokerListener().isEmpty() ? null : event.interBrokerListener(),
+            event.features().stream()
+                .map(f -> new Features.Feature(f.name(), f.lowest(), f.highest()))
+                .toList(),
+            settings,
+            Broker.State.ACTIVE);
     brokers = brokers.plus(broker.id(), broker);
     nextBrokerEpoch = Math.max(nextBrokerEpoch, broker.epoch() + 1);
     if (event.leadsAnew()) {
@@ -146,6 +171,7 @@ final class ImageDraft {
     legibleNames = legibleNames.minus(TopicNames.legible(topic.name()));
     configs = configs.minus(ConfigResource.topic(topic.name()));
     partitionCount -= topic.partitions().size();
+    unknownTags.forgetTopic(topic);
   }
 
   private void setPartition(PartitionSet event) {
@@ -162,7 +188,9 @@ final class ImageDraft {
             event.leaderEpoch(),
             event.partitionEpoch(),
             event.elr(),
-            event.lastKnownElr());
+            event.lastKnownElr(),
+            event.adding(),
+            event.lost());
     boolean added = event.index() == partitions.size();
     partitionCount += added ? 1 : 0;
     open =

@@ -4,18 +4,22 @@ import barnabas.wire.Uuid;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The events that make an image of the empty one: what a snapshot holds.
-record ImageEvents(ClusterImage image) {
+///
+/// @param index the last entry that the image has
+record ImageEvents(ClusterImage image, long index) {
 
   /// The events, each made when it is asked for.
   Iterator<Event> iterator() {
     return Stream.<Stream<Event>>of(
             cluster(), features(), brokers(), topics(), configs(), quotas(), counters())
         .flatMap(events -> events)
+        .map(new UnknownTags(image.unknownTags())::restore)
         .iterator();
   }
 
@@ -31,7 +35,7 @@ record ImageEvents(ClusterImage image) {
   }
 
   private Stream<Event> brokers() {
-    return image.brokers().values().stream().map(ImageEvents::registration);
+    return image.brokers().values().stream().flatMap(this::broker);
   }
 
   private Stream<Event> topics() {
@@ -68,12 +72,16 @@ record ImageEvents(ClusterImage image) {
 
   private Stream<Event> counters() {
     return Stream.of(
-        new BrokerEpochsTaken(image.nextBrokerEpoch(), List.of()),
+        new BrokerEpochsTaken(image.nextBrokerEpoch(), index, List.of()),
         new ProducerIdsTaken(image.nextProducerId(), -1, -1, List.of()));
   }
 
-  private static BrokerRegistered registration(Broker broker) {
-    return registration(broker, false);
+  private Stream<Event> broker(Broker broker) {
+    Event registration = registration(broker, false);
+    return Features.level(image, Features.BARNABAS_VERSION) == 0
+        ? Stream.of(registration)
+        : Stream.of(
+            registration, new BrokerStateSet(broker.id(), broker.state().code(), List.of()));
   }
 
   static BrokerRegistered registration(Broker broker, boolean leadsAnew) {
@@ -95,6 +103,13 @@ record ImageEvents(ClusterImage image) {
         broker.absent().stream()
             .map(a -> new BrokerRegistered.AbsentDirectory(a.id(), a.incarnationId(), List.of()))
             .toList(),
+        Objects.requireNonNullElse(broker.interBrokerListener(), ""),
+        broker.features().stream()
+            .map(f -> new BrokerRegistered.Feature(f.name(), f.lowest(), f.highest(), List.of()))
+            .toList(),
+        broker.settings().entrySet().stream()
+            .map(s -> new BrokerRegistered.Setting(s.getKey(), s.getValue(), List.of()))
+            .toList(),
         List.of());
   }
 
@@ -109,6 +124,8 @@ record ImageEvents(ClusterImage image) {
         partition.partitionEpoch(),
         partition.elr(),
         partition.lastKnownElr(),
+        partition.adding(),
+        partition.lost(),
         List.of());
   }
 

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// The topics in which brokers keep their own state. They have the form that the broker needs,
 /// whoever creates them: a client's Metadata request, an administrator or the broker itself.
 public final class InternalTopics {
+  static final List<String> NAMES =
+      List.of(
+          TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE, TopicNames.SHARE_GROUP_STATE);
+
   private static final Form OFFSETS =
       new Form("offsets.topic", Map.of("cleanup.policy", "compact"));
   private static final Form TRANSACTIONS =
@@ -90,15 +94,17 @@ public final class InternalTopics {
             : (int) configs.brokerNumber(image, form.prefix + ".num.partitions"),
         assigned || wanted.replicationFactor() != -1
             ? wanted.replicationFactor()
-            : replicas(configs, image, form),
+            : Math.clamp(image.brokers().size(), 1, replicasWanted(configs, image, wanted.name())),
         wanted.assignments(),
         all);
   }
 
-  /// As many replicas as are configured, or as there are brokers.
-  private static int replicas(Configs configs, ClusterImage image, Form form) {
-    long wished = configs.brokerNumber(image, form.prefix + ".replication.factor");
-    return (int) Math.clamp(image.brokers().size(), 1, wished);
+  /// The replicas that a topic grows to as brokers join; 0 unless it is an internal one.
+  static int replicasWanted(Configs configs, ClusterImage image, String topic) {
+    Form form = form(topic);
+    return form == null
+        ? 0
+        : (int) configs.brokerNumber(image, form.prefix + ".replication.factor");
   }
 
   /// Stores the configs that internal topics were created without.

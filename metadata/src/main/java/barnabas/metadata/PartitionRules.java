@@ -46,6 +46,9 @@ final class PartitionRules {
   /// Whether there are brokers for so many replicas.
   static Verdict factor(ClusterImage image, int factor) {
     int brokers = image.brokers().size();
+    if (brokers > 0 && image.brokers().values().stream().allMatch(Broker::fenced)) {
+      return Verdict.of(INVALID_REPLICATION_FACTOR, "All brokers are fenced.");
+    }
     return factor <= brokers
         ? Verdict.NONE
         : Verdict.of(
@@ -74,6 +77,12 @@ final class PartitionRules {
               broker);
         }
       }
+      if (replicas.stream().noneMatch(image::isActive)) {
+        return Verdict.of(
+            INVALID_REPLICA_ASSIGNMENT,
+            "All brokers of a partition are fenced: %s.",
+            shown(replicas));
+      }
       if (replicas.size() != factor) {
         return Verdict.of(
             INVALID_REPLICA_ASSIGNMENT,
@@ -87,10 +96,5 @@ final class PartitionRules {
 
   private static String shown(List<Integer> replicas) {
     return ConfigRange.shortened(replicas.toString());
-  }
-
-  /// A new partition with these replicas, all of them in sync.
-  static PartitionState fresh(List<Integer> replicas) {
-    return new PartitionState(replicas, replicas, replicas.getFirst(), 0, 0, List.of(), List.of());
   }
 }

@@ -10,7 +10,9 @@ import java.util.List;
 /// @param leaderEpoch grows whenever leadership is taken anew
 /// @param partitionEpoch grows with every change
 /// @param elr eligible leader replicas outside the ISR (KIP-966)
-/// @param lastKnownElr the last known leader when ISR and ELR are empty
+/// @param lastKnownElr replicas that would be eligible, but may lack their newest records
+/// @param adding replicas that were added, and have not been in sync yet
+/// @param lost replicas that lost their log, and have not been in sync since
 public record PartitionState(
     List<Integer> replicas,
     List<Integer> isr,
@@ -18,7 +20,9 @@ public record PartitionState(
     int leaderEpoch,
     int partitionEpoch,
     List<Integer> elr,
-    List<Integer> lastKnownElr) {
+    List<Integer> lastKnownElr,
+    List<Integer> adding,
+    List<Integer> lost) {
 
   /// Nobody leads.
   public static final int NO_LEADER = -1;
@@ -28,6 +32,29 @@ public record PartitionState(
     isr = List.copyOf(isr);
     elr = List.copyOf(elr);
     lastKnownElr = List.copyOf(lastKnownElr);
+    adding = List.copyOf(adding);
+    lost = List.copyOf(lost);
+  }
+
+  /// A partition without added or lost replicas.
+  public PartitionState(
+      List<Integer> replicas,
+      List<Integer> isr,
+      int leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      List<Integer> elr,
+      List<Integer> lastKnownElr) {
+    this(
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        elr,
+        lastKnownElr,
+        List.of(),
+        List.of());
   }
 
   /// The same, led by a broker of its ISR in the next epoch.
@@ -39,7 +66,9 @@ public record PartitionState(
         Math.addExact(leaderEpoch, 1),
         partitionEpoch + 1,
         elr,
-        lastKnownElr);
+        lastKnownElr,
+        adding,
+        lost);
   }
 
   /// Whether nobody leads.

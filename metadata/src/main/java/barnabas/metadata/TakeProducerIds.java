@@ -15,16 +15,8 @@ public record TakeProducerIds(int brokerId, long brokerEpoch)
 
   @Override
   public Decision<Answer> decide(Situation situation) {
-    Broker broker = situation.image().brokers().get(brokerId);
-    if (broker == null || broker.epoch() != brokerEpoch) {
-      return new Decision<>(
-          List.of(),
-          refused(
-              Verdict.of(
-                  ErrorCode.STALE_BROKER_EPOCH,
-                  "Broker %d is not registered with epoch %d.",
-                  brokerId,
-                  brokerEpoch)));
+    if (!situation.image().isRegistered(brokerId, brokerEpoch)) {
+      return Decision.nothing(refused(Verdict.staleBroker(brokerId, brokerEpoch)));
     }
     long first = situation.image().nextProducerId();
     if (first > Long.MAX_VALUE - BLOCK_IDS) {
@@ -40,5 +32,11 @@ public record TakeProducerIds(int brokerId, long brokerEpoch)
   @Override
   public Answer refused(Verdict refusal) {
     return new Answer(refusal, -1, 0);
+  }
+
+  /// A block that nobody heard of stays unused.
+  @Override
+  public boolean repeatable() {
+    return true;
   }
 }

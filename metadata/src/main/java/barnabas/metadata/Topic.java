@@ -11,6 +11,18 @@ public record Topic(String name, Uuid id, PVector<PartitionState> partitions) {
     return partitions.isEmpty() ? 0 : partitions.get(0).replicas().size();
   }
 
+  /// The number of replicas that every partition has, without those that are still being added.
+  /// Only internal topics gain replicas.
+  public int settledReplicas() {
+    int settled = replicationFactor();
+    if (internal()) {
+      for (PartitionState partition : partitions) {
+        settled = Math.min(settled, partition.replicas().size() - partition.adding().size());
+      }
+    }
+    return settled;
+  }
+
   /// Whether clients may not write to it or delete it by mistake: Kafka's own topics.
   public boolean internal() {
     return TopicNames.internal(name);

@@ -40,10 +40,11 @@ public record TopicSettings(
   /// The settings of the topic of that name; those of a topic without configs if there is none.
   public static TopicSettings of(Configs configs, ClusterImage image, String topic) {
     Map<String, String> own = InternalTopics.configs(image, topic);
-    return of(new Source(configs, configs.dynamic(image), own));
+    return of(
+        new Source(configs, configs.dynamic(image), own), configs.inSyncReplicasMin(image, topic));
   }
 
-  private static TopicSettings of(Source from) {
+  private static TopicSettings of(Source from, int minInsyncReplicas) {
     var policies = ConfigRange.elements(from.text("cleanup.policy"));
     return new TopicSettings(
         policies.contains("compact"),
@@ -59,7 +60,7 @@ public record TopicSettings(
         from.text("message.timestamp.type").equals("LogAppendTime"),
         from.number("message.timestamp.before.max.ms"),
         from.number("message.timestamp.after.max.ms"),
-        from.integer("min.insync.replicas"),
+        minInsyncReplicas,
         from.number("retention.bytes"),
         from.number("retention.ms"),
         from.integer("segment.bytes"),

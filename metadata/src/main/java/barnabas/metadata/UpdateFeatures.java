@@ -88,7 +88,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     short current = Features.level(situation.image(), update.feature());
     boolean takenAway = update.level() == 0 && current > 0;
     Features.Feature feature = Features.of(update.feature());
-    int controller = situation.configs().nodeId();
+    int controller = situation.controllerId();
     if (feature == null) {
       return takenAway && update.allowed() != Allowed.UPGRADE
           ? null
@@ -97,6 +97,14 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     if (update.level() < feature.lowest() || update.level() > feature.highest()) {
       return "Local controller %d only supports versions %d-%d"
           .formatted(controller, feature.lowest(), feature.highest());
+    }
+    for (Broker broker : situation.image().brokers().values()) {
+      if (!Features.knows(broker.features(), feature.name(), update.level())) {
+        return "Broker %d does not support this version.".formatted(broker.id());
+      }
+    }
+    if (update.level() < current && feature.name().equals(Features.BARNABAS_VERSION)) {
+      return "It can't be lowered: the metadata may hold events of its level.";
     }
     return update.level() < current && update.allowed() == Allowed.UPGRADE
         ? "Can't downgrade the version of this feature without setting the upgrade type to either"

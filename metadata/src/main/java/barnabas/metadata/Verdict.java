@@ -13,11 +13,31 @@ public record Verdict(ErrorCode code, @Nullable String message) {
   /// Done.
   public static final Verdict NONE = new Verdict(ErrorCode.NONE, null);
 
+  static final Verdict DISK_FULL =
+      new Verdict(ErrorCode.KAFKA_STORAGE_ERROR, "The disk of the metadata is full.");
+  static final Verdict TOO_LARGE =
+      new Verdict(ErrorCode.POLICY_VIOLATION, "The request is too large for one change.");
+
   /// Not done.
   ///
   /// @param words a format, as of [String#format]
   static Verdict of(ErrorCode code, String words, Object... parts) {
     return new Verdict(code, String.format(Locale.ROOT, words, parts));
+  }
+
+  static Verdict staleBroker(int brokerId, long brokerEpoch) {
+    return of(
+        ErrorCode.STALE_BROKER_EPOCH,
+        "Broker %d is not registered with epoch %d.",
+        brokerId,
+        brokerEpoch);
+  }
+
+  static Verdict duplicateBroker(int brokerId) {
+    return of(
+        ErrorCode.DUPLICATE_BROKER_REGISTRATION,
+        "Another process with node.id %d is running; each node needs an id of its own.",
+        brokerId);
   }
 
   /// Whether it was not done.

@@ -1,0 +1,256 @@
+package barnabas.metadata;
+
+import static barnabas.metadata.PartitionState.NO_LEADER;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The rules of ISR, eligible leader replicas and elections (KIP-966, ADR 15), as one change of one
+/// partition: say what happened, [#elect], and take the [#result]. It knows nothing but its
+/// arguments. Owned by whoever made it.
+///
+/// Members of ISR and ELR have every committed record. Those of the ISR have them because the high
+/// watermark waits for them; those of the ELR because it stands still while the ISR is below its
+/// minimum, and the ELR is empty otherwise.
+final class Eligibility {
+  private final PartitionState before;
+  private final IntPredicate active;
+  private final int minIsr;
+  private final List<Integer> replicas;
+  private final Set<Integer> isr;
+  private final Set<Integer> elr;
+  private final LinkedHashSet<Integer> doubtful;
+  private final Set<Integer> adding;
+  private final Set<Integer> lost;
+  private int leader;
+  private boolean deposed;
+  private boolean altered;
+
+  /// Where a leader came from.
+  enum Election {
+    /// Nobody was elected.
+    NONE,
+    /// From the ISR or the ELR: nothing is lost.
+    CLEAN,
+    /// From the last known ELR, since no replica is known to be complete.
+    DOUBTFUL,
+    /// Any replica: committed records may be lost.
+    UNCLEAN
+  }
+
+  /// Brokers that are not active leave the ISR and the lead at once.
+  ///
+  /// @param active whether a broker is registered and not fenced
+  Eligibility(PartitionState before, IntPredicate active, int minIsr) {
+    this.before = before;
+    this.active = active;
+    this.minIsr = minIsr;
+    replicas = new ArrayList<>(before.replicas());
+    isr = new TreeSet<>(before.isr());
+    elr = new TreeSet<>(before.elr());
+    doubtful = new LinkedHashSet<>(before.lastKnownElr());
+    adding = new TreeSet<>(before.adding());
+    lost = new TreeSet<>(before.lost());
+    leader = before.leader();
+    for (int member : before.isr()) {
+      if (!active.test(member)) {
+        leave(member);
+      }
+    }
+  }
+
+  /// A new partition. All its replicas are complete, but only the active ones are in sync.
+  static PartitionState fresh(List<Integer> replicas, IntPredicate active, int minIsr) {
+    List<Integer> isr = new ArrayList<>();
+    List<Integer> fenced = new ArrayList<>();
+    for (int replica : replicas) {
+      (active.test(replica) ? isr : fenced).add(replica);
+    }
+    List<Integer> elr = isr.size() < minIsr ? fenced : List.of();
+    return new PartitionState(replicas, isr, isr.getFirst(), 0, 0, elr, List.of());
+  }
+
+  /// A replica stops copying, and keeps what it has.
+  void leave(int replica) {
+    if (isr.remove(replica)) {
+      elr.add(replica);
+    }
+    if (leader == replica) {
+      leader = NO_LEADER;
+      deposed = true;
+    }
+  }
+
+  /// A replica may have lost what it had not synced.
+  void doubtTail(int replica) {
+    if (disqualify(replica)) {
+      doubtful.addFirst(replica);
+    }
+  }
+
+  /// A replica may have lost any part of its log, so it comes after the other doubtful ones.
+  void doubtLog(int replica) {
+    if (disqualify(replica) || doubtful.contains(replica)) {
+      doubtful.addLast(replica);
+    }
+  }
+
+  /// A replica has lost its log.
+  void lose(int replica) {
+    disqualify(replica);
+    doubtful.remove(replica);
+    lost.add(replica);
+  }
+
+  private boolean disqualify(int replica) {
+    leave(replica);
+    return elr.remove(replica);
+  }
+
+  /// A replica can't do its work. A leader stays unless another can take over without a loss.
+  void stepAside(int replica, Comparator<Integer> preference) {
+    Integer successor = leader == replica ? complete(preference) : null;
+    if (successor != null) {
+      lead(successor);
+    }
+    if (leader != replica) {
+      leave(replica);
+    }
+  }
+
+  /// The leader says who is in sync. Each member has all that is committed.
+  void alterIsr(List<Integer> members) {
+    for (int member : before.isr()) {
+      if (!members.contains(member)) {
+        leave(member);
+      }
+    }
+    members.forEach(this::join);
+    altered = true;
+  }
+
+  /// Adds an empty replica, at a position in the order of preference.
+  void add(int replica, int position) {
+    replicas.add(position, replica);
+    adding.add(replica);
+  }
+
+  /// Gives the lead to the first replica, if that is in sync.
+  void preferFirst() {
+    if (isr.contains(replicas.getFirst())) {
+      lead(replicas.getFirst());
+    }
+  }
+
+  /// Finds a leader, if there is none.
+  ///
+  /// @param preference among equally good replicas, the least is taken
+  /// @param unclean whether committed records may be given up
+  Election elect(Comparator<Integer> preference, boolean unclean) {
+    if (leader != NO_LEADER) {
+      return Election.NONE;
+    }
+    Integer complete = complete(preference);
+    if (complete != null) {
+      lead(complete);
+      return Election.CLEAN;
+    }
+    Integer best = doubtful.stream().filter(active::test).findFirst().orElse(null);
+    if (best != null && !awaitsCompleteReplica()) {
+      lead(best);
+      return Election.DOUBTFUL;
+    }
+    Integer any = best != null ? best : least(replicas, filledFirst().thenComparing(preference));
+    if (any == null || !unclean) {
+      return Election.NONE;
+    }
+    forgetEligible();
+    lead(any);
+    return Election.UNCLEAN;
+  }
+
+  private boolean awaitsCompleteReplica() {
+    return !elr.isEmpty();
+  }
+
+  private Comparator<Integer> filledFirst() {
+    return Comparator.comparing(replica -> lost.contains(replica) || adding.contains(replica));
+  }
+
+  /// An active replica other than the leader that has every committed record, or null.
+  private @Nullable Integer complete(Comparator<Integer> preference) {
+    Integer inSync = least(isr, preference);
+    return inSync != null ? inSync : least(elr, preference);
+  }
+
+  private @Nullable Integer least(Collection<Integer> among, Comparator<Integer> preference) {
+    Integer least = null;
+    for (int replica : replicas) {
+      boolean candidate = replica != leader && among.contains(replica) && active.test(replica);
+      if (candidate && (least == null || preference.compare(replica, least) < 0)) {
+        least = replica;
+      }
+    }
+    return least;
+  }
+
+  private void lead(int replica) {
+    join(replica);
+    leader = replica;
+  }
+
+  private void join(int replica) {
+    isr.add(replica);
+    elr.remove(replica);
+    doubtful.remove(replica);
+    adding.remove(replica);
+    lost.remove(replica);
+  }
+
+  private void forgetEligible() {
+    elr.clear();
+    doubtful.clear();
+  }
+
+  /// The partition in its next epoch, or null if nothing has changed.
+  @Nullable PartitionState result() {
+    if (isr.size() >= minIsr) {
+      forgetEligible();
+    }
+    if (leader == NO_LEADER ? !isr.isEmpty() : !isr.contains(leader)) {
+      throw new IllegalStateException("leader " + leader + " with ISR " + isr + " after " + before);
+    }
+    boolean same = !altered && state(before.partitionEpoch()).equals(before);
+    return same ? null : state(Math.addExact(before.partitionEpoch(), 1));
+  }
+
+  private boolean needsNewLeaderEpoch() {
+    return deposed || leader != before.leader();
+  }
+
+  private PartitionState state(int partitionEpoch) {
+    return new PartitionState(
+        replicas,
+        ordered(isr),
+        leader,
+        Math.addExact(before.leaderEpoch(), needsNewLeaderEpoch() ? 1 : 0),
+        partitionEpoch,
+        ordered(elr),
+        List.copyOf(doubtful),
+        ordered(adding),
+        ordered(lost));
+  }
+
+  private List<Integer> ordered(Set<Integer> some) {
+    List<Integer> ordered = new ArrayList<>(replicas);
+    ordered.retainAll(some);
+    return ordered;
+  }
+}

@@ -1,0 +1,47 @@
+package barnabas.metadata;
+
+import barnabas.link.Callee;
+import barnabas.link.Link;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Reader;
+import java.util.List;
+
+/// Takes the requests of another node's [Forwarder]. Owned by the quorum's loop.
+final class ForwardedRequests implements Callee {
+  private final ControllerRole role;
+
+  ForwardedRequests(ControllerRole role) {
+    this.role = role;
+  }
+
+  @Override
+  public void called(Link link, Reader in, Answer back) {
+    if (!(Forwarding.read(in) instanceof Forwarded forwarded)) {
+      throw new MalformedMessageException("an answer in place of a request");
+    }
+    handle(RequestCodec.decode(forwarded.requestId(), forwarded.request()), forwarded, back);
+  }
+
+  private <A> void handle(ControllerRequest<A> request, Forwarded forwarded, Answer back) {
+    Asker asker = RequestCodec.decodeAsker(forwarded.asker());
+    Reply<A> reply =
+        new Reply<>() {
+          @Override
+          public void answered(A answer, long index) {
+            back.send(
+                new ForwardAnswered(index, RequestCodec.encodeAnswer(request, answer), List.of())
+                    ::write);
+          }
+
+          @Override
+          public void failed(String reason, boolean inDoubt) {
+            back.send(new ForwardFailed(reason, inDoubt, List.of())::write);
+          }
+        };
+    if (request instanceof RegisterBroker && asker.nodeId() == role.self().nodeId()) {
+      reply.answered(request.refused(Verdict.duplicateBroker(asker.nodeId())), 0);
+    } else {
+      role.handle(request, asker, forwarded.timeoutMs(), reply);
+    }
+  }
+}

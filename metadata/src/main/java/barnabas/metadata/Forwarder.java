@@ -1,0 +1,73 @@
+package barnabas.metadata;
+
+import barnabas.link.Caller;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.wire.MalformedMessageException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Sends requests to the [ForwardedRequests] of one other node. Owned by the quorum's loop.
+final class Forwarder {
+  /// More than what a message takes besides the asker and the request.
+  private static final int ENVELOPE_BYTES = 64;
+
+  private final Caller caller;
+  private final ByteBuffer asker;
+
+  Forwarder(Links links, Peer controller, Asker asker) {
+    this.caller = new Caller(links, controller, Service.COMMANDS);
+    this.asker = RequestCodec.encode(asker);
+  }
+
+  Peer peer() {
+    return caller.peer();
+  }
+
+  /// Fails the requests under way.
+  void hangUp(String reason) {
+    caller.hangUp(reason);
+  }
+
+  /// @param leftMs how long the asker will go on trying
+  /// @param timeoutMs how long this attempt may take
+  <A> void send(ControllerRequest<A> request, int leftMs, long timeoutMs, Reply<A> reply) {
+    ByteBuffer bytes = RequestCodec.encode(request);
+    if (bytes.remaining() + asker.remaining() + ENVELOPE_BYTES
+        > Service.COMMANDS.messageBytesMax(false)) {
+      reply.answered(request.refused(Verdict.TOO_LARGE), 0);
+      return;
+    }
+    Forwarding message =
+        new Forwarded(RequestCodec.id(request), leftMs, asker.duplicate(), bytes, List.of());
+    caller.call(
+        message::write,
+        in -> delivery(Forwarding.read(in), request, reply),
+        timeoutMs,
+        new Caller.Reply<Runnable>() {
+          @Override
+          public void answered(Runnable delivery) {
+            delivery.run();
+          }
+
+          @Override
+          public void failed(String reason, boolean sent) {
+            reply.failed(reason, sent);
+          }
+        });
+  }
+
+  /// Reads all of an answer first, so that one which can't be read leaves the request in doubt.
+  private static <A> Runnable delivery(
+      Forwarding message, ControllerRequest<A> request, Reply<A> reply) {
+    if (message instanceof ForwardAnswered answered) {
+      A answer = RequestCodec.decodeAnswer(request, answered.answer());
+      return () -> reply.answered(answer, answered.index());
+    }
+    if (message instanceof ForwardFailed failed) {
+      return () -> reply.failed(failed.reason(), failed.inDoubt());
+    }
+    throw new MalformedMessageException("a request in place of an answer");
+  }
+}

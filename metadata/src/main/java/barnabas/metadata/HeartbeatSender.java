@@ -1,0 +1,119 @@
+package barnabas.metadata;
+
+import barnabas.link.Dialer;
+import barnabas.link.Link;
+import barnabas.link.LinkHandler;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.quorum.Consensus;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Reader;
+import barnabas.world.Loop;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells the active controller that this broker is alive. Owned by the quorum's loop, so that
+/// heartbeats wait for no client and no disk.
+final class HeartbeatSender implements LinkHandler {
+  static final String INTERVAL_KEY = "broker.heartbeat.interval.ms";
+
+  /// The controller is asked for an echo after so many heartbeats without one.
+  private static final int ECHO_AFTER_BEATS = 4;
+
+  /// After so many the link is dialled anew: TCP would take long to find that it works again.
+  private static final int REDIAL_AFTER_BEATS = 12;
+
+  private final Links links;
+  private final ControllerRole local;
+  private final ImageFollower follower;
+  private final long intervalMs;
+  private final long brokerEpoch;
+  private final BooleanSupplier healthy;
+  private @Nullable Dialer dialer;
+  private Loop.Timer timer;
+  private boolean controllerIsLocal;
+  private int beatsWithoutEcho;
+
+  HeartbeatSender(
+      Links links,
+      ControllerRole local,
+      ImageFollower follower,
+      long intervalMs,
+      long brokerEpoch,
+      BooleanSupplier healthy) {
+    this.links = links;
+    this.local = local;
+    this.follower = follower;
+    this.intervalMs = intervalMs;
+    this.brokerEpoch = brokerEpoch;
+    this.healthy = healthy;
+    this.timer = links.loop().after(intervalMs, this::tick);
+  }
+
+  /// How often a node with this configuration sends one.
+  static long intervalMs(Configs configs) {
+    return Math.max(1, configs.brokerNumber(ClusterImage.EMPTY, INTERVAL_KEY));
+  }
+
+  /// While no controller is known, the last one gets the heartbeats.
+  ///
+  /// @param peer where it listens, if it is another node
+  void controllerIs(int nodeId, @Nullable Peer peer) {
+    if (nodeId == Consensus.Leadership.NOBODY) {
+      return;
+    }
+    controllerIsLocal = nodeId == links.nodeId();
+    hangUp();
+    dialer = peer == null ? null : new Dialer(links, peer, Service.HEARTBEATS, this);
+  }
+
+  void stop() {
+    timer.cancel();
+    hangUp();
+  }
+
+  @Override
+  public void opened(Link link) {
+    beatsWithoutEcho = 0;
+    send(link);
+  }
+
+  @Override
+  public void received(Link link, ByteBuffer message) {
+    if (!(Liveness.read(new Reader(message)) instanceof HeartbeatEcho)) {
+      throw new MalformedMessageException("a heartbeat in place of an echo");
+    }
+    beatsWithoutEcho = 0;
+  }
+
+  private void hangUp() {
+    if (dialer != null) {
+      dialer.close();
+    }
+  }
+
+  private void tick() {
+    timer = links.loop().after(intervalMs, this::tick);
+    if (controllerIsLocal) {
+      local.sessions().heard(links.nodeId(), heartbeat(false), null);
+    } else if (dialer != null && dialer.link().isOpen()) {
+      send(dialer.link());
+    }
+  }
+
+  private void send(Link link) {
+    if (++beatsWithoutEcho > REDIAL_AFTER_BEATS) {
+      link.close("the controller does not answer heartbeats");
+    } else {
+      link.send(heartbeat(beatsWithoutEcho >= ECHO_AFTER_BEATS)::write);
+    }
+  }
+
+  private Heartbeat heartbeat(boolean wantsEcho) {
+    return new Heartbeat(
+        brokerEpoch, follower.index(), healthy.getAsBoolean(), wantsEcho, List.of());
+  }
+}

@@ -1,0 +1,288 @@
+package barnabas.metadata;
+
+import barnabas.link.Links;
+import barnabas.link.Service;
+import barnabas.quorum.Consensus;
+import barnabas.quorum.Consensus.Leadership;
+import barnabas.quorum.QuorumStatus;
+import barnabas.wire.Refusal;
+import barnabas.wire.Uuid;
+import barnabas.world.Network;
+import barnabas.world.Randomness;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The cluster's metadata as one node has it: the committed image, and the way to the active
+/// controller, which may be this node. Owned by the quorum's loop; every method is called there and
+/// every answer is given there, possibly before the call returns.
+public final class Metadata {
+  private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
+  private static final int READ_TIMEOUT_MS = 60_000;
+  private static final long READ_PAUSE_MS = 100;
+
+  private final Links links;
+  private final Consensus consensus;
+  private final Configs configs;
+  private final ClusterListener listener;
+  private final ImageFollower follower;
+  private final ControllerRole role;
+  private final Requests requests;
+  private Leadership leadership = new Leadership(-1, Leadership.NOBODY);
+  private int lastControllerId = Leadership.NOBODY;
+  private @Nullable Registration registration;
+  private @Nullable HeartbeatSender heartbeats;
+  private boolean stopped;
+
+  /// Begins nothing yet; [#start] does.
+  ///
+  /// @param links those of the quorum's loop
+  /// @param configs this node's configuration and the catalogue
+  public Metadata(
+      Links links,
+      Consensus consensus,
+      Configs configs,
+      Randomness randomness,
+      ClusterListener listener) {
+    this.links = links;
+    this.consensus = consensus;
+    this.configs = configs;
+    this.listener = listener;
+    follower = new ImageFollower(configs.catalogue(), this::changed, this::fail);
+    Controller controller = new Controller(consensus, follower, configs, randomness, listener);
+    role = new ControllerRole(links, consensus, follower, controller, configs);
+    requests = new Requests(links, role, follower);
+    links.serve(Service.COMMANDS, () -> new ForwardedRequests(role));
+    links.serve(Service.HEARTBEATS, () -> role.sessions());
+  }
+
+  /// Reads the log and begins to lead or follow.
+  public void start() {
+    consensus.start(new Entrance());
+  }
+
+  /// Ends heartbeats and requests, and decides nothing more. The consensus is closed by its owner.
+  public void stop() {
+    stopped = true;
+    stopHeartbeats();
+    requests.stop();
+    role.leaveOffice();
+  }
+
+  /// The committed image, as far as this node has it.
+  public ClusterImage image() {
+    return follower.image();
+  }
+
+  /// The last entry of the log that changed the image.
+  public long index() {
+    return follower.index();
+  }
+
+  /// The active controller, or -1 if none is known.
+  public int controllerId() {
+    return leadership.leaderId();
+  }
+
+  /// Hands a command to the active controller, and waits for one if there is none.
+  ///
+  /// @param answer called once, when this node's image has the change. After `REQUEST_TIMED_OUT` or
+  ///   `NOT_CONTROLLER` the command may still happen
+  public <A> void submit(Command<A> command, int timeoutMs, Consumer<? super A> answer) {
+    requests.submit(command, timeoutMs, answer);
+  }
+
+  /// Runs a task once the image has a cluster id and all that is committed by now, however long
+  /// that takes; never if the node stops first.
+  public void upToDate(Runnable then) {
+    submit(
+        new ReadIndex(),
+        READ_TIMEOUT_MS,
+        verdict -> {
+          if (!verdict.refused()) {
+            then.run();
+          } else if (!stopped) {
+            links.loop().after(READ_PAUSE_MS, () -> upToDate(then));
+          }
+        });
+  }
+
+  /// The quorum as its leader sees it; if that does not answer, as this node does, with leader -1.
+  public void quorum(int timeoutMs, Consumer<QuorumStatus> answer) {
+    requests.submit(
+        new QuorumRequest.Describe(),
+        timeoutMs,
+        status -> answer.accept(status.leaderId() == Leadership.NOBODY ? ownView() : status));
+  }
+
+  /// Asks the quorum's leader for [Consensus#addVoter].
+  public void addVoter(
+      int nodeId,
+      Uuid directoryId,
+      String listenerName,
+      Network.Address address,
+      int timeoutMs,
+      Consumer<@Nullable Refusal> done) {
+    requests.submit(
+        new QuorumRequest.AddVoter(nodeId, directoryId, listenerName, address),
+        timeoutMs,
+        verdict -> done.accept(refusal(verdict)));
+  }
+
+  /// Asks the quorum's leader for [Consensus#removeVoter].
+  public void removeVoter(
+      int nodeId, Uuid directoryId, int timeoutMs, Consumer<@Nullable Refusal> done) {
+    requests.submit(
+        new QuorumRequest.RemoveVoter(nodeId, directoryId),
+        timeoutMs,
+        verdict -> done.accept(refusal(verdict)));
+  }
+
+  /// Keeps this node's broker registered, from the answer to its [RegisterBroker] on. The node
+  /// fails if it is unregistered, or another process takes its id.
+  ///
+  /// @param healthy asked for each heartbeat; while it says no, the broker is fenced
+  public void beginHeartbeats(long brokerEpoch, BooleanSupplier healthy) {
+    registration = new Registration(brokerEpoch, healthy);
+    keepRegistered();
+  }
+
+  /// Has this node's broker give up its leads and leave its ISRs.
+  ///
+  /// @param done runs once this node's image has that, or it can't be done in time; at once if
+  ///   there is no other broker
+  public void shutDown(int timeoutMs, Runnable done) {
+    if (registration == null
+        || stopped
+        || !image().hasBrokerBesides(links.nodeId())
+        || !Boolean.parseBoolean(configs.broker(image(), "controlled.shutdown.enable"))) {
+      done.run();
+    } else {
+      new ControlledShutdown(links.loop(), this, done)
+          .begin(links.nodeId(), registration.brokerEpoch(), timeoutMs);
+    }
+  }
+
+  private QuorumStatus ownView() {
+    QuorumStatus own = consensus.status();
+    return new QuorumStatus(
+        Leadership.NOBODY, own.term(), own.commitIndex(), own.voters(), own.observers());
+  }
+
+  private static @Nullable Refusal refusal(Verdict verdict) {
+    return verdict.refused()
+        ? new Refusal(verdict.code(), Objects.requireNonNullElse(verdict.message(), ""))
+        : null;
+  }
+
+  /// A process that has lost its id must not act on what is meant for its successor.
+  private void changed(ClusterDelta delta) {
+    if (!stopped && !delta.changedBrokers().isEmpty()) {
+      role.brokersChanged(delta);
+      keepRegistered();
+    }
+    if (!stopped) {
+      listener.changed(delta);
+      requests.imageChanged();
+    }
+  }
+
+  private void keepRegistered() {
+    if (registration == null || stopped) {
+      return;
+    }
+    int id = links.nodeId();
+    if (!image().isRegistered(id, registration.brokerEpoch())) {
+      fail(
+          image().brokers().containsKey(id)
+              ? "another process has registered as broker " + id
+              : "broker " + id + " was unregistered");
+    } else if (role.isAlone()) {
+      stopHeartbeats();
+    } else if (heartbeats == null) {
+      heartbeats =
+          new HeartbeatSender(
+              links,
+              role,
+              follower,
+              HeartbeatSender.intervalMs(configs),
+              registration.brokerEpoch(),
+              registration.healthy());
+      heartbeats.controllerIs(controllerId(), consensus.leader());
+    }
+  }
+
+  private void stopHeartbeats() {
+    if (heartbeats != null) {
+      heartbeats.stop();
+      heartbeats = null;
+    }
+  }
+
+  private void follow(Leadership next) {
+    if (next.term() != leadership.term() || next.leaderId() != leadership.leaderId()) {
+      leadership = next;
+      role.leaveOffice();
+      follower.publish();
+      if (next.leaderId() != Leadership.NOBODY) {
+        LOG.info("node {} leads the cluster's metadata in term {}", next.leaderId(), next.term());
+        if (next.leads(links.nodeId()) && consensus.leader() == null && !stopped) {
+          role.takeOffice(lastControllerId);
+        }
+        lastControllerId = next.leaderId();
+      }
+    }
+    if (heartbeats != null) {
+      heartbeats.controllerIs(controllerId(), consensus.leader());
+    }
+    keepRegistered();
+    requests.controllerIs(controllerId(), consensus.leader());
+  }
+
+  /// The listener hears the cause before the refusals that follow from it.
+  private void fail(String reason) {
+    if (!stopped) {
+      stopped = true;
+      listener.failed(reason);
+      stop();
+    }
+  }
+
+  /// This node's broker.
+  private record Registration(long brokerEpoch, BooleanSupplier healthy) {}
+
+  /// Where the consensus calls.
+  private final class Entrance implements Consensus.Listener {
+    @Override
+    public void restored(long index, List<ByteBuffer> pieces) {
+      follower.restore(index, pieces);
+    }
+
+    @Override
+    public void committed(Consensus.Entry entry) {
+      follower.apply(entry);
+    }
+
+    @Override
+    public void leadership(Leadership next) {
+      if (!stopped) {
+        follow(next);
+      }
+    }
+
+    @Override
+    public Consensus.Snapshot snapshot() {
+      return follower.snapshot();
+    }
+
+    @Override
+    public void failed(String reason) {
+      fail(reason);
+    }
+  }
+}

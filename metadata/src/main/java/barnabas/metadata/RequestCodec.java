@@ -1,0 +1,75 @@
+package barnabas.metadata;
+
+import barnabas.wire.MalformedMessageException;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Requests for the controller and their answers as bytes, by [ValueCodec].
+///
+/// The components of these records are a protocol between releases, and a test pins them. A request
+/// that needs other components becomes a new kind at the end of the list, and is sent once a level
+/// of [Features#BARNABAS_VERSION] allows it.
+final class RequestCodec {
+  /// The id of a kind is its place here.
+  static final List<Class<?>> KINDS =
+      List.of(
+          AlterConfigs.class,
+          AlterIsr.class,
+          AlterQuotas.class,
+          BeginCluster.class,
+          ChangeBrokerState.class,
+          CreatePartitions.class,
+          CreateTopics.class,
+          DeleteTopics.class,
+          ElectLeaders.class,
+          ReadIndex.class,
+          RegisterBroker.class,
+          SettlePartitions.class,
+          StepAside.class,
+          TakeProducerIds.class,
+          UnregisterBroker.class,
+          UpdateFeatures.class,
+          QuorumRequest.Describe.class,
+          QuorumRequest.AddVoter.class,
+          QuorumRequest.RemoveVoter.class);
+
+  private RequestCodec() {}
+
+  static short id(ControllerRequest<?> request) {
+    return (short) KINDS.indexOf(request.getClass());
+  }
+
+  static ByteBuffer encode(ControllerRequest<?> request) {
+    return ValueCodec.encode(request.getClass(), request);
+  }
+
+  static ByteBuffer encode(Asker asker) {
+    return ValueCodec.encode(Asker.class, asker);
+  }
+
+  static ControllerRequest<?> decode(short id, ByteBuffer bytes) {
+    if (id < 0 || id >= KINDS.size()) {
+      throw new MalformedMessageException("a request of the unknown kind " + id);
+    }
+    return (ControllerRequest<?>) ValueCodec.decode(KINDS.get(id), bytes);
+  }
+
+  static Asker decodeAsker(ByteBuffer bytes) {
+    return (Asker) ValueCodec.decode(Asker.class, bytes);
+  }
+
+  static <A> ByteBuffer encodeAnswer(ControllerRequest<A> request, A answer) {
+    return ValueCodec.encode(answerType(request.getClass()), answer);
+  }
+
+  @SuppressWarnings("unchecked") // A is the type that it is read as.
+  static <A> A decodeAnswer(ControllerRequest<A> request, ByteBuffer bytes) {
+    return (A) ValueCodec.decode(answerType(request.getClass()), bytes);
+  }
+
+  /// The `A` of the one interface that a request implements.
+  static Type answerType(Class<?> kind) {
+    return ValueCodec.argument(kind.getGenericInterfaces()[0], 0);
+  }
+}

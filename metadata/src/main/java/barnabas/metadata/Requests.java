@@ -1,0 +1,218 @@
+package barnabas.metadata;
+
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.quorum.Consensus;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// This node's requests on their way to the active controller, wherever that is. Owned by the
+/// quorum's loop.
+///
+/// One that surely had no effect is repeated until its time is up; one in doubt only if it is
+/// repeatable. An answer waits until this node's image has what it speaks of.
+final class Requests {
+  private static final int UNDER_WAY_MAX = 10_000;
+  private static final long PAUSE_MS_MAX = 200;
+
+  /// After so long a repeatable request is first sent again, in case its link leads nowhere.
+  private static final long PATIENCE_MS = 3_000;
+
+  private final Links links;
+  private final Loop loop;
+  private final ControllerRole local;
+  private final ImageFollower follower;
+  private final Set<Errand<?>> errands = new LinkedHashSet<>();
+  private final Set<Errand<?>> answered = new LinkedHashSet<>();
+  private int controllerId = Consensus.Leadership.NOBODY;
+  private @Nullable Forwarder forwarder;
+  private boolean stopped;
+
+  Requests(Links links, ControllerRole local, ImageFollower follower) {
+    this.links = links;
+    this.loop = links.loop();
+    this.local = local;
+    this.follower = follower;
+  }
+
+  <A> void submit(ControllerRequest<A> request, int timeoutMs, Consumer<? super A> answer) {
+    loop.requireCurrent();
+    // Clients can fill all places; brokers have few requests of their own under way.
+    boolean brokers =
+        request instanceof AlterIsr
+            || request instanceof StepAside
+            || request instanceof ChangeBrokerState;
+    if (stopped) {
+      answer.accept(request.refused(stopping()));
+    } else if (errands.size() >= (brokers ? 2 : 1) * UNDER_WAY_MAX) {
+      answer.accept(
+          request.refused(
+              Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "Too many changes wait already.")));
+    } else {
+      Errand<A> errand = new Errand<>(request, Math.max(0, timeoutMs), answer);
+      errands.add(errand);
+      errand.attempt();
+    }
+  }
+
+  /// While no controller is known, the last one may still answer.
+  ///
+  /// @param peer where it listens, if it is another node
+  void controllerIs(int nodeId, @Nullable Peer peer) {
+    controllerId = nodeId;
+    if (nodeId == Consensus.Leadership.NOBODY) {
+      return;
+    }
+    Forwarder last = forwarder;
+    if (last == null || !last.peer().equals(peer)) {
+      forwarder = peer == null ? null : new Forwarder(links, peer, local.self());
+      if (last != null) {
+        last.hangUp("the controller changed");
+      }
+    }
+    List.copyOf(errands).forEach(Errand::hurry);
+  }
+
+  void imageChanged() {
+    List.copyOf(answered).forEach(Errand::deliver);
+  }
+
+  /// Ends all requests, and refuses later ones.
+  void stop() {
+    stopped = true;
+    for (Errand<?> errand : List.copyOf(errands)) {
+      errand.refuse(stopping());
+    }
+    if (forwarder != null) {
+      forwarder.hangUp("the node stops");
+    }
+  }
+
+  private static Verdict stopping() {
+    return Verdict.of(ErrorCode.NOT_CONTROLLER, "This node stops.");
+  }
+
+  private boolean hasReached(long index) {
+    return follower.index() >= index;
+  }
+
+  /// One request, from its first attempt to its answer.
+  private final class Errand<A> implements Reply<A> {
+    private final ControllerRequest<A> request;
+    private final Consumer<? super A> asker;
+    private final long deadlineNanos;
+    private final Loop.Timer deadline;
+    private Loop.@Nullable Timer pause;
+    private long pauseMs;
+    private long patienceMs = PATIENCE_MS;
+    private long sentNanos;
+    private boolean sent;
+    private boolean doubted;
+    private String obstacle = "";
+    private @Nullable A answer;
+    private long answerIndex;
+
+    Errand(ControllerRequest<A> request, int timeoutMs, Consumer<? super A> asker) {
+      this.request = request;
+      this.asker = asker;
+      this.deadlineNanos = loop.nanos() + timeoutMs * 1_000_000L;
+      this.deadline = loop.after(timeoutMs, this::timedOut);
+    }
+
+    void hurry() {
+      pauseMs = 0;
+      attempt();
+    }
+
+    void attempt() {
+      if (sent || !errands.contains(this)) {
+        return;
+      }
+      endPause();
+      sentNanos = loop.nanos();
+      int leftMs = (int) Math.max(0, (deadlineNanos - sentNanos) / 1_000_000);
+      if (forwarder == null && controllerId == links.nodeId()) {
+        sent = true;
+        local.handle(request, local.self(), leftMs, this);
+      } else if (forwarder != null && controllerId != Consensus.Leadership.NOBODY) {
+        sent = true;
+        forwarder.send(
+            request,
+            leftMs,
+            request.repeatable() ? patienceMs : Math.max(leftMs, patienceMs),
+            this);
+      } else {
+        obstacle = "there is no active controller; a majority of the voters must be reachable";
+      }
+    }
+
+    @Override
+    public void answered(A given, long index) {
+      if (errands.contains(this)) {
+        answer = given;
+        answerIndex = index;
+        answered.add(this);
+        deliver();
+      }
+    }
+
+    @Override
+    public void failed(String reason, boolean inDoubt) {
+      sent = false;
+      doubted |= inDoubt;
+      obstacle = reason;
+      if (inDoubt && !request.repeatable()) {
+        refuse(
+            Verdict.of(
+                ErrorCode.REQUEST_TIMED_OUT,
+                "The change was not confirmed (%s); it may still happen.",
+                reason));
+      } else if (errands.contains(this)) {
+        patienceMs =
+            Math.clamp(2 * (loop.nanos() - sentNanos) / 1_000_000, PATIENCE_MS, 4 * PATIENCE_MS);
+        pauseMs = Math.min(2 * pauseMs + 2, PAUSE_MS_MAX);
+        pause = loop.after(pauseMs, this::attempt);
+      }
+    }
+
+    void deliver() {
+      if (answer != null && hasReached(answerIndex)) {
+        end(answer);
+      }
+    }
+
+    void refuse(Verdict refusal) {
+      end(request.refused(refusal));
+    }
+
+    private void timedOut() {
+      refuse(
+          sent || doubted
+              ? Verdict.of(
+                  ErrorCode.REQUEST_TIMED_OUT,
+                  "The change was not committed in time; it may still happen.")
+              : Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "Nothing was changed: %s.", obstacle));
+    }
+
+    private void end(A given) {
+      if (errands.remove(this)) {
+        answered.remove(this);
+        deadline.cancel();
+        endPause();
+        asker.accept(given);
+      }
+    }
+
+    private void endPause() {
+      if (pause != null) {
+        pause.cancel();
+        pause = null;
+      }
+    }
+  }
+}

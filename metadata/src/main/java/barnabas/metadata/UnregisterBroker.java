@@ -1,0 +1,45 @@
+package barnabas.metadata;
+
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A broker leaves for good. Its replicas stay assigned to its id, but no election waits for them
+/// any more. If its process still runs, that stops.
+public record UnregisterBroker(int brokerId) implements Command<Verdict> {
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    if (!image.brokers().containsKey(brokerId)) {
+      return Decision.nothing(
+          Verdict.of(ErrorCode.BROKER_ID_NOT_REGISTERED, "Broker %d is not registered.", brokerId));
+    }
+    if (!image.hasBrokerBesides(brokerId)) {
+      return Decision.nothing(
+          Verdict.of(ErrorCode.INVALID_REQUEST, "Broker %d is the only broker.", brokerId));
+    }
+    List<Event> removal = new ArrayList<>();
+    ConfigResource configs = ConfigResource.broker(brokerId);
+    image
+        .configs(configs)
+        .keySet()
+        .forEach(key -> removal.add(ImageEvents.config(configs, key, null)));
+    removal.add(new BrokerRemoved(brokerId, List.of()));
+    Elections elections = new Elections(situation, removal);
+    for (PartitionId id : elections.select(each -> each.replicas().contains(brokerId))) {
+      elections.change(id, replicas -> replicas.doubtLog(brokerId));
+    }
+    elections.settleAll();
+    return elections.decision(Verdict.NONE, "broker " + brokerId + " is unregistered on request");
+  }
+
+  @Override
+  public Verdict refused(Verdict refusal) {
+    return refusal;
+  }
+
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+}
