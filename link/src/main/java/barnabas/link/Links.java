@@ -73,10 +73,15 @@ public final class Links {
   }
 
   /// The handler for a new connection to a listener that is for nodes.
+  public ConnectionHandler accept() {
+    return add(null, (_, _) -> {}).socket();
+  }
+
+  /// The same for a listener that clients use too.
   ///
   /// @param clients gives the handler if a Kafka client turns out to be connected
   public ConnectionHandler accept(Supplier<? extends ConnectionHandler> clients) {
-    return new FirstBytes(loop, () -> add(null, (_, _) -> {}).socket(), clients);
+    return new FirstBytes(loop, this::accept, clients);
   }
 
   /// Closes all links for good. Dialers stop.
