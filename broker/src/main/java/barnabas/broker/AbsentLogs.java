@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Logs that a node has by the metadata, and that none of its log directories holds.
 ///
@@ -17,13 +18,21 @@ record AbsentLogs(Set<LogId> ids, List<String> names) {
 
   /// @param present all logs that were found
   static AbsentLogs of(ClusterImage image, int node, Set<LogId> present) {
+    return of(image, node, present, _ -> true);
+  }
+
+  /// The same among some of the partitions.
+  static AbsentLogs of(
+      ClusterImage image, int node, Set<LogId> present, Predicate<PartitionState> among) {
     Set<LogId> ids = new LinkedHashSet<>();
     List<String> names = new ArrayList<>();
     for (Topic topic : image.topics().values()) {
       for (int index = 0; index < topic.partitions().size(); index++) {
         PartitionState partition = topic.partitions().get(index);
         LogId log = new LogId(topic.id(), index);
-        if (partition.replicas().contains(node) && !present.contains(log)) {
+        if (partition.replicas().contains(node)
+            && !present.contains(log)
+            && among.test(partition)) {
           ids.add(log);
           names.add(topic.name() + "-" + index);
         }

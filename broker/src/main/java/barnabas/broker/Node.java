@@ -11,7 +11,6 @@ import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Desk;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.Requests;
-import barnabas.broker.session.Session;
 import barnabas.broker.session.WriterPool;
 import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.link.Links;
@@ -19,14 +18,16 @@ import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Command;
 import barnabas.metadata.Configs;
-import barnabas.metadata.Controller;
+import barnabas.metadata.Metadata;
 import barnabas.quorum.Identity;
-import barnabas.quorum.RaftVoter;
+import barnabas.quorum.Quorum;
+import barnabas.quorum.QuorumStatus;
 import barnabas.replica.Partitions;
 import barnabas.replica.Placement;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -34,8 +35,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One broker with its controller: every part is listed in its constructor. Owned by the quorum's
-/// loop; [#start] and [#stop] may be called anywhere.
+/// One node, a broker or a controller or both: every part is listed in its constructor. Owned by
+/// the quorum's loop; [#start] and [#stop] may be called anywhere.
 ///
 /// The same class runs on real ports and on simulated ones.
 public final class Node {
@@ -45,8 +46,13 @@ public final class Node {
   private final NodeSettings settings;
   private final int id;
   private final Chance chance;
-  private final RaftVoter voter;
-  private final Controller controller;
+  private final Links links;
+  private final Quorum quorum;
+  private final Metadata metadata;
+  private final ImageFeed feed;
+  private final NodeListeners listening;
+  private final NodeLogs nodeLogs;
+  private final List<Replication> replications = new ArrayList<>();
   private final List<ShardLogs> logs = new ArrayList<>();
   private final List<Shard> shards = new ArrayList<>();
   private final List<List<Desk>> desks = new ArrayList<>();
@@ -72,32 +78,35 @@ public final class Node {
     this.failed = failed;
     this.id = settings.configs().nodeId();
     this.chance = new Chance(world.randomness().nextLong());
-    this.voter =
-        new RaftVoter(
-            world.quorumLoop(),
+    this.links = new Links(world.quorumLoop(), world.network(), id);
+    this.quorum =
+        new Quorum(
+            links,
             world.directories().getFirst().disk(),
             new Chance(chance.nextLong()),
             settings.quorum(),
-            new Identity.Wanted(settings.clusterId(), id));
+            new Identity.Wanted(settings.clusterId(), id),
+            settings.cluster().discovery());
+    this.feed = new ImageFeed(this);
+    this.listening = new NodeListeners(this);
+    this.nodeLogs = new NodeLogs(this);
     this.start = new NodeStart(this);
-    this.controller =
-        new Controller(
-            world.quorumLoop(), voter, settings.configs(), new Chance(chance.nextLong()), start);
+    this.metadata =
+        new Metadata(links, quorum, settings.configs(), new Chance(chance.nextLong()), feed);
     Placement placement = new Placement(world.loops().size());
-    this.control = new Control(world.quorumLoop(), controller, world.loops());
+    this.control = new Control(world.quorumLoop(), metadata, world.loops());
     for (int number = 0; number < world.loops().size(); number++) {
       shards.add(shard(number, placement));
     }
     Shard.introduce(shards);
 
     for (Shard shard : shards) {
+      if (settings.cluster().interBrokerListener() != null) {
+        replications.add(new Replication(shard, control));
+      }
       coordinators.add(
           new Coordinators(
-              shard,
-              settings.configs(),
-              new Chance(chance.nextLong()),
-              new ProducerIdBlocks(shard, id, control),
-              coordinators));
+              shard, settings.configs(), new Chance(chance.nextLong()), control, coordinators));
     }
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
@@ -188,17 +197,16 @@ public final class Node {
     world.quorumLoop().post(() -> start.begin(outcome));
   }
 
-  /// Stops cleanly: takes no more connections, lets requests end, makes everything durable.
+  /// Stops cleanly, see [NodeStop]. A start under way ends without an outcome.
   ///
   /// @param stopped called on the quorum's loop, last
   public void stop(Runnable stopped) {
-    world
-        .quorumLoop()
-        .post(
-            () -> {
-              start.stopping();
-              new NodeStop(this, stopped).begin();
-            });
+    world.quorumLoop().post(() -> new NodeStop(this, stopped).begin(start, true));
+  }
+
+  /// Stops cleanly and hands nothing over, since all other nodes stop too.
+  public void stopWithCluster(Runnable stopped) {
+    world.quorumLoop().post(() -> new NodeStop(this, stopped).begin(start, false));
   }
 
   /// Gathers what it tells of itself. Callable anywhere.
@@ -211,7 +219,7 @@ public final class Node {
   /// Lets a listener hear the metadata on the quorum's loop whenever configs of brokers may have
   /// changed. To be called before the start.
   public void onConfigs(Consumer<ClusterImage> listener) {
-    start.onConfigs(listener);
+    feed.onConfigs(listener);
   }
 
   /// Puts something between each loop and the link that its markers and verifications take. To be
@@ -222,17 +230,22 @@ public final class Node {
 
   /// Where it listens, in the order of the settings. On the quorum's loop, once it has started.
   public List<Network.Listener> listeners() {
-    return start.listeners();
+    return listening.all();
   }
 
   /// The id of the cluster. On the quorum's loop, once it has started.
   public String clusterId() {
-    return controller.image().clusterId();
+    return metadata.image().clusterId();
+  }
+
+  /// The active controller as far as this node knows, -1 if none. On the quorum's loop.
+  public int controllerId() {
+    return metadata.controllerId();
   }
 
   /// The cluster's metadata. On the quorum's loop, once it has started.
   public ClusterImage image() {
-    return controller.image();
+    return metadata.image();
   }
 
   /// Changes the cluster's metadata as a client's request would. Callable on any loop.
@@ -244,7 +257,7 @@ public final class Node {
 
   /// What is seen of the node's logs when it starts. On the quorum's loop, once it has started.
   public List<LogDirectory> directories() {
-    return start.directories();
+    return nodeLogs.directories();
   }
 
   Watches watches() {
@@ -267,20 +280,50 @@ public final class Node {
     return chance;
   }
 
-  RaftVoter voter() {
-    return voter;
+  /// The links of the quorum's loop.
+  Links links() {
+    return links;
   }
 
-  Controller controller() {
-    return controller;
+  Quorum quorum() {
+    return quorum;
   }
 
-  List<Shard> shards() {
+  /// The quorum as this node sees it. On the quorum's loop.
+  public QuorumStatus quorumStatus() {
+    return quorum.status();
+  }
+
+  /// Its part in the cluster's metadata, to be used on the quorum's loop.
+  public Metadata metadata() {
+    return metadata;
+  }
+
+  /// Whether the cluster has no other node. On the quorum's loop, once the image is up to date.
+  boolean isAlone() {
+    return quorum.membership().voters().equals(List.of(id))
+        && image().brokers().keySet().stream().allMatch(broker -> broker == id);
+  }
+
+  ImageFeed feed() {
+    return feed;
+  }
+
+  NodeListeners listening() {
+    return listening;
+  }
+
+  /// What stands on each loop, to be used there.
+  public List<Shard> shards() {
     return shards;
   }
 
   Coordinators coordinators(Shard shard) {
     return coordinators.get(shard.number());
+  }
+
+  NodeLogs logs() {
+    return nodeLogs;
   }
 
   ShardLogs logs(Shard shard) {
@@ -292,12 +335,18 @@ public final class Node {
     return desks.get(shard.number());
   }
 
-  /// Gives the session for a new connection to a listener, on the connection's loop.
-  Session session(int listener, Loop loop) {
-    return new Session(desks.get(world.loops().indexOf(loop)).get(listener));
+  /// On the shard's loop.
+  void stopReplication(Shard shard) {
+    if (!replications.isEmpty()) {
+      replications.get(shard.number()).stop();
+    }
   }
 
   void failed(String reason) {
+    if (start.isUnderWay()) {
+      start.fail(new IOException(reason));
+      return;
+    }
     LOG.error("node {} can't go on: {}", id, reason);
     failed.accept(reason);
   }

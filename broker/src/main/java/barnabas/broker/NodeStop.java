@@ -1,25 +1,22 @@
 package barnabas.broker;
 
 import barnabas.broker.session.Desk;
-import barnabas.log.directory.LogDirectory;
 import barnabas.world.Loop;
-import barnabas.world.Network;
-import barnabas.world.Outcome;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// How a node stops: no more connections, requests end, logs are made durable and marked as clean,
-/// the quorum last. Owned by the quorum's loop.
+/// How a node stops: it hands its partitions and the quorum's lead to others, takes no more
+/// connections, lets requests end, makes its logs durable, and leaves the quorum. Owned by the
+/// quorum's loop.
 final class NodeStop {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeStop.class);
+  /// Without a quorum nothing can be handed over, as when all nodes stop together.
+  private static final int HAND_OVER_MS_MAX = 3_000;
+
   private static final long DRAIN_CHECK_MS = 5;
   private static final long DRAIN_NANOS_MAX = 1_000_000_000L;
 
   private final Node node;
   private final Loop quorumLoop;
   private final Runnable stopped;
-  private int left;
 
   NodeStop(Node node, Runnable stopped) {
     this.node = node;
@@ -27,57 +24,51 @@ final class NodeStop {
     this.stopped = stopped;
   }
 
-  void begin() {
-    node.listeners().forEach(Network.Listener::close);
+  void begin(NodeStart start, boolean handOver) {
+    start.abandon();
+    if (!start.isAdmitted()) {
+      // The logs get no mark of a clean stop: the controller has yet to hear of an earlier crash.
+      node.listening().close();
+      leave();
+    } else if (handOver) {
+      node.metadata().shutDown(HAND_OVER_MS_MAX, () -> node.quorum().resign(this::drain));
+    } else {
+      drain();
+    }
+  }
+
+  private void drain() {
+    node.listening().close();
     node.shards().getFirst().loop().post(node.watches()::stop);
-    left = node.shards().size();
+    Countdown all = new Countdown(node.shards().size(), () -> node.logs().stop(this::leave));
     for (Shard shard : node.shards()) {
-      shard.loop().post(() -> drain(shard, shard.loop().nanos()));
+      shard.loop().post(() -> drain(shard, shard.loop().nanos(), all));
     }
   }
 
   /// Lets the requests of a loop end, for a while.
-  private void drain(Shard shard, long sinceNanos) {
+  private void drain(Shard shard, long sinceNanos, Countdown all) {
     List<Desk> desks = node.desks(shard);
     boolean late = shard.loop().nanos() - sinceNanos > DRAIN_NANOS_MAX;
     if (!late && !desks.stream().allMatch(Desk::isQuiet)) {
-      shard.loop().after(DRAIN_CHECK_MS, () -> drain(shard, sinceNanos));
+      shard.loop().after(DRAIN_CHECK_MS, () -> drain(shard, sinceNanos, all));
       return;
     }
     desks.forEach(desk -> desk.closeAll("the broker stops"));
+    node.stopReplication(shard);
     shard.partitions().stop();
-    quorumLoop.post(this::drained);
+    shard.links().close();
+    quorumLoop.post(all::arrived);
   }
 
-  private void drained() {
-    left--;
-    if (left > 0) {
-      return;
-    }
-    List<LogDirectory> directories = node.directories();
-    left = directories.size();
-    if (left == 0) {
-      node.voter().close(stopped);
-    }
-    for (int i = 0; i < directories.size(); i++) {
-      LogDirectory directory = directories.get(i);
-      Loop journalLoop = node.world().directories().get(i).journalLoop();
-      journalLoop.post(
-          () ->
-              directory.stop(
-                  Outcome.of(
-                      _ -> quorumLoop.post(this::closed),
-                      cause -> {
-                        LOG.error("log directory {} did not stop cleanly", directory.path(), cause);
-                        quorumLoop.post(this::closed);
-                      })));
-    }
-  }
-
-  private void closed() {
-    left--;
-    if (left == 0) {
-      node.voter().close(stopped);
-    }
+  private void leave() {
+    node.metadata().stop();
+    node.listening().closeController();
+    node.quorum()
+        .close(
+            () -> {
+              node.links().close();
+              stopped.run();
+            });
   }
 }

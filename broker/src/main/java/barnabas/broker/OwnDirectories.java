@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
@@ -11,9 +12,13 @@ import barnabas.world.Folder;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,10 +30,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// All directories are this node's, and of the cluster whose metadata is in the first. Each bears a
 /// [LifeMark]; the metadata knows the node's last life, and of a directory that was away the last
-/// life that had it. Where these differ, one of the two was restored from an older copy, and the
-/// node doesn't start: it would delete what the older metadata doesn't know, or miss what was
-/// acknowledged since. Within a life, several directories are marked anew once a minute, in turns,
-/// so that a copy taken within it is told too. Logs of a directory that is gone are not begun anew.
+/// life that had it. Where these differ, one of the two was restored from an older copy. With older
+/// metadata the node doesn't start: it would delete what that doesn't know. With an older directory
+/// it starts only where other brokers can fill it up. Within a life, several directories are marked
+/// anew once a minute, in turns, so that a copy taken within it is told too.
 final class OwnDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(OwnDirectories.class);
   private static final int LANE = 0;
@@ -36,6 +41,7 @@ final class OwnDirectories {
 
   private final Node node;
   private final TreeMap<Integer, Found> found = new TreeMap<>();
+  private final SortedMap<Integer, String> outdated = new TreeMap<>();
   private @Nullable Broker known;
   private LifeMark mark = new LifeMark(Uuid.ZERO, Uuid.ZERO, 0, 0);
   private boolean turning;
@@ -58,7 +64,7 @@ final class OwnDirectories {
   /// @param checked called once they may be used; fails if one of them may not
   void check(ClusterImage image, Outcome<OwnDirectories> checked) {
     known = image.brokers().get(node.id());
-    Identity first = node.voter().identity();
+    Identity first = node.quorum().identity();
     Identity.Wanted wanted = new Identity.Wanted(first.clusterId(), node.id());
     for (int i = 0; i < node.world().directories().size(); i++) {
       int number = i;
@@ -91,54 +97,95 @@ final class OwnDirectories {
     return new Found(identity.directoryId(), LifeMark.read(folder));
   }
 
+  /// The numbers of the directories that are older copies.
+  Set<Integer> outdated() {
+    return outdated.keySet();
+  }
+
   private void judge(Outcome<OwnDirectories> checked) {
-    for (var each : found.entrySet()) {
-      String fault = fault(each.getKey(), each.getValue());
-      if (fault != null) {
-        checked.failed(new IOException(fault));
-        return;
-      }
-    }
-    String behind = behind();
-    if (behind == null) {
+    String fault = known == null ? faultOfStranger() : fault(known);
+    if (fault == null) {
       checked.done(this);
     } else {
-      checked.failed(new IOException(behind));
+      checked.failed(new IOException(fault));
     }
   }
 
-  /// Of directories that were used in the last life, one that is behind by more than a turn.
-  private @Nullable String behind() {
-    TreeMap<Long, Integer> turns = new TreeMap<>();
+  /// Why the node can't start, or null. Notes the outdated directories.
+  private @Nullable String fault(Broker before) {
+    for (var each : found.entrySet()) {
+      int number = each.getKey();
+      LifeMark its = each.getValue().mark();
+      Uuid expected = lastLifeWith(each.getValue().id());
+      if (its != null && !its.follows(expected) && !its.follows(before.incarnationId())) {
+        if (its.epoch() >= before.epoch()) {
+          return olderMetadata(number);
+        }
+        if (expected != null) {
+          outdated.put(number, metadata());
+        }
+      }
+      if (!before.directories().contains(each.getValue().id()) && repeatsLogs(number)) {
+        return where(number)
+            + " was away, and its logs have been made anew in another directory: empty it, or take it out of log.dirs";
+      }
+    }
+    noteThoseBehind(before);
+    if (node.quorum().wasOutdated()) {
+      outdated.put(0, metadata());
+    }
+    if (outdated.isEmpty() || node.image().brokers().size() > 1) {
+      return null;
+    }
+    String directory = where(outdated.firstKey());
+    return "what is in %s is older than %s: it was restored from an older copy, and records acknowledged since are not in it; put the newer one back, or delete %s in %s to go on without them"
+        .formatted(directory, outdated.firstEntry().getValue(), LifeMark.FILE, directory);
+  }
+
+  /// Of the directories that were used in the last life, those that are behind by more than a turn.
+  private void noteThoseBehind(Broker before) {
+    SortedMap<Integer, Long> turns = new TreeMap<>();
     found.forEach(
         (number, each) -> {
           LifeMark its = each.mark();
-          if (its != null && known != null && its.begun().equals(known.incarnationId())) {
-            turns.put(its.turn(), number);
+          if (its != null && its.begun().equals(before.incarnationId())) {
+            turns.put(number, its.turn());
           }
         });
-    boolean together = turns.isEmpty() || turns.lastKey() - turns.firstKey() <= 1;
-    return together
-        ? null
-        : older(where(turns.firstEntry().getValue()), where(turns.lastEntry().getValue()));
+    for (var each : turns.entrySet()) {
+      var newest = Collections.max(turns.entrySet(), Map.Entry.comparingByValue());
+      if (newest.getValue() - each.getValue() > 1) {
+        outdated.put(each.getKey(), where(newest.getKey()));
+      }
+    }
   }
 
-  private @Nullable String fault(int number, Found directory) {
-    LifeMark its = directory.mark();
-    Uuid expected = lastLifeWith(directory.id());
-    if (its == null || its.follows(expected)) {
-      return null;
+  /// The metadata does not know this node: it is new, was unregistered, or the metadata was lost.
+  /// In the last case, it would delete all of its logs.
+  private @Nullable String faultOfStranger() {
+    for (var each : found.entrySet()) {
+      List<LogId> logs = node.directories().get(each.getKey()).logs();
+      if (each.getValue().mark() != null
+          && logs.stream().anyMatch(log -> node.image().topic(log.topicId()) == null)) {
+        return olderMetadata(each.getKey());
+      }
     }
-    if (known == null || its.epoch() >= known.epoch()) {
-      return "the metadata in %s is older than what is in %s: it was restored from an older copy; put the newer one back, or delete %s in %s to go on without what was made since"
-          .formatted(where(0), where(number), LifeMark.FILE, where(number));
-    }
-    return expected == null ? null : older(where(number), "the metadata in " + where(0));
+    return null;
   }
 
-  private static String older(String directory, String other) {
-    return "what is in %s is older than %s: it was restored from an older copy, and records acknowledged since are not in it; put the newer one back, or delete %s in %s to go on without them"
-        .formatted(directory, other, LifeMark.FILE, directory);
+  private String olderMetadata(int number) {
+    return "%s is older than what is in %s: it was restored from an older copy; put the newer one back, or delete %s in %s to go on without what was made since"
+        .formatted(metadata(), where(number), LifeMark.FILE, where(number));
+  }
+
+  private boolean repeatsLogs(int number) {
+    List<LogDirectory> others = new ArrayList<>(node.directories());
+    Set<LogId> logs = new LinkedHashSet<>(others.remove(number).logs());
+    return others.stream().anyMatch(other -> !Collections.disjoint(logs, other.logs()));
+  }
+
+  private String metadata() {
+    return node.isAlone() ? "the metadata in " + where(0) : "the cluster's metadata";
   }
 
   /// The last life of this node that had a directory, as the metadata knows it; null if none had.
@@ -166,31 +213,8 @@ final class OwnDirectories {
     return List.copyOf(gone);
   }
 
-  /// The logs that a directory must have held that is gone, since no other has them. Where all
-  /// directories are there, somebody has removed a log's folder, or the node ended before it was
-  /// made: such a log begins anew.
-  ///
-  /// @param present all logs that were found
-  Set<LogId> missing(ClusterImage image, Set<LogId> present) {
-    AbsentLogs absent = AbsentLogs.of(image, node.id(), present);
-    if (absent.ids().isEmpty()) {
-      return Set.of();
-    }
-    if (gone().isEmpty()) {
-      LOG.warn(
-          "no log directory has a folder for {}: an empty log takes the place of each",
-          absent.inWords());
-      return Set.of();
-    }
-    LOG.error(
-        "log directories {} are gone, and with them the logs of {}, which stay offline: put the"
-            + " disk back, or delete these topics",
-        gone(),
-        absent.inWords());
-    return absent.ids();
-  }
-
-  /// Marks the directories as used by a life that is about to register.
+  /// Marks the directories as used by a life that is about to register. Outdated ones keep their
+  /// mark until the controller knows of their loss.
   void begin(Uuid incarnation, Outcome<OwnDirectories> begun) {
     Broker before = known;
     mark =
@@ -202,9 +226,26 @@ final class OwnDirectories {
   }
 
   /// Marks them once more: that life is known to have registered, so no older metadata will do.
-  void registered() {
+  ///
+  /// @param then called once no directory would be taken for an outdated one again
+  void registered(Runnable then) {
     mark = mark.registered();
-    write(Outcome.of(_ -> turnLater(), this::unmarked));
+    boolean urgent = !outdated.isEmpty();
+    outdated.clear();
+    Runnable marked = urgent ? then : () -> {};
+    write(
+        Outcome.of(
+            _ -> {
+              turnLater();
+              marked.run();
+            },
+            cause -> {
+              unmarked(cause);
+              marked.run();
+            }));
+    if (!urgent) {
+      then.run();
+    }
   }
 
   /// Marks them no more.
@@ -234,8 +275,10 @@ final class OwnDirectories {
 
   private void write(Outcome<OwnDirectories> written) {
     LifeMark text = mark;
-    int[] left = {found.size()};
-    found.forEach(
+    SortedMap<Integer, Found> current = new TreeMap<>(found);
+    current.keySet().removeAll(outdated.keySet());
+    Countdown all = new Countdown(current.size(), () -> written.done(this));
+    current.forEach(
         (number, each) ->
             disk(number)
                 .run(
@@ -246,23 +289,16 @@ final class OwnDirectories {
                       return text;
                     },
                     Outcome.of(
-                        _ -> arrived(left, written),
+                        _ -> all.arrived(),
                         cause -> {
                           // Only the first mark of all takes room that a full disk may not have.
                           if (each.mark() == null && OutOfRoom.causedBy(cause)) {
                             turning = false;
-                            arrived(left, written);
+                            all.arrived();
                           } else {
                             written.failed(cause);
                           }
                         })));
-  }
-
-  private void arrived(int[] left, Outcome<OwnDirectories> written) {
-    left[0]--;
-    if (left[0] == 0) {
-      written.done(this);
-    }
   }
 
   private Disk disk(int number) {

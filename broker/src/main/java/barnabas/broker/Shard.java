@@ -98,6 +98,11 @@ public final class Shard {
     return links;
   }
 
+  /// The name of the listener that other brokers use, null if none may.
+  public @Nullable String interBrokerListener() {
+    return interBrokerListener;
+  }
+
   /// Where another broker takes links; null if it is not registered with the inter-broker listener.
   public @Nullable Peer peer(int brokerId) {
     Broker broker = image.brokers().get(brokerId);
@@ -224,6 +229,7 @@ public final class Shard {
   void apply(ClusterDelta delta) {
     image = delta.after();
     imageIndex = delta.index();
+    links.join(image.clusterId());
     if (!delta.changedConfigs().isEmpty()) {
       settings = BrokerSettings.of(configs, image);
     }

@@ -236,6 +236,11 @@ final class OneNode {
 
   /// Makes a topic; its id is the result.
   Uuid createTopic(String name, int partitions, String... configs) {
+    return createTopic(caller(), name, partitions, configs);
+  }
+
+  /// The same through a connection, which is closed afterwards.
+  static Uuid createTopic(Caller caller, String name, int partitions, String... configs) {
     List<CreateTopicsRequest.CreatableTopicConfig> given = new ArrayList<>();
     for (int i = 0; i < configs.length; i += 2) {
       given.add(
@@ -249,7 +254,6 @@ final class OneNode {
                     .withNumPartitions(partitions)
                     .withReplicationFactor((short) -1)
                     .withConfigs(given)));
-    Caller caller = caller();
     CreateTopicsResponse.CreatableTopicResult made =
         caller.call(request, CreateTopicsResponse.class).topics().getFirst();
     caller.close();

@@ -1,0 +1,22 @@
+package barnabas.broker;
+
+/// Runs a task when so many things have happened, at once if they are none. Owned by one loop.
+final class Countdown {
+  private final Runnable then;
+  private int left;
+
+  Countdown(int count, Runnable then) {
+    this.then = then;
+    this.left = count + 1;
+    arrived();
+  }
+
+  void arrived() {
+    if (left == 0) {
+      throw new IllegalStateException("more arrived than was awaited");
+    }
+    if (--left == 0) {
+      then.run();
+    }
+  }
+}

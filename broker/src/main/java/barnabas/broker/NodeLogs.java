@@ -1,0 +1,123 @@
+package barnabas.broker;
+
+import barnabas.log.directory.LogDirectory;
+import barnabas.log.file.LogId;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Recovers a node's log directories, gives each loop its part of them, and stops them. Owned by
+/// the quorum's loop.
+final class NodeLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLogs.class);
+
+  private final Node node;
+  private final Loop quorumLoop;
+  private final List<World.Directory> places;
+  private final Map<Integer, LogDirectory> directories = new TreeMap<>();
+  private int offlineDirectories;
+
+  NodeLogs(Node node) {
+    this.node = node;
+    this.quorumLoop = node.world().quorumLoop();
+    this.places = node.settings().cluster().broker() ? node.world().directories() : List.of();
+  }
+
+  /// In the order of the settings.
+  List<LogDirectory> directories() {
+    return List.copyOf(directories.values());
+  }
+
+  void open(Runnable opened, Consumer<IOException> failed) {
+    Countdown all = new Countdown(places.size() * (1 + node.shards().size()), opened);
+    for (int number = 0; number < places.size(); number++) {
+      open(number, all, failed);
+    }
+  }
+
+  /// Keeps logs from being begun anew that were in a directory which is gone.
+  void mourn(Set<LogId> missing) {
+    for (Shard shard : node.shards()) {
+      shard.loop().post(() -> node.logs(shard).mourn(missing));
+    }
+  }
+
+  /// Deletes the logs of partitions that were deleted, or taken from this node, while it was down.
+  void deleteStrays(ClusterImage image) {
+    for (LogDirectory directory : directories.values()) {
+      for (LogId log : directory.logs()) {
+        PartitionState partition = image.partition(new PartitionId(log.topicId(), log.partition()));
+        if (partition == null || !partition.replicas().contains(node.id())) {
+          Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
+          LOG.info("log {} in {} belongs to no partition of this node", log, directory.path());
+          owner.loop().post(() -> node.logs(owner).delete(log));
+        }
+      }
+    }
+  }
+
+  /// Makes everything durable and marks the directories as cleanly stopped.
+  void stop(Runnable stopped) {
+    Countdown all = new Countdown(directories.size(), stopped);
+    directories.forEach(
+        (number, directory) -> places.get(number).journalLoop().post(() -> stop(directory, all)));
+  }
+
+  private void stop(LogDirectory directory, Countdown all) {
+    directory.stop(
+        Outcome.of(
+            _ -> quorumLoop.post(all::arrived),
+            cause -> {
+              LOG.error("log directory {} did not stop cleanly", directory.path(), cause);
+              quorumLoop.post(all::arrived);
+            }));
+  }
+
+  private void open(int number, Countdown all, Consumer<IOException> failed) {
+    World.Directory place = places.get(number);
+    Chance chance = new Chance(node.chance().nextLong());
+    Outcome<LogDirectory> outcome =
+        Outcome.of(
+            directory -> shelve(number, directory, all),
+            cause -> quorumLoop.post(() -> failed.accept(cause)));
+    Loop loop = place.journalLoop();
+    loop.post(
+        () ->
+            LogDirectory.open(
+                place.disk(), loop, node.settings().logs(), chance, node.world().meter(), outcome));
+  }
+
+  /// Gives each loop its part of a directory. On the directory's journal loop.
+  private void shelve(int number, LogDirectory directory, Countdown all) {
+    directory.onOffline(_ -> quorumLoop.post(this::directoryOffline));
+    for (Shard shard : node.shards()) {
+      directory.shelf(
+          shard.loop(),
+          shelf -> {
+            node.logs(shard).add(places.get(number).disk(), shelf, directory.logs());
+            quorumLoop.post(all::arrived);
+          });
+    }
+    quorumLoop.post(
+        () -> {
+          directories.put(number, directory);
+          all.arrived();
+        });
+  }
+
+  private void directoryOffline() {
+    if (++offlineDirectories == places.size()) {
+      node.failed("no log directory is left");
+    }
+  }
+}

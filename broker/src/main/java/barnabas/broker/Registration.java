@@ -1,0 +1,118 @@
+package barnabas.broker;
+
+import barnabas.log.directory.LogDirectory;
+import barnabas.metadata.Broker;
+import barnabas.metadata.RegisterBroker;
+import barnabas.metadata.Verdict;
+import barnabas.quorum.Identity;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Uuid;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Registers a broker's process with the controller, together with what its disks have lost. Begins
+/// when the image is up to date and the logs are recovered. Owned by the quorum's loop.
+final class Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+  private static final int TIMEOUT_MS = 10_000;
+  private static final long RETRY_MS = 250;
+
+  private final Node node;
+  private final OwnDirectories own;
+  private final Outcome<Long> outcome;
+  private final Uuid incarnation;
+  private @Nullable Long duplicateSinceNanos;
+  private String warned = "";
+  private boolean stopped;
+
+  /// @param outcome gets the broker epoch, once this node's image has it
+  Registration(Node node, Outcome<Long> outcome) {
+    this.node = node;
+    this.own = new OwnDirectories(node);
+    this.outcome = outcome;
+    this.incarnation = Identity.drawId(node.chance());
+  }
+
+  void begin() {
+    own.check(node.image(), Outcome.of(_ -> checked(), outcome::failed));
+  }
+
+  void stop() {
+    stopped = true;
+    own.stop();
+  }
+
+  private void checked() {
+    if (stopped) {
+      return;
+    }
+    LogLosses losses = LogLosses.of(node.image(), node.id(), node.directories(), own);
+    node.logs().mourn(losses.offline());
+    own.begin(incarnation, Outcome.of(_ -> submit(losses), outcome::failed));
+  }
+
+  private void submit(LogLosses losses) {
+    if (stopped) {
+      return;
+    }
+    Broker before = node.image().brokers().get(node.id());
+    var command =
+        new RegisterBroker(
+            node.id(),
+            incarnation,
+            node.listening().endpoints(),
+            node.settings().rack(),
+            own.ids(),
+            losses.offline().isEmpty() ? List.of() : own.gone(),
+            node.directories().stream().allMatch(LogDirectory::clean),
+            before == null ? -1 : before.epoch(),
+            losses.doubtful(),
+            losses.lost(),
+            node.settings().cluster().interBrokerListener());
+    node.metadata().submit(command, TIMEOUT_MS, answer -> answered(answer, losses));
+  }
+
+  private void answered(RegisterBroker.Answer answer, LogLosses losses) {
+    if (stopped) {
+      return;
+    }
+    Verdict verdict = answer.refusal();
+    String reason = "not registered: " + verdict.message();
+    if (!verdict.refused()) {
+      own.registered(() -> outcome.done(answer.brokerEpoch()));
+    } else if (mayPass(verdict.code())) {
+      if (!reason.equals(warned)) {
+        LOG.warn("{} Trying again.", reason);
+      }
+      warned = reason;
+      node.world().quorumLoop().after(RETRY_MS, () -> submit(losses));
+    } else {
+      outcome.failed(new IOException(reason));
+    }
+  }
+
+  private boolean mayPass(ErrorCode error) {
+    if (error == ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
+      return otherMayBeDead();
+    }
+    return error == ErrorCode.REQUEST_TIMED_OUT
+        || error == ErrorCode.NOT_CONTROLLER
+        || error == ErrorCode.STALE_BROKER_EPOCH
+        || (error == ErrorCode.KAFKA_STORAGE_ERROR && !node.isAlone());
+  }
+
+  /// The process that holds this id may have died so recently that its session has not expired.
+  private boolean otherMayBeDead() {
+    long nowNanos = node.world().quorumLoop().nanos();
+    if (duplicateSinceNanos == null) {
+      duplicateSinceNanos = nowNanos;
+    }
+    long sessionMs =
+        node.settings().configs().brokerNumber(node.image(), "broker.session.timeout.ms");
+    return (nowNanos - duplicateSinceNanos) / 1_000_000 < sessionMs + TIMEOUT_MS;
+  }
+}

@@ -1,0 +1,108 @@
+package barnabas.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterStartTest {
+  private final SimWorld world = new SimWorld(1);
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aNodeThatComesBackActsOnlyOnTheNewestMetadata(int voters) {
+    Nodes nodes = new Nodes(world, 3, voters, Map.of());
+    nodes.createTopic("kept", 3);
+    nodes.kill(3);
+    world.runFor(500);
+    nodes.createTopic("new", 1);
+    assertThat(nodes.produce("kept", 0, "a", "b")).isEqualTo(ErrorCode.NONE);
+
+    nodes.isolate(3);
+    nodes.launch(3);
+    world.runFor(10_000);
+    assertThat(nodes.serves(3)).isFalse();
+    assertThat(nodes.node(3).shards()).allMatch(shard -> shard.image().topics().isEmpty());
+
+    world.wires().healAll();
+    awaitCopy(nodes, 3, "kept", 2);
+    assertThat(nodes.node(3).image().topics()).containsKeys("kept", "new");
+  }
+
+  @Test
+  void aNodeWithAnEmptyDiskLeadsNothingUntilItIsFilledAgain() {
+    Nodes nodes = new Nodes(world, 3);
+    nodes.createTopic("orders", 1);
+    nodes.produce("orders", 0, "a", "b", "c");
+    int leader = nodes.state("orders", 0).leader();
+
+    List.of(1, 2, 3).forEach(nodes::kill);
+    nodes.directories(leader, "empty");
+    nodes.start(1, 2, 3);
+
+    awaitCopy(nodes, leader, "orders", 3);
+    assertThat(nodes.state("orders", 0).leader()).isNotEqualTo(leader);
+  }
+
+  @Test
+  void aDirectoryWhoseLogsWereMadeAnewIsRefusedWhenItComesBack() {
+    Nodes nodes = new Nodes(world, 3);
+    restart(nodes, "data", "second");
+    nodes.createTopic("orders", 8);
+    restart(nodes, "data");
+
+    nodes.stop(3);
+    nodes.directories(3, "data", "second");
+    nodes.launch(3);
+    world.runFor(5_000);
+
+    assertThat(nodes.failures.get(3)).startsWith("log directory second was away");
+  }
+
+  @Test
+  void aNodeThatStopsHandsEverythingOverFirst() {
+    Nodes nodes = new Nodes(world, 3);
+    nodes.createTopic("orders", 6);
+    int controller = nodes.controller();
+
+    nodes.stop(controller);
+
+    assertThat(nodes.image().topic("orders").partitions())
+        .allMatch(each -> !each.leaderless() && !each.isr().contains(controller));
+    assertThat(nodes.controller()).isNotIn(-1, controller);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3, 5_000})
+  void aNodeCanBeStoppedWhileItWaitsForItsQuorum(int afterMs) {
+    Nodes nodes = new Nodes(world, 3);
+    List.of(1, 2, 3).forEach(nodes::kill);
+    nodes.launch(1);
+    world.runFor(afterMs);
+
+    nodes.stop(1);
+    nodes.start(1, 2, 3);
+
+    assertThat(nodes.failures).isEmpty();
+  }
+
+  private void restart(Nodes nodes, String... directories) {
+    nodes.stop(3);
+    nodes.directories(3, directories);
+    nodes.start(3);
+    world.runFor(1_000);
+  }
+
+  private static void awaitCopy(Nodes nodes, int id, String topic, long end) {
+    nodes.await(
+        "all are in sync", () -> nodes.serves(id) && nodes.state(topic, 0).isr().size() == 3);
+    assertThat(nodes.<Long>look(id, topic, 0, replica -> replica.log().safeOffset()))
+        .isEqualTo(end);
+    assertThat(nodes.failures).isEmpty();
+  }
+}

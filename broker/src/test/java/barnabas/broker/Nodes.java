@@ -1,0 +1,249 @@
+package barnabas.broker;
+
+import barnabas.broker.measure.NodeReading;
+import barnabas.broker.session.SessionLimits;
+import barnabas.link.Peer;
+import barnabas.log.directory.LogDirectorySettings;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Command;
+import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.Configs;
+import barnabas.metadata.PartitionState;
+import barnabas.metadata.Topic;
+import barnabas.quorum.Discovery;
+import barnabas.quorum.QuorumSettings;
+import barnabas.replica.Partition;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ProduceResponse;
+import barnabas.wire.Uuid;
+import barnabas.world.Network;
+import barnabas.world.Outcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/// A cluster on simulated machines `node-1`, `node-2` and so on, with clients on another. All nodes
+/// are brokers; the first ones vote.
+final class Nodes {
+  private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
+  private static final int PATIENCE_MS = 60_000;
+
+  final SimWorld world;
+
+  /// Why nodes did not start or could not go on, by id.
+  final SortedMap<Integer, String> failures = new TreeMap<>();
+
+  private final int count;
+  private final int voters;
+  private final Map<String, String> settings;
+  private final SortedMap<Integer, Node> running = new TreeMap<>();
+  private final SortedSet<Integer> serving = new TreeSet<>();
+  private final Map<Integer, List<String>> paths = new TreeMap<>();
+
+  Nodes(SimWorld world, int count) {
+    this(world, count, Math.min(count, 3), Map.of());
+  }
+
+  /// Starts them, and waits until each knows all.
+  Nodes(SimWorld world, int count, int voters, Map<String, String> settings) {
+    this.world = world;
+    this.count = count;
+    this.voters = voters;
+    this.settings = settings;
+    start(IntStream.rangeClosed(1, count).toArray());
+    await(
+        "all brokers are known",
+        () -> running.values().stream().allMatch(node -> node.image().brokers().size() == count));
+  }
+
+  static String host(int id) {
+    return "node-" + id;
+  }
+
+  SimNode machine(int id) {
+    return world.node(host(id));
+  }
+
+  Node node(int id) {
+    return running.get(id);
+  }
+
+  boolean serves(int id) {
+    return serving.contains(id);
+  }
+
+  /// Starts nodes, and waits until they serve.
+  void start(int... ids) {
+    IntStream.of(ids).forEach(this::launch);
+    await("nodes serve", () -> IntStream.of(ids).allMatch(this::serves));
+  }
+
+  /// Begins a node's start.
+  void launch(int id) {
+    SimNode machine = machine(id);
+    List<World.Directory> directories =
+        paths.getOrDefault(id, List.of("data")).stream()
+            .map(
+                path ->
+                    new World.Directory(
+                        machine.disk(path), machine.blockingLoop("journal-" + path)))
+            .toList();
+    var ports =
+        new World(
+            List.of(machine.loop("loop-0"), machine.loop("loop-1")),
+            machine.loop("quorum"),
+            directories,
+            machine.network(),
+            machine.work(),
+            machine.randomness(),
+            machine.meter());
+    Node node = new Node(ports, settings(id), reason -> failures.put(id, reason));
+    running.put(id, node);
+    machine.onDeath(
+        () -> {
+          running.remove(id);
+          serving.remove(id);
+        });
+    node.start(Outcome.of(_ -> serving.add(id), cause -> failures.put(id, cause.getMessage())));
+  }
+
+  void kill(int id) {
+    machine(id).kill();
+  }
+
+  /// Stops a node as SIGTERM does.
+  void stop(int id) {
+    boolean[] stopped = {false};
+    node(id).stop(() -> stopped[0] = true);
+    await("node " + id + " stops", () -> stopped[0]);
+    kill(id);
+  }
+
+  /// Sets the log directories of a node's next start. A new path is an empty disk.
+  void directories(int id, String... next) {
+    paths.put(id, List.of(next));
+  }
+
+  /// Cuts a node off from the other nodes, but not from clients.
+  void isolate(int id) {
+    IntStream.rangeClosed(1, count)
+        .filter(other -> other != id)
+        .forEach(other -> world.wires().cut(host(id), host(other)));
+  }
+
+  /// The newest image that any node has.
+  ClusterImage image() {
+    return newest().image();
+  }
+
+  int controller() {
+    return newest().controllerId();
+  }
+
+  PartitionState state(String topic, int partition) {
+    return image().topic(topic).partitions().get(partition);
+  }
+
+  /// A connection to the listener that is for clients and brokers.
+  Caller caller(int id) {
+    return new Caller(world.node("client"), new Network.Address(host(id), 9092));
+  }
+
+  /// A connection to the listener that is for clients only.
+  Caller outsideCaller(int id) {
+    return new Caller(world.node("client"), new Network.Address(host(id), 9094));
+  }
+
+  <A> A submit(Command<A> command) {
+    List<A> answers = new ArrayList<>();
+    newest().submit(command, PATIENCE_MS, answers::add);
+    await("an answer to " + command, () -> !answers.isEmpty());
+    return answers.getFirst();
+  }
+
+  /// Makes a topic with the default replication factor, and gives the nodes time to hear of it.
+  Uuid createTopic(String name, int partitions, String... configs) {
+    Uuid id = OneNode.createTopic(caller(newest().id()), name, partitions, configs);
+    world.runFor(100);
+    return id;
+  }
+
+  /// Writes to the leader with acks=all.
+  ErrorCode produce(String topic, int partition, String... values) {
+    Caller caller = caller(state(topic, partition).leader());
+    var answer =
+        caller.call(
+            OneNode.produce(topic, partition, OneNode.batch(values)), 9, ProduceResponse.class);
+    caller.close();
+    return ErrorCode.of(OneNode.only(answer).errorCode());
+  }
+
+  /// Looks at a replica on its loop. The partition is null if the node does not hold it.
+  <T> T look(int id, String topic, int partition, Function<Partition, T> look) {
+    Topic found = image().topic(topic);
+    Shard owner = node(id).shards().getFirst().owner(found.id(), partition);
+    List<T> seen = new ArrayList<>();
+    owner.loop().post(() -> seen.add(look.apply(owner.partition(found, partition))));
+    await("a look at node " + id, () -> !seen.isEmpty());
+    return seen.getFirst();
+  }
+
+  NodeReading survey(int id) {
+    List<NodeReading> told = new ArrayList<>();
+    node(id).survey(told::add);
+    await("a survey of node " + id, () -> !told.isEmpty());
+    return told.getFirst();
+  }
+
+  void await(String what, BooleanSupplier condition) {
+    if (!world.runUntil(condition, PATIENCE_MS)) {
+      throw new AssertionError("never: " + what + "; failures: " + failures);
+    }
+  }
+
+  private Node newest() {
+    return serving.stream()
+        .map(running::get)
+        .max(Comparator.comparingLong(node -> node.metadata().index()))
+        .orElseThrow();
+  }
+
+  private NodeSettings settings(int id) {
+    SortedMap<String, String> fixed = new TreeMap<>(settings);
+    fixed.put("node.id", String.valueOf(id));
+    List<Peer> peers =
+        IntStream.rangeClosed(1, voters)
+            .mapToObj(voter -> new Peer(voter, new Network.Address(host(voter), 9093)))
+            .toList();
+    boolean votes = id <= voters;
+    return new NodeSettings(
+            new Configs(CATALOGUE, id, fixed),
+            null,
+            null,
+            List.of(listener("PLAINTEXT", id, 9092), listener("OUTSIDE", id, 9094)),
+            SessionLimits.DEFAULT,
+            64 << 20,
+            LogDirectorySettings.DEFAULT,
+            QuorumSettings.DEFAULT)
+        .withCluster(
+            new ClusterSettings(
+                new Discovery(peers, List.of(), votes),
+                true,
+                votes ? listener("CONTROLLER", id, 9093) : null,
+                "PLAINTEXT"));
+  }
+
+  private static NodeSettings.Listener listener(String name, int id, int port) {
+    return new NodeSettings.Listener(name, (short) 0, new Network.Address(host(id), port), null);
+  }
+}
