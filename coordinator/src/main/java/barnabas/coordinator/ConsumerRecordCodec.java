@@ -298,7 +298,7 @@ final class ConsumerRecordCodec {
   private static RecordCodec.KeyValue of(
       short kind, StoredRecord key, @Nullable StoredRecord value) {
     return new RecordCodec.KeyValue(
-        GroupRecordCodec.bytes(kind, VERSION, key),
-        value == null ? null : GroupRecordCodec.bytes(VERSION, VERSION, value));
+        RecordCodec.bytes(kind, VERSION, key),
+        value == null ? null : RecordCodec.bytes(VERSION, VERSION, value));
   }
 }

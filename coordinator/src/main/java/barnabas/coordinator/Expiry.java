@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 /// - its commit, if the group never had members; or when the commit itself said, as old clients
 ///   may.
 ///
-/// While members join, while a transaction has offsets of the group, and with members that tell
-/// nothing of topics, none expires.
+/// Offsets of topics that were deleted while no coordinator was loaded go at once. While members
+/// join, while a transaction has offsets of the group, and with members that tell nothing of
+/// topics, none expires.
 final class Expiry {
   private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
 
@@ -101,7 +102,8 @@ final class Expiry {
     int left = 0;
     for (String topic : offsets.topics()) {
       for (var each : offsets.partitions(topic).entrySet()) {
-        if (!read.test(topic) && expiresMs(each.getValue(), emptySinceMs) <= nowMs) {
+        if (context.topics().isDeleted(each.getValue().topicId())
+            || (!read.test(topic) && expiresMs(each.getValue(), emptySinceMs) <= nowMs)) {
           gone.add(new RemoveStored.Offset(groupId, topic, each.getKey()));
         } else {
           left++;

@@ -20,6 +20,7 @@ import barnabas.coordinator.consumer.ConsumerHeartbeats;
 import barnabas.coordinator.consumer.Downgrade;
 import barnabas.coordinator.consumer.TargetAssignments;
 import barnabas.coordinator.engine.Coordinator;
+import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.engine.Engine;
 import barnabas.coordinator.engine.EventLog;
 import barnabas.coordinator.engine.ProducerIdentity;
@@ -341,6 +342,13 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
+  /// Finds out whether this is still the coordinator, by committing a record that changes nothing.
+  public void confirm(Consumer<ErrorCode> answer) {
+    context.loop().requireCurrent();
+    GroupEvent nothing = new GroupEvent.OffsetRemoved("", "", 0);
+    context.submit(_ -> Decision.of(List.of(nothing), ErrorCode.NONE), answer, answer);
+  }
+
   /// Describes one group.
   public void describeGroup(String groupId, short version, Consumer<DescribedGroup> answer) {
     ErrorCode refusal = refusal();
@@ -418,7 +426,7 @@ public final class GroupCoordinator implements Coordinator {
   }
 
   /// Removes the offsets of a topic that was deleted. Does nothing while groups are not loaded:
-  /// offsets have the id of their topic, so those of a deleted one are never returned.
+  /// offsets have the id of their topic, so those of a deleted one are never returned, and expire.
   public void topicDeleted(String topic) {
     ErrorCode refusal = refusal();
     if (refusal == null) {

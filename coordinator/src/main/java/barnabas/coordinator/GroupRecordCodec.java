@@ -1,5 +1,7 @@
 package barnabas.coordinator;
 
+import static barnabas.coordinator.engine.RecordCodec.bytes;
+
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
@@ -8,8 +10,6 @@ import barnabas.coordinator.state.CommittedOffset;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
-import barnabas.wire.StoredRecord;
-import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -168,17 +168,5 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
         .withSessionTimeout(member.sessionTimeoutMs())
         .withSubscription(member.subscription().duplicate())
         .withAssignment(member.assignment().duplicate());
-  }
-
-  private static ByteBuffer bytes(short version, StoredRecord body) {
-    return bytes(version, version, body);
-  }
-
-  /// A key behind its kind, or a value behind its version.
-  static ByteBuffer bytes(short prefix, short version, StoredRecord body) {
-    Writer out = new Writer();
-    out.int16(prefix);
-    body.write(out, version);
-    return out.toBuffer();
   }
 }

@@ -41,7 +41,10 @@ final class OffsetFetch {
     List<OffsetFetchRequestTopics> asked = request.topics();
     List<OffsetFetchResponseTopics> topics =
         asked == null
-            ? offsets.topics().stream().map(topic -> all(offsets, topic)).toList()
+            ? offsets.topics().stream()
+                .map(topic -> all(offsets, topic))
+                .filter(topic -> !topic.partitions().isEmpty())
+                .toList()
             : asked.stream().map(topic -> some(offsets, topic)).toList();
     if (stable) {
       topics = topics.stream().map(topic -> stable(request.groupId(), topic)).toList();
@@ -84,12 +87,14 @@ final class OffsetFetch {
         .withErrorCode(code.code());
   }
 
-  private static OffsetFetchResponseTopics all(StoredOffsets offsets, String topic) {
+  private OffsetFetchResponseTopics all(StoredOffsets offsets, String topic) {
     List<OffsetFetchResponsePartitions> partitions = new ArrayList<>();
     Uuid id = Uuid.ZERO;
     for (var each : offsets.partitions(topic).entrySet()) {
-      partitions.add(response(each.getKey(), each.getValue()));
-      id = each.getValue().topicId();
+      if (!context.topics().isDeleted(each.getValue().topicId())) {
+        partitions.add(response(each.getKey(), each.getValue()));
+        id = each.getValue().topicId();
+      }
     }
     return OffsetFetchResponseTopics.DEFAULT
         .withName(topic)
@@ -97,8 +102,7 @@ final class OffsetFetch {
         .withPartitions(partitions);
   }
 
-  private static OffsetFetchResponseTopics some(
-      StoredOffsets offsets, OffsetFetchRequestTopics topic) {
+  private OffsetFetchResponseTopics some(StoredOffsets offsets, OffsetFetchRequestTopics topic) {
     return OffsetFetchResponseTopics.DEFAULT
         .withName(topic.name())
         .withTopicId(topic.topicId())
@@ -108,13 +112,15 @@ final class OffsetFetch {
                 .toList());
   }
 
-  /// The offset of a partition, unless it was committed for another topic that had the same name.
-  private static @Nullable CommittedOffset meant(
+  /// The offset of a partition, unless its topic is deleted, or is another of the same name.
+  private @Nullable CommittedOffset meant(
       StoredOffsets offsets, OffsetFetchRequestTopics topic, int partition) {
     CommittedOffset offset = offsets.offset(topic.name(), partition);
+    if (offset == null || context.topics().isDeleted(offset.topicId())) {
+      return null;
+    }
     boolean other =
-        offset != null
-            && !offset.topicId().isZero()
+        !offset.topicId().isZero()
             && !topic.topicId().isZero()
             && !offset.topicId().equals(topic.topicId());
     return other ? null : offset;

@@ -154,7 +154,7 @@ class ConsumerRecordCodecTest {
         encode(new ConsumerEvent.CurrentAssignmentStored("m", CurrentAssignment.NEW)).key();
 
     GroupEvent read =
-        new GroupRecordCodec().decode(key, GroupRecordCodec.bytes((short) 0, (short) 0, value));
+        new GroupRecordCodec().decode(key, RecordCodec.bytes((short) 0, (short) 0, value));
 
     assertThat(read)
         .isInstanceOfSatisfying(

@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.coordinator.transaction.PartitionName;
+import barnabas.coordinator.transaction.Destination;
 import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.coordinator.transaction.Verification;
 import barnabas.replica.Marker;
@@ -55,7 +55,7 @@ final class TransactionWeather {
       }
 
       @Override
-      public void mark(PartitionName partition, Marker marker, Consumer<ErrorCode> answer) {
+      public void mark(Destination partition, Marker marker, Consumer<ErrorCode> answer) {
         step(
             loop,
             () -> link.mark(partition, marker, error -> step(loop, () -> answer.accept(error))));

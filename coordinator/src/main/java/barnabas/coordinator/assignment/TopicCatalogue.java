@@ -13,6 +13,14 @@ public interface TopicCatalogue {
   /// The topic with that id; null if there is none.
   @Nullable TopicFacts withId(Uuid id);
 
+  /// Whether the topic of a stored offset is gone. A coordinator knows every topic that its
+  /// predecessors knew, since its own election is later in the metadata log.
+  ///
+  /// @param id zero if the offset was stored without
+  default boolean isDeleted(Uuid id) {
+    return !id.isZero() && withId(id) == null;
+  }
+
   /// The names that a regular expression matches as a whole.
   ///
   /// @param regex one in which [#faultOf] finds no fault

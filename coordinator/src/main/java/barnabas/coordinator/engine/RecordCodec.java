@@ -1,5 +1,7 @@
 package barnabas.coordinator.engine;
 
+import barnabas.wire.StoredRecord;
+import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,19 @@ public interface RecordCodec<E> {
   ///
   /// @throws RuntimeException of the codec's own kind if the bytes make no sense
   @Nullable E decode(ByteBuffer key, @Nullable ByteBuffer value);
+
+  /// A key or a value behind its version.
+  static ByteBuffer bytes(short version, StoredRecord body) {
+    return bytes(version, version, body);
+  }
+
+  /// The same behind any number, such as the kind of a key.
+  static ByteBuffer bytes(short prefix, short version, StoredRecord body) {
+    Writer out = new Writer();
+    out.int16(prefix);
+    body.write(out, version);
+    return out.toBuffer();
+  }
 
   /// A record's key and value; a null value takes away what the key names.
   record KeyValue(ByteBuffer key, @Nullable ByteBuffer value) {}

@@ -169,13 +169,15 @@ public final class StoredGroups implements Machine<GroupEvent> {
   public boolean knows(String groupId) {
     return groups.containsKey(groupId)
         || offsets.containsKey(groupId)
-        || !consumers.group(groupId).isNothing();
+        || !consumers.group(groupId).isNothing()
+        || !pending.of(groupId).isEmpty();
   }
 
   /// Every name under which something is stored, in order.
   public SortedSet<String> groupIds() {
     SortedSet<String> all = new TreeSet<>(groups.keySet());
     all.addAll(offsets.keySet());
+    pending.all().forEach(key -> all.add(key.groupId()));
     all.addAll(consumers.all().keySet());
     return all;
   }

@@ -10,7 +10,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /// Brings the outcome of each prepared transaction to its partitions, then completes it. Owned by
 /// the coordinator's loop.
 ///
-/// Markers leave once the outcome is committed, and are repeated until each partition has answered.
-/// The record that completes a transaction waits a moment, so that it shares a sync with the
-/// producer's next one.
+/// Markers leave once the outcome is committed, and are repeated until each partition has answered:
+/// after a while, and at once when it gets a new leader. The record that completes a transaction
+/// waits a moment, so that it shares a sync with the producer's next one.
 final class MarkerWrites {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerWrites.class);
 
@@ -37,14 +39,20 @@ final class MarkerWrites {
   private static final long COMPLETE_MS = 20;
 
   private final TransactionContext context;
+  private final Destination.Finder destinations;
   private final TransactionLink link;
   private final IntSupplier coordinatorEpoch;
   private final Map<String, Write> writes = new LinkedHashMap<>();
   private long committed;
   private long aborted;
 
-  MarkerWrites(TransactionContext context, TransactionLink link, IntSupplier coordinatorEpoch) {
+  MarkerWrites(
+      TransactionContext context,
+      Destination.Finder destinations,
+      TransactionLink link,
+      IntSupplier coordinatorEpoch) {
     this.context = context;
+    this.destinations = destinations;
     this.link = link;
     this.coordinatorEpoch = coordinatorEpoch;
   }
@@ -56,6 +64,11 @@ final class MarkerWrites {
       writes.put(transactionalId, write);
       write.attempt(REPEAT_MS);
     }
+  }
+
+  /// Sends markers again whose partitions have moved, and drops those of deleted ones.
+  void followLeaders() {
+    List.copyOf(writes.values()).forEach(Write::followLeaders);
   }
 
   /// Runs a task once no marker of this id is under way, or when that takes too long.
@@ -105,19 +118,22 @@ final class MarkerWrites {
     }
   }
 
-  /// Whether a partition needs no marker any more: it has one, has gone on to a later transaction,
-  /// or is deleted.
+  /// Whether a partition needs no marker any more: it has one, or has gone on to a later
+  /// transaction.
   private static boolean isFinal(ErrorCode answer) {
-    return answer == ErrorCode.NONE
-        || answer == ErrorCode.INVALID_PRODUCER_EPOCH
-        || answer == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    return answer == ErrorCode.NONE || answer == ErrorCode.INVALID_PRODUCER_EPOCH;
   }
 
   /// The markers of one transaction.
   private final class Write {
     private final String id;
     private final Transaction prepared;
+    private final Marker marker;
     private final SortedSet<PartitionName> unmarked;
+
+    /// Where each unanswered marker went last.
+    private final SortedMap<PartitionName, Destination> sent = new TreeMap<>();
+
     private final List<Runnable> waiting = new ArrayList<>();
     private Loop.@Nullable Timer timer;
     private Loop.@Nullable Timer waitTimer;
@@ -128,6 +144,14 @@ final class MarkerWrites {
     Write(String id, Transaction prepared) {
       this.id = id;
       this.prepared = prepared;
+      this.marker =
+          new Marker(
+              prepared.producer().id(),
+              prepared.producer().epoch(),
+              prepared.state().isDecided(true),
+              coordinatorEpoch.getAsInt(),
+              prepared.raisesEpoch(),
+              context.engine().endOffset());
       this.unmarked = new TreeSet<>(prepared.partitions());
     }
 
@@ -142,7 +166,6 @@ final class MarkerWrites {
             lastError,
             unmarked.stream().limit(5).toList());
       }
-      long decidedAt = context.engine().endOffset();
       context.submit(
           _ -> Decision.answer(ErrorCode.NONE),
           error -> error,
@@ -150,34 +173,51 @@ final class MarkerWrites {
             if (isUnderWay()) {
               schedule(repeatMs, () -> attempt(Math.min(2 * repeatMs, REPEAT_MS_MAX)));
               if (error == ErrorCode.NONE) {
-                send(decidedAt);
+                send(List.copyOf(unmarked));
               }
             }
           });
     }
 
-    private void send(long decidedAt) {
-      Marker marker =
-          new Marker(
-              prepared.producer().id(),
-              prepared.producer().epoch(),
-              prepared.state().isDecided(true),
-              coordinatorEpoch.getAsInt(),
-              prepared.raisesEpoch(),
-              decidedAt);
-      for (PartitionName partition : List.copyOf(unmarked)) {
-        link.mark(partition, marker, answer -> answered(partition, answer));
+    void followLeaders() {
+      List<PartitionName> moved =
+          sent.keySet().stream().filter(each -> !isNewest(each, destinations.find(each))).toList();
+      if (!moved.isEmpty()) {
+        send(moved);
+      }
+    }
+
+    private void send(List<PartitionName> partitions) {
+      for (PartitionName partition : partitions) {
+        Destination destination = destinations.find(partition);
+        if (destination == null) {
+          settle(partition);
+        } else {
+          sent.put(partition, destination);
+          link.mark(destination, marker, answer -> answered(partition, destination, answer));
+        }
       }
       finishIfMarked();
     }
 
-    private void answered(PartitionName partition, ErrorCode answer) {
-      if (isFinal(answer)) {
-        unmarked.remove(partition);
-        finishIfMarked();
-      } else {
+    /// A former leader's answer does not count. The next transaction could begin there, and be
+    /// ended by the copy that is on its way to the new leader.
+    private void answered(PartitionName partition, Destination from, ErrorCode answer) {
+      if (!isFinal(answer)) {
         lastError = answer;
+      } else if (isNewest(partition, from)) {
+        settle(partition);
+        finishIfMarked();
       }
+    }
+
+    private boolean isNewest(PartitionName partition, @Nullable Destination destination) {
+      return destination != null && destination.equals(sent.get(partition));
+    }
+
+    private void settle(PartitionName partition) {
+      unmarked.remove(partition);
+      sent.remove(partition);
     }
 
     private boolean isUnderWay() {

@@ -57,6 +57,7 @@ public final class TransactionCoordinator implements Coordinator {
       TransactionMemory memory,
       TrustedClock clock,
       ProducerIds producerIds,
+      Destination.Finder destinations,
       TransactionLink link) {}
 
   /// @param name names it in logs
@@ -71,7 +72,7 @@ public final class TransactionCoordinator implements Coordinator {
     this.shared = shared;
     engine = new Engine<>(new StoredTransactions(shared.memory()), log, HELD_MAX);
     context = new TransactionContext(name, loop, engine);
-    markers = new MarkerWrites(context, shared.link(), coordinatorEpoch);
+    markers = new MarkerWrites(context, shared.destinations(), shared.link(), coordinatorEpoch);
     expiry = new IdExpiry(context, shared.settings(), shared.clock());
     descriptions = new TransactionDescriptions(context, markers);
   }
@@ -137,6 +138,12 @@ public final class TransactionCoordinator implements Coordinator {
     timeouts.clear();
     markers.drop();
     engine.lost(refusal);
+  }
+
+  /// Says that partitions have new leaders, or are deleted.
+  public void followLeaders() {
+    loop.requireCurrent();
+    markers.followLeaders();
   }
 
   /// Gives a producer its identity, and fences all before it. Their open transaction is aborted.
@@ -205,15 +212,23 @@ public final class TransactionCoordinator implements Coordinator {
   /// The answer to a verification that fails.
   public static Verified refused(ErrorCode error) {
     String reason =
-        switch (error) {
-          case PRODUCER_FENCED ->
-              "the transaction has ended or timed out, or a newer producer has its id";
-          case INVALID_PRODUCER_ID_MAPPING ->
-              "the transactional id has expired, or is another producer's";
-          case TRANSACTION_ABORTABLE -> "the partition was not added to the transaction";
-          default -> "the transaction can't be verified now: " + error;
-        };
+        Objects.requireNonNullElse(fault(error), "the transaction can't be verified now: " + error);
     return new Verified(new Refusal(error, reason), -1);
+  }
+
+  /// An error that ends a producer's attempt, in words; null for one that a retry may cure.
+  public static @Nullable String fault(ErrorCode error) {
+    return switch (error) {
+      case PRODUCER_FENCED ->
+          "the transaction has ended or timed out, or a newer producer has its transactional id";
+      case INVALID_PRODUCER_ID_MAPPING ->
+          "the transactional id has expired, or is another producer's";
+      case TRANSACTION_ABORTABLE -> "the partition was not added to the transaction";
+      case INVALID_TXN_STATE -> "there is no transaction that could end this way";
+      case INVALID_TRANSACTION_TIMEOUT ->
+          "transaction.timeout.ms is not between 1 and transaction.max.timeout.ms";
+      default -> null;
+    };
   }
 
   /// Commits or aborts a transaction. The answer waits for the markers too, so that the producer

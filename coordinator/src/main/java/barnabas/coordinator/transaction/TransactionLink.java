@@ -15,7 +15,6 @@ public interface TransactionLink {
 
   /// Brings the outcome of a transaction to a partition.
   ///
-  /// @param answer as that of `Partition.appendMarker`; UNKNOWN_TOPIC_OR_PARTITION only if the
-  ///   partition is deleted
-  void mark(PartitionName partition, Marker marker, Consumer<ErrorCode> answer);
+  /// @param answer as that of `Partition.appendMarker`
+  void mark(Destination destination, Marker marker, Consumer<ErrorCode> answer);
 }

@@ -1,12 +1,12 @@
 package barnabas.coordinator.transaction;
 
+import static barnabas.coordinator.engine.RecordCodec.bytes;
+
 import barnabas.coordinator.TransactionLogKey;
 import barnabas.coordinator.TransactionLogValue;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.wire.Reader;
-import barnabas.wire.StoredRecord;
-import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,12 +85,5 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionEven
         read.transactionStartTimestampMs(),
         read.transactionLastUpdateTimestampMs(),
         read.clientTransactionVersion() >= RAISING);
-  }
-
-  private static ByteBuffer bytes(short version, StoredRecord body) {
-    Writer out = new Writer();
-    out.int16(version);
-    body.write(out, version);
-    return out.toBuffer();
   }
 }

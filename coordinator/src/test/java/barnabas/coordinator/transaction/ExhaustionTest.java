@@ -7,11 +7,13 @@ import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.log.AppendResult;
 import barnabas.log.TrustedClock;
+import barnabas.metadata.PartitionId;
 import barnabas.replica.Marker;
 import barnabas.replica.Verified;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.wire.Uuid;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +53,7 @@ class ExhaustionTest {
             new TransactionMemory(10_000),
             new TrustedClock(loop.wallMs(), loop.nanos()),
             this::takeId,
+            name -> new Destination(new PartitionId(Uuid.ZERO, name.index()), 1, 0),
             new Link());
     coordinator = new TransactionCoordinator("state-0", loop, shared, () -> 0, new Log());
     failOver();
@@ -206,7 +209,7 @@ class ExhaustionTest {
     }
 
     @Override
-    public void mark(PartitionName partition, Marker marker, Consumer<ErrorCode> answer) {
+    public void mark(Destination partition, Marker marker, Consumer<ErrorCode> answer) {
       if (!losesMarkers) {
         markers.add(marker);
         answer.accept(ErrorCode.NONE);
