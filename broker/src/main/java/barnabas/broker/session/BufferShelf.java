@@ -10,9 +10,13 @@ import java.util.List;
 /// What is dropped is not free before the next collection, which comes when the direct memory of
 /// the whole process is used up, and stops everybody. So a shelf keeps as much as the work at hand
 /// needs, and lets go of what has lain there unused from one [#trim] to the next. What it has let
-/// go of and needed again, it keeps from then on: else each burst would leave more garbage behind.
+/// go of and needed again, it keeps for ten minutes after its last use: else each burst would leave
+/// more garbage behind.
 final class BufferShelf {
   private static final long ALWAYS_KEPT_BYTES = 256 << 10;
+
+  /// For how many trims a reserve may lie unused. They are 5 s apart.
+  private static final int RESERVE_TRIMS = 120;
 
   private final List<ArrayDeque<ByteBuffer>> sizes = new ArrayList<>();
   private final int smallestBytes;
@@ -26,6 +30,9 @@ final class BufferShelf {
 
   /// Let go of, and not replaced yet.
   private long droppedBytes;
+
+  /// Trims since half of the reserve was last in use.
+  private int idleTrims;
 
   /// @param smallestBytes the smallest size
   /// @param shift each size is the one before it, shifted by so many bits
@@ -72,6 +79,7 @@ final class BufferShelf {
   ///
   /// @return whether there may be more to let go of the next time
   boolean trim() {
+    ageReserve();
     long left = unusedBytes - reserveBytes;
     for (int size = sizes.size() - 1; size >= 0; size--) {
       ArrayDeque<ByteBuffer> idle = sizes.get(size);
@@ -83,7 +91,15 @@ final class BufferShelf {
       }
     }
     unusedBytes = keptBytes;
-    return keptBytes > reserveBytes;
+    return keptBytes > ALWAYS_KEPT_BYTES;
+  }
+
+  private void ageReserve() {
+    idleTrims = unusedBytes > Math.min(keptBytes, reserveBytes) / 2 ? idleTrims + 1 : 0;
+    if (idleTrims >= RESERVE_TRIMS) {
+      idleTrims = 0;
+      reserveBytes = ALWAYS_KEPT_BYTES;
+    }
   }
 
   private int sizeOf(int bytesMin) {

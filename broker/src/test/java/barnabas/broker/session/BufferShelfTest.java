@@ -88,4 +88,18 @@ class BufferShelfTest {
 
     assertThat(made.size()).isLessThanOrEqualTo(200);
   }
+
+  @Test
+  void aReserveThatIsNeededNoMoreIsLetGoOf() {
+    shelf.put(shelf.take(LARGEST_BYTES));
+    shelf.trim();
+    shelf.trim();
+    ByteBuffer reserved = shelf.take(LARGEST_BYTES);
+    shelf.put(reserved);
+
+    long trims = Stream.generate(shelf::trim).limit(1_000).takeWhile(more -> more).count();
+
+    assertThat(trims).isBetween(100L, 130L);
+    assertThat(shelf.take(LARGEST_BYTES)).isNotSameAs(reserved);
+  }
 }
