@@ -1,22 +1,22 @@
 package barnabas.broker;
 
 import barnabas.metadata.Command;
-import barnabas.metadata.Controller;
-import barnabas.metadata.QuorumState;
+import barnabas.metadata.Metadata;
 import barnabas.world.Loop;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The way from a loop to the cluster's controller and back. Immutable.
+/// The way from a loop to the cluster's metadata and back. Immutable.
 public final class Control {
   private final Loop quorumLoop;
-  private final Controller controller;
+  private final Metadata metadata;
   private final List<Loop> loops;
 
   /// @param loops all that follow the cluster's metadata
-  Control(Loop quorumLoop, Controller controller, List<Loop> loops) {
+  Control(Loop quorumLoop, Metadata metadata, List<Loop> loops) {
     this.quorumLoop = quorumLoop;
-    this.controller = controller;
+    this.metadata = metadata;
     this.loops = List.copyOf(loops);
   }
 
@@ -26,35 +26,25 @@ public final class Control {
   ///
   /// @param timeoutMs how long the answer may take
   public <A> void submit(Loop asking, Command<A> command, int timeoutMs, Consumer<A> answer) {
-    quorumLoop.post(
-        () ->
-            controller.submit(
-                command,
-                timeoutMs,
-                given -> onceAllFollow(() -> asking.post(() -> answer.accept(given)))));
+    this.<A>ask(
+        asking,
+        (asked, back) ->
+            asked.submit(command, timeoutMs, given -> onceAllFollow(() -> back.accept(given))),
+        answer);
   }
 
-  /// Asks who keeps the cluster's metadata. The answer comes on the asking loop.
-  public void quorum(Loop asking, Consumer<QuorumState> answer) {
+  /// Puts a question on the quorum's loop. The answer comes on the asking loop, behind all changes
+  /// of the image that came before it.
+  public <A> void ask(Loop asking, BiConsumer<Metadata, Consumer<A>> question, Consumer<A> answer) {
     quorumLoop.post(
-        () -> {
-          QuorumState state = controller.quorum();
-          asking.post(() -> answer.accept(state));
-        });
+        () -> question.accept(metadata, given -> asking.post(() -> answer.accept(given))));
   }
 
   /// Runs a task on the quorum's loop once all loops have taken in what was posted to them so far.
   private void onceAllFollow(Runnable task) {
-    int[] left = {loops.size()};
-    for (Loop loop : loops) {
-      loop.post(
-          () ->
-              quorumLoop.post(
-                  () -> {
-                    if (--left[0] == 0) {
-                      task.run();
-                    }
-                  }));
-    }
+    Answers.<Loop, Loop>all(
+        loops,
+        (loop, followed) -> loop.post(() -> quorumLoop.post(() -> followed.accept(loop))),
+        _ -> task.run());
   }
 }

@@ -1,6 +1,7 @@
 package barnabas.broker;
 
 import barnabas.coordinator.engine.Coordinator;
+import barnabas.log.PartitionLog;
 import barnabas.replica.Partition;
 import barnabas.replica.PartitionListener;
 import barnabas.wire.ErrorCode;
@@ -13,24 +14,38 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps one coordinator in step with its partition. Owned by that partition's loop.
 ///
 /// A bug that the coordinator meets costs the request that met it an error, and the coordinator
-/// what it had not stored: it is closed, and loads its state again.
+/// what it had not stored: it is closed, and loads its state again. The same happens if the other
+/// replicas commit nothing for long, so that clients look for another coordinator.
 final class CoordinatorHost<T extends Coordinator> implements PartitionListener {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorHost.class);
   private static final long LOAD_AGAIN_MS = 500;
   private static final long LOAD_AGAIN_MS_MAX = 15_000;
+  private static final long COMMIT_MS_MAX = 5_000;
 
+  private final int brokerId;
   private final Bugs bugs;
   private final Partition partition;
   private final GuardedLoop loop;
   private final T coordinator;
   private final Set<Once<?>> unanswered = new LinkedHashSet<>();
+  private final LoadWaits waits;
+  private Loop.@Nullable Timer commitTimer;
   private int loads;
+
+  /// Whether the partition is led here, and has committed what earlier leaders left.
+  private boolean leading;
 
   /// @param make makes the coordinator of a partition, on the loop that it is given
   CoordinatorHost(Shard shard, Partition partition, BiFunction<Partition, Loop, T> make) {
+    this.brokerId = shard.links().nodeId();
+    this.waits = new LoadWaits(shard.loop());
     this.bugs = shard.bugs();
     this.partition = partition;
     this.loop = new GuardedLoop(shard.loop(), this::failed);
@@ -45,6 +60,24 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
     return coordinator;
   }
 
+  /// Whether the cluster's metadata name this broker as the coordinator.
+  boolean isElected() {
+    return partition.leadership().leaderId() == brokerId;
+  }
+
+  /// Runs a task once the coordinator is loaded; at once if that is not to be expected.
+  void onceLoaded(Runnable task) {
+    if (shouldServe()) {
+      waits.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  private boolean shouldServe() {
+    return isElected() && !partition.isOffline();
+  }
+
   /// Tells the coordinator something that needs no answer.
   void tell(Consumer<T> news) {
     loop.run(() -> news.accept(coordinator));
@@ -52,10 +85,16 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
 
   /// Puts a question to the coordinator.
   ///
-  /// @param refused makes the answer if a bug is met
+  /// @param refused makes the answer if this broker is not the coordinator, or a bug is met
   /// @param answer hears once
   <A> void ask(
       BiConsumer<T, Consumer<A>> question, Function<ErrorCode, A> refused, Consumer<A> answer) {
+    if (!leading) {
+      answer.accept(
+          refused.apply(
+              shouldServe() ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NOT_COORDINATOR));
+      return;
+    }
     Once<A> once = new Once<>(refused, answer);
     unanswered.add(once);
     try {
@@ -63,6 +102,34 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
     } catch (RuntimeException bug) {
       once.ifDropped = ErrorCode.UNKNOWN_SERVER_ERROR;
       failed(bug);
+    }
+    watchCommits();
+  }
+
+  private void watchCommits() {
+    PartitionLog log = partition.log();
+    if (commitTimer == null
+        && log != null
+        && !unanswered.isEmpty()
+        && partition.leadership().replicas().size() > 1) {
+      long end = log.endOffset();
+      int began = loads;
+      commitTimer = loop.after(COMMIT_MS_MAX, () -> expectCommit(began, end));
+    }
+  }
+
+  private void expectCommit(int began, long end) {
+    commitTimer = null;
+    if (loads == began && leading && partition.highWatermark() < end) {
+      LOG.warn(
+          "{}-{}: its coordinator pauses until offset {} is committed, which takes more than {} ms",
+          partition.topic(),
+          partition.id().partition(),
+          end - 1,
+          COMMIT_MS_MAX);
+      undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the replicas commit nothing"));
+    } else {
+      watchCommits();
     }
   }
 
@@ -75,7 +142,10 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
 
   @Override
   public void leads() {
-    load(LOAD_AGAIN_MS);
+    if (!leading) {
+      leading = true;
+      load(LOAD_AGAIN_MS);
+    }
   }
 
   /// Loads the state, again and again while that can't be done: the log may be out of room, and be
@@ -89,7 +159,15 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
           if (refusal != null && loads == began) {
             loop.after(againMs, () -> loadAgain(began, againMs));
           }
+          // Not from inside the partition's change of role, or its commit.
+          loop.atTurnEnd(this::admit);
         });
+  }
+
+  private void admit() {
+    if (leading) {
+      waits.release();
+    }
   }
 
   private void loadAgain(int began, long waitedMs) {
@@ -111,13 +189,20 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
   @Override
   public void undone(Refusal refusal) {
     coordinator.lost(refusal);
-    load(LOAD_AGAIN_MS);
+    if (leading) {
+      load(LOAD_AGAIN_MS);
+    }
   }
 
   @Override
   public void resigned(Refusal refusal) {
     loads++;
+    leading = false;
     coordinator.lost(refusal);
+    if (!shouldServe()) {
+      waits.release();
+    }
+    waits.expect();
   }
 
   /// Hands the first answer on, and no other.

@@ -6,6 +6,8 @@ import barnabas.coordinator.GroupSurvey;
 import barnabas.coordinator.assignment.ClusterTopics;
 import barnabas.coordinator.engine.PartitionEvents;
 import barnabas.coordinator.state.GroupMemory;
+import barnabas.coordinator.transaction.Destination;
+import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.ProducerIds;
 import barnabas.coordinator.transaction.TransactionCoordinator;
 import barnabas.coordinator.transaction.TransactionLink;
@@ -15,6 +17,8 @@ import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.log.TrustedClock;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.Configs;
+import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
 import barnabas.replica.Partition;
@@ -38,7 +42,7 @@ public final class Coordinators {
   private final ClusterTopics topics;
   private final TopicCoordinators<GroupCoordinator> groups;
   private final TopicCoordinators<TransactionCoordinator> transactions;
-  private final LocalTransactionLink localLink;
+  private final MarkerInbox markers;
   private TransactionLink link;
   private VerificationSender verifications;
 
@@ -50,12 +54,12 @@ public final class Coordinators {
       Shard shard,
       Configs configs,
       Randomness randomness,
-      ProducerIds producerIds,
+      Control control,
       List<Coordinators> all) {
     this.shard = shard;
     this.configs = new CoordinatorConfigs(shard, configs);
     this.randomness = randomness;
-    this.producerIds = producerIds;
+    producerIds = new ProducerIdBlocks(shard, configs.nodeId(), control);
     groupMemory = new GroupMemory(shard.heap().memberBytes(), shard.heap().storedBytes());
     transactionMemory = new TransactionMemory(shard.heap().transactionBytes());
     clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
@@ -72,8 +76,10 @@ public final class Coordinators {
             TopicNames.TRANSACTION_STATE,
             this::transactionCoordinator,
             other -> all.get(other.number()).transactions());
-    localLink = new LocalTransactionLink(shard, transactions);
-    link = localLink;
+    markers = new MarkerInbox(shard);
+    LocalTransactionLink local =
+        new LocalTransactionLink(shard, transactions, other -> all.get(other.number()).markers);
+    link = shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, control);
     verifications = new VerificationSender(shard.loop(), link);
     shard.onChange(this::changed);
   }
@@ -124,9 +130,16 @@ public final class Coordinators {
     verifications = new VerificationSender(shard.loop(), link);
   }
 
-  /// Says that this loop knows all metadata that was stored before the start.
-  void upToDate() {
-    localLink.upToDate();
+  /// What the image lacks is deleted: whichever coordinator added the partition to a transaction
+  /// knew it, and its successors know more.
+  private @Nullable Destination destination(PartitionName name) {
+    Topic topic = shard.image().topic(name.topic());
+    if (topic == null || name.index() >= topic.partitions().size()) {
+      return null;
+    }
+    PartitionState state = topic.partitions().get(name.index());
+    return new Destination(
+        new PartitionId(topic.id(), name.index()), state.leader(), state.leaderEpoch());
   }
 
   private GroupCoordinator groupCoordinator(Partition partition, Loop loop) {
@@ -146,13 +159,19 @@ public final class Coordinators {
         partition.topic() + "-" + partition.id().partition(),
         loop,
         new TransactionCoordinator.Shared(
-            configs.transactions(), transactionMemory, clock, producerIds, link),
+            configs.transactions(), transactionMemory, clock, producerIds, this::destination, link),
         () -> partition.leadership().leaderEpoch(),
         new PartitionEvents<>(shard.loop(), partition, shard.logs(), new TransactionRecordCodec()));
   }
 
   private void changed(ClusterDelta delta) {
     topics.follow(delta);
+    if (!delta.changedPartitions().isEmpty() || !delta.deletedTopics().isEmpty()) {
+      transactions
+          .here()
+          .values()
+          .forEach(host -> host.tell(TransactionCoordinator::followLeaders));
+    }
     for (Topic topic : delta.deletedTopics()) {
       groups.here().values().forEach(host -> host.tell(each -> each.topicDeleted(topic.name())));
     }

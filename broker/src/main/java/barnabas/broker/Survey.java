@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.broker.measure.ClusterReading;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.ShardReading;
@@ -9,13 +10,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers what a node tells of itself: one message to each loop and one back. Owned by the node's
-/// first loop.
+/// Gathers what a node tells of itself: one message to each loop and one back. Made on the quorum's
+/// loop, then owned by the node's first loop.
 final class Survey {
   private final Node node;
   private final Shard asking;
   private final @Nullable ShardReading[] shards;
   private final Consumer<NodeReading> done;
+  private final ClusterReading cluster;
   private @Nullable LagReport lag;
   private TransactionReport transactions = TransactionReport.NONE;
   private int open;
@@ -25,12 +27,23 @@ final class Survey {
     this.asking = node.shards().getFirst();
     this.shards = new ShardReading[node.shards().size()];
     this.done = done;
+    this.cluster =
+        new ClusterReading(
+            node.image(),
+            node.metadata().index(),
+            node.quorumStatus(),
+            node.world().quorumLoop().wallMs());
   }
 
   /// @param done called on the node's first loop
   static void of(Node node, Consumer<NodeReading> done) {
-    Survey survey = new Survey(node, done);
-    survey.asking.loop().post(survey::begin);
+    node.world()
+        .quorumLoop()
+        .post(
+            () -> {
+              Survey survey = new Survey(node, done);
+              survey.asking.loop().post(survey::begin);
+            });
   }
 
   private void begin() {
@@ -39,7 +52,8 @@ final class Survey {
       asking.look(
           shard,
           () -> {
-            ShardReading reading = ShardReading.of(shard, node.desks(shard));
+            ShardReading reading =
+                ShardReading.of(shard, node.desks(shard), node.settings().configs());
             shard.look(
                 asking,
                 () -> {
@@ -68,14 +82,7 @@ final class Survey {
   private void arrived() {
     LagReport report = lag;
     if (--open == 0 && report != null) {
-      done.accept(
-          new NodeReading(
-              node.id(),
-              asking.image().clusterId(),
-              asking.image().topics().size(),
-              List.of(shards),
-              report,
-              transactions));
+      done.accept(new NodeReading(node.id(), cluster, List.of(shards), report, transactions));
     }
   }
 }

@@ -4,12 +4,14 @@ import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.Verifier;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -56,6 +58,20 @@ public final class TopicCoordinators<T extends Coordinator> {
     return known == null || known.partitions().isEmpty()
         ? null
         : new PartitionId(known.id(), Coordinator.partitionFor(key, known.partitions().size()));
+  }
+
+  /// Who leads and holds that partition; null likewise.
+  public @Nullable PartitionState stateOf(String key) {
+    PartitionId id = partitionOf(key);
+    return id == null ? null : shard.image().partition(id);
+  }
+
+  /// The partitions on this loop whose coordinators take requests.
+  public List<Integer> loadedHere() {
+    return hosts.entrySet().stream()
+        .filter(each -> each.getValue().coordinator().isOpen())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /// Asks the coordinator of a key.
@@ -119,8 +135,8 @@ public final class TopicCoordinators<T extends Coordinator> {
       Function<ErrorCode, A> refused,
       Consumer<List<A>> answers) {
     Answers.<CoordinatorHost<T>, A>all(
-        List.copyOf(hosts.values()),
-        (host, answer) -> host.ask(question, refused, answer),
+        hosts.values().stream().filter(CoordinatorHost::isElected).toList(),
+        (host, answer) -> host.onceLoaded(() -> host.ask(question, refused, answer)),
         answers);
   }
 
@@ -143,7 +159,7 @@ public final class TopicCoordinators<T extends Coordinator> {
           if (host == null) {
             back.accept(refused.apply(ErrorCode.NOT_COORDINATOR));
           } else {
-            task.accept(host, back);
+            host.onceLoaded(() -> task.accept(host, back));
           }
         });
   }

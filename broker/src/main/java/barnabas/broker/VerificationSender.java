@@ -7,6 +7,7 @@ import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.coordinator.transaction.Verification;
 import barnabas.replica.Verified;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,10 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// Asks coordinators whether partitions of one loop belong to transactions. Owned by that loop.
 ///
 /// What is asked of one transaction in a turn goes in one message, and so into one record of the
-/// coordinator. A message without an answer is repeated for some seconds.
+/// coordinator. A message without an answer is repeated for some seconds. One that finds no
+/// coordinator is repeated quickly, since a new one is there sooner than a client would retry.
 public final class VerificationSender {
   private static final long REPEAT_MS = 1_000;
   private static final int TRIES = 5;
+  private static final long SEARCH_MS = 20;
+  private static final int SEARCHES = 50;
 
   private final Loop loop;
   private final TransactionLink link;
@@ -51,13 +55,15 @@ public final class VerificationSender {
   private void sendAll() {
     List<Question> questions = List.copyOf(gathered.values());
     gathered.clear();
-    questions.forEach(question -> question.send(TRIES));
+    questions.forEach(Question::send);
   }
 
   private final class Question {
     private final Subject subject;
     private final List<PartitionName> partitions = new ArrayList<>();
     private final List<Consumer<Verified>> waiting = new ArrayList<>();
+    private int triesLeft = TRIES;
+    private int searchesLeft = SEARCHES;
     private boolean answered;
     private Loop.@Nullable Timer timer;
 
@@ -65,21 +71,31 @@ public final class VerificationSender {
       this.subject = subject;
     }
 
-    void send(int triesLeft) {
-      if (triesLeft == 0) {
-        answer(TransactionCoordinator.refused(ErrorCode.REQUEST_TIMED_OUT));
-        return;
-      }
-      timer = loop.after(REPEAT_MS, () -> send(triesLeft - 1));
+    void send() {
+      timer = loop.after(REPEAT_MS, this::repeat);
       link.verify(
           new Verification(subject.transactionalId, subject.producer, subject.kind, partitions),
           this::answer);
     }
 
+    private void repeat() {
+      if (--triesLeft > 0) {
+        send();
+      } else {
+        answer(TransactionCoordinator.refused(ErrorCode.REQUEST_TIMED_OUT));
+      }
+    }
+
     private void answer(Verified verified) {
-      if (!answered) {
+      if (answered) {
+        return;
+      }
+      Objects.requireNonNull(timer).cancel();
+      Refusal refusal = verified.refusal();
+      if (refusal != null && refusal.code() == ErrorCode.NOT_COORDINATOR && searchesLeft-- > 0) {
+        timer = loop.after(SEARCH_MS, this::send);
+      } else {
         answered = true;
-        Objects.requireNonNull(timer).cancel();
         waiting.forEach(each -> each.accept(verified));
       }
     }

@@ -54,7 +54,7 @@ final class AddPartitionsToTxnHandler implements Handler {
         AddPartitionsToTxnRequest.read(context.body(), context.version());
     if (context.version() < FOR_BROKERS_SINCE) {
       addForClient(context, single(request));
-    } else if (!context.refusedWithout(Operation.CLUSTER_ACTION, Resource.CLUSTER)) {
+    } else if (!Operations.refusedUnlessBroker(context, shard)) {
       Answers.<AddPartitionsToTxnTransaction, AddPartitionsToTxnResult>all(
           request.transactions(),
           (asked, answer) -> add(context, asked, answer),

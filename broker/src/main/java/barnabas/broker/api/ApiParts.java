@@ -14,6 +14,7 @@ import barnabas.metadata.Configs;
 import barnabas.world.Disk;
 import barnabas.world.LogLevels;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// What the handlers of one loop work with.
@@ -38,6 +39,14 @@ public record ApiParts(
   <A> void submit(RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
     control.submit(
         shard.loop(), command, timeoutMs, given -> context.step(() -> answer.accept(given)));
+  }
+
+  /// Puts a question about the quorum for a request.
+  ///
+  /// @param answer called on this loop
+  <A> void ask(
+      RequestContext context, BiConsumer<Metadata, Consumer<A>> question, Consumer<A> answer) {
+    control.ask(shard.loop(), question, given -> context.step(() -> answer.accept(given)));
   }
 
   BrokerSettings settings() {

@@ -1,6 +1,7 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Bugs;
+import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Requests;
 import barnabas.wire.ApiKey;
@@ -9,7 +10,9 @@ import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The APIs that are served, each with its handler. Owned by its loop.
@@ -17,18 +20,33 @@ public final class ApiTable implements Requests {
   private static final String MESSAGE =
       "The server met an unexpected error when it served the request.";
 
+  /// These answer from the metadata, and first catch up with it: a client finds here what it has
+  /// just changed through another broker.
+  private static final Set<ApiKey> DESCRIBING =
+      EnumSet.of(
+          ApiKey.METADATA,
+          ApiKey.FIND_COORDINATOR,
+          ApiKey.DESCRIBE_CLUSTER,
+          ApiKey.DESCRIBE_TOPIC_PARTITIONS,
+          ApiKey.DESCRIBE_CONFIGS,
+          ApiKey.LIST_CONFIG_RESOURCES,
+          ApiKey.DESCRIBE_CLIENT_QUOTAS,
+          ApiKey.ELECT_LEADERS);
+
   private final Map<ApiKey, Handler> handlers = new EnumMap<>(ApiKey.class);
   private final ApiVersionsHandler versions;
   private final Bugs bugs;
+  private final CatchUp catchUp;
 
   /// @param parts what the handlers work with
   public ApiTable(ApiParts parts) {
     bugs = parts.shard().bugs();
+    catchUp = new CatchUp(parts.shard(), parts.control());
     versions = new ApiVersionsHandler(parts, handlers.keySet());
     handlers.put(ApiKey.PRODUCE, new ProduceHandler(parts));
     handlers.put(ApiKey.FETCH, new FetchHandler(parts));
     handlers.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(parts));
-    handlers.put(ApiKey.METADATA, new MetadataHandler(parts));
+    handlers.put(ApiKey.METADATA, new MetadataHandler(parts, catchUp));
     handlers.put(ApiKey.API_VERSIONS, versions);
     handlers.put(ApiKey.SASL_HANDSHAKE, new SaslHandshakeHandler());
     handlers.put(ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateHandler());
@@ -40,12 +58,12 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(parts));
     handlers.put(ApiKey.CREATE_PARTITIONS, new CreatePartitionsHandler(parts));
     handlers.put(ApiKey.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(parts));
-    handlers.put(ApiKey.DESCRIBE_CLUSTER, new DescribeClusterHandler(parts));
+    handlers.put(ApiKey.DESCRIBE_CLUSTER, new DescribeClusterHandler(parts, catchUp));
     handlers.put(ApiKey.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(parts));
     handlers.put(ApiKey.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(parts));
     handlers.put(ApiKey.INIT_PRODUCER_ID, new InitProducerIdHandler(parts));
     handlers.put(ApiKey.OFFSET_COMMIT, new OffsetCommitHandler(parts));
-    handlers.put(ApiKey.OFFSET_FETCH, new OffsetFetchHandler(parts));
+    handlers.put(ApiKey.OFFSET_FETCH, new OffsetFetchHandler(parts, catchUp));
     handlers.put(ApiKey.FIND_COORDINATOR, new FindCoordinatorHandler(parts));
     handlers.put(ApiKey.JOIN_GROUP, new JoinGroupHandler(parts));
     handlers.put(ApiKey.HEARTBEAT, new HeartbeatHandler(parts));
@@ -62,6 +80,9 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(parts));
     handlers.put(ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler());
     handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(parts));
+    handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(parts));
+    handlers.put(ApiKey.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(parts));
+    handlers.put(ApiKey.UNREGISTER_BROKER, new UnregisterBrokerHandler(parts));
     handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(parts));
     handlers.put(ApiKey.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(parts));
     handlers.put(ApiKey.DESCRIBE_PRODUCERS, new DescribeProducersHandler(parts));
@@ -81,8 +102,14 @@ public final class ApiTable implements Requests {
     Handler handler = handlers.get(context.key());
     if (handler == null || !context.key().serves(context.version())) {
       refuse(context);
-      return;
+    } else if (DESCRIBING.contains(context.key()) && catchUp.isNeeded()) {
+      catchUp.then(_ -> context.step(() -> serve(handler, context)));
+    } else {
+      serve(handler, context);
     }
+  }
+
+  private void serve(Handler handler, RequestContext context) {
     try {
       handler.handle(context);
     } catch (MalformedMessageException malformed) {

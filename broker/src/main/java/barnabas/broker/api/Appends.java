@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Appends implements AppendListener {
   private static final short ZSTD_SINCE = 7;
 
-  private static final AppendAnswer UNKNOWN =
-      AppendAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
+  private static final AppendAnswer ELSEWHERE =
+      AppendAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, null);
 
   private final RequestContext context;
   private final Shard shard;
@@ -112,7 +112,7 @@ final class Appends implements AppendListener {
   private static void append(Shard owner, Topic topic, int index, AppendRequest wanted) {
     Partition partition = owner.partition(topic, index);
     if (partition == null) {
-      wanted.listener().appended(wanted.slot(), UNKNOWN);
+      wanted.listener().appended(wanted.slot(), ELSEWHERE);
     } else {
       partition.append(wanted);
     }
@@ -146,14 +146,18 @@ final class Appends implements AppendListener {
     }
     List<TopicProduceResponse> topics = new ArrayList<>(request.topicData().size());
     int slot = 0;
+    boolean misdirected = false;
     for (TopicProduceData topic : request.topicData()) {
       List<PartitionProduceResponse> partitions = new ArrayList<>(topic.partitionData().size());
       for (PartitionProduceData partition : topic.partitionData()) {
-        partitions.add(response(partition.index(), answered(answers[slot++])));
+        AppendAnswer answer = answered(answers[slot++]);
+        misdirected |= LeaderHints.helpWith(answer.error());
+        partitions.add(response(partition.index(), answer));
       }
       topics.add(new TopicProduceResponse(topic.name(), topic.topicId(), partitions, List.of()));
     }
-    context.answer(new ProduceResponse(topics, 0, List.of(), List.of()));
+    ProduceResponse response = new ProduceResponse(topics, 0, List.of(), List.of());
+    context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);
   }
 
   /// A client that wants no answer learns of an error by losing its connection, as Kafka has it.
@@ -231,7 +235,7 @@ final class Appends implements AppendListener {
       note(gathered, slot, answer);
       open--;
       if (open == 0) {
-        shard.loop().post(this::deliver);
+        owner.tell(shard, this::deliver);
       }
     }
 

@@ -148,12 +148,16 @@ final class CreateTopicsHandler implements Handler {
         .withTopicId(made.topicId())
         .withNumPartitions(made.partitions())
         .withReplicationFactor((short) made.replicationFactor())
-        .withConfigs(configs(made.configs()));
+        .withConfigs(configs(made));
   }
 
-  private List<CreatableTopicConfigs> configs(SortedMap<String, String> own) {
+  private List<CreatableTopicConfigs> configs(CreateTopics.Made made) {
     List<CreatableTopicConfigs> configs = new ArrayList<>();
-    for (ConfigEntry entry : parts.configs().describeTopic(parts.shard().image(), own)) {
+    for (ConfigEntry entry :
+        parts
+            .configs()
+            .describeTopic(
+                parts.shard().image(), made.name(), made.replicationFactor(), made.configs())) {
       configs.add(
           new CreatableTopicConfigs(
               entry.key().name(),

@@ -1,8 +1,7 @@
 package barnabas.broker.api;
 
+import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
 import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
@@ -17,15 +16,17 @@ import java.util.List;
 /// - 1 says whether brokers or controllers are asked (KIP-919).
 /// - 2 can ask for fenced brokers and answers which are (KIP-1073).
 ///
-/// Requests for controllers are refused, because all listeners belong to brokers.
+/// Requests for controllers are refused on a broker's listener.
 final class DescribeClusterHandler implements Handler {
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;
 
   private final ApiParts parts;
+  private final CatchUp catchUp;
 
-  DescribeClusterHandler(ApiParts parts) {
+  DescribeClusterHandler(ApiParts parts, CatchUp catchUp) {
     this.parts = parts;
+    this.catchUp = catchUp;
   }
 
   @Override
@@ -53,23 +54,23 @@ final class DescribeClusterHandler implements Handler {
 
   private DescribeClusterResponse described(
       RequestContext context, DescribeClusterRequest request) {
-    ClusterImage image = parts.shard().image();
+    BrokerView view = BrokerView.of(parts.shard(), context);
     List<DescribeClusterBroker> brokers = new ArrayList<>();
-    for (Broker broker : image.brokers().values()) {
-      Broker.Endpoint endpoint = broker.endpoint(context.session().listener());
-      if (endpoint != null) {
-        brokers.add(
-            DescribeClusterBroker.DEFAULT
-                .withBrokerId(broker.id())
-                .withHost(endpoint.host())
-                .withPort(endpoint.port())
-                .withRack(broker.rack()));
-      }
+    for (BrokerView.Entry broker :
+        request.includeFencedBrokers() ? view.registered() : view.usable(parts.brokerId())) {
+      brokers.add(
+          new DescribeClusterBroker(
+              broker.id(),
+              broker.host(),
+              broker.port(),
+              broker.rack(),
+              broker.fenced(),
+              List.of()));
     }
     return DescribeClusterResponse.DEFAULT
         .withEndpointType(BROKERS)
-        .withClusterId(image.clusterId())
-        .withControllerId(parts.brokerId())
+        .withClusterId(view.image().clusterId())
+        .withControllerId(view.controllerId(catchUp.controllerId(), parts.brokerId()))
         .withBrokers(brokers)
         .withClusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()

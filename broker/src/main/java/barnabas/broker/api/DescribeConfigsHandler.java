@@ -7,6 +7,7 @@ import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.InternalTopics;
+import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
 import barnabas.metadata.Verdict;
 import barnabas.wire.DescribeConfigsRequest;
@@ -119,12 +120,16 @@ final class DescribeConfigsHandler implements Handler {
     if (fault != null) {
       return refused(resource, ErrorCode.INVALID_TOPIC_EXCEPTION, fault);
     }
-    if (image.topic(name) == null) {
+    Topic topic = image.topic(name);
+    if (topic == null) {
       return refused(
           resource, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic.");
     }
     Map<String, String> own = InternalTopics.configs(image, name);
-    return answers.answered(resource, own, () -> parts.configs().describeTopic(image, own));
+    int replicas = topic.settledReplicas();
+    Object alike = topic.internal() ? resource : Map.entry(replicas, own);
+    return answers.answered(
+        resource, alike, () -> parts.configs().describeTopic(image, name, replicas, own));
   }
 
   private DescribeConfigsResult broker(DescribeConfigsResource resource, ConfigAnswers answers) {

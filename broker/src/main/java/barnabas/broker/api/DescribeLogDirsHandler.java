@@ -139,7 +139,7 @@ final class DescribeLogDirsHandler implements Handler {
       PartitionLog log = partition.log();
       LogId id = partition.id();
       if (log != null && (wanted == null || wanted.contains(id))) {
-        long lag = Math.max(0, partition.highWatermark() - log.endOffset());
+        long lag = partition.replicaLag();
         here.add(
             new Measured(
                 shard.directoryOf(id), partition.topic(), id.partition(), log.sizeBytes(), lag));

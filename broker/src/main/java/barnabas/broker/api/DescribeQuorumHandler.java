@@ -5,7 +5,6 @@ import static barnabas.broker.session.Operation.DESCRIBE;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
 import barnabas.metadata.Broker;
-import barnabas.metadata.QuorumState;
 import barnabas.metadata.TopicNames;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;
@@ -17,17 +16,22 @@ import barnabas.wire.DescribeQuorumResponse.TopicData;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// DescribeQuorum, key 55, versions 0 to 2: describes the voters of the metadata log (KIP-595).
+/// DescribeQuorum, key 55, versions 0 to 2: describes the voters and observers of the metadata log
+/// (KIP-595).
 ///
 /// - 1 tells when each was heard of last (KIP-836).
 /// - 2 says errors in words, and tells directories and addresses (KIP-853).
 ///
-/// The log is partition 0 of `__cluster_metadata`.
+/// The log is partition 0 of `__cluster_metadata`. The answer is the leader's. If none answers, it
+/// is this node's, with leader -1.
 final class DescribeQuorumHandler implements Handler {
+  private static final int TIMEOUT_MS = 2_000;
   private static final String UNKNOWN = "This server does not host this topic-partition.";
 
   private final ApiParts parts;
@@ -42,11 +46,10 @@ final class DescribeQuorumHandler implements Handler {
     if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
       return;
     }
-    parts
-        .control()
-        .quorum(
-            parts.shard().loop(),
-            quorum -> context.step(() -> context.answer(response(request, quorum))));
+    parts.<QuorumStatus>ask(
+        context,
+        (metadata, answer) -> metadata.quorum(TIMEOUT_MS, answer),
+        quorum -> context.answer(response(request, quorum)));
   }
 
   @Override
@@ -54,7 +57,7 @@ final class DescribeQuorumHandler implements Handler {
     return DescribeQuorumResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
   }
 
-  private DescribeQuorumResponse response(DescribeQuorumRequest request, QuorumState quorum) {
+  private DescribeQuorumResponse response(DescribeQuorumRequest request, QuorumStatus quorum) {
     boolean told = false;
     List<TopicData> topics = new ArrayList<>();
     for (DescribeQuorumRequest.TopicData topic : request.topics()) {
@@ -80,38 +83,54 @@ final class DescribeQuorumHandler implements Handler {
         .withErrorMessage(UNKNOWN);
   }
 
-  private PartitionData described(QuorumState quorum) {
-    List<ReplicaState> voters = new ArrayList<>();
-    for (int voter : quorum.voters()) {
-      boolean leads = voter == quorum.leaderId();
-      long heardMs = leads ? parts.shard().loop().wallMs() : -1;
-      voters.add(
-          new ReplicaState(
-              voter,
-              quorum.directoryOf(voter),
-              leads ? quorum.endOffset() : -1,
-              heardMs,
-              heardMs,
-              List.of()));
-    }
+  private static PartitionData described(QuorumStatus quorum) {
     return PartitionData.DEFAULT
         .withLeaderId(quorum.leaderId())
         .withLeaderEpoch((int) Math.min(quorum.term(), Integer.MAX_VALUE))
-        .withHighWatermark(quorum.endOffset())
-        .withCurrentVoters(voters);
+        .withHighWatermark(offsetBehind(quorum.commitIndex()))
+        .withCurrentVoters(states(quorum.voters()))
+        .withObservers(states(quorum.observers()));
   }
 
-  private List<Node> nodes(QuorumState quorum) {
-    return quorum.voters().stream()
-        .map(voter -> parts.shard().image().brokers().get(voter))
-        .filter(Objects::nonNull)
-        .map(broker -> new Node(broker.id(), listeners(broker), List.of()))
+  private static List<ReplicaState> states(List<QuorumStatus.Member> members) {
+    return members.stream()
+        .map(
+            each ->
+                new ReplicaState(
+                    each.nodeId(),
+                    each.directoryId(),
+                    offsetBehind(each.endIndex()),
+                    each.lastFetchMs(),
+                    each.lastCaughtUpMs(),
+                    List.of()))
         .toList();
   }
 
-  private static List<Listener> listeners(Broker broker) {
-    return broker.endpoints().stream()
-        .map(each -> new Listener(each.listener(), each.host(), each.port(), List.of()))
-        .toList();
+  private static long offsetBehind(long index) {
+    return index < 0 ? -1 : index + 1;
+  }
+
+  private List<Node> nodes(QuorumStatus quorum) {
+    SortedMap<Integer, Node> nodes = new TreeMap<>();
+    quorum
+        .voters()
+        .forEach(
+            voter ->
+                nodes.put(voter.nodeId(), new Node(voter.nodeId(), listeners(voter), List.of())));
+    return List.copyOf(nodes.values());
+  }
+
+  /// A node on its own has no controller listener, and is reached as a broker.
+  private List<Listener> listeners(QuorumStatus.Member voter) {
+    Network.Address address = voter.address();
+    if (address != null) {
+      return List.of(new Listener(voter.listener(), address.host(), address.port(), List.of()));
+    }
+    Broker broker = parts.shard().image().brokers().get(voter.nodeId());
+    return broker == null
+        ? List.of()
+        : broker.endpoints().stream()
+            .map(each -> new Listener(each.listener(), each.host(), each.port(), List.of()))
+            .toList();
   }
 }

@@ -4,7 +4,6 @@ import static barnabas.broker.session.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
-import barnabas.metadata.ClusterImage;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
@@ -46,7 +45,7 @@ final class DescribeTopicPartitionsHandler implements Handler {
     int firstPartition = cursor == null ? 0 : cursor.partitionIndex();
     int most =
         Math.min(request.responsePartitionLimit(), parts.settings().describedPartitionsMax());
-    Page page = new Page(context, parts.shard().image(), Math.max(1, most));
+    Page page = new Page(context, BrokerView.of(parts.shard(), context), Math.max(1, most));
     for (String name : names(request).tailSet(firstTopic, true)) {
       if (context.allows(DESCRIBE, Resource.topic(name))) {
         page.add(name, name.equals(firstTopic) ? firstPartition : 0);
@@ -99,14 +98,14 @@ final class DescribeTopicPartitionsHandler implements Handler {
   /// The answer as it fills up. Owned by the call that answers.
   private static final class Page {
     private final RequestContext context;
-    private final ClusterImage image;
+    private final BrokerView brokers;
     private final List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
     private int room;
     private @Nullable Cursor next;
 
-    Page(RequestContext context, ClusterImage image, int room) {
+    Page(RequestContext context, BrokerView brokers, int room) {
       this.context = context;
-      this.image = image;
+      this.brokers = brokers;
       this.room = room;
     }
 
@@ -115,7 +114,7 @@ final class DescribeTopicPartitionsHandler implements Handler {
         next = new Cursor(name, 0, List.of());
         return;
       }
-      Topic topic = image.topic(name);
+      Topic topic = brokers.image().topic(name);
       if (topic == null) {
         topics.add(unknown(name));
         return;
@@ -153,19 +152,19 @@ final class DescribeTopicPartitionsHandler implements Handler {
           List.of());
     }
 
-    private static DescribeTopicPartitionsResponsePartition described(
+    private DescribeTopicPartitionsResponsePartition described(
         int index, PartitionState partition) {
-      ErrorCode error = partition.leaderless() ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE;
+      ErrorCode error = brokers.leaderError(partition);
       return new DescribeTopicPartitionsResponsePartition(
           error.code(),
           index,
-          partition.leader(),
+          error == ErrorCode.NONE ? partition.leader() : PartitionState.NO_LEADER,
           partition.leaderEpoch(),
           partition.replicas(),
           partition.isr(),
           partition.elr(),
           partition.lastKnownElr(),
-          List.of(),
+          brokers.offlineReplicas(partition),
           List.of());
     }
   }

@@ -4,9 +4,11 @@ import static barnabas.broker.session.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.PartitionId;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.Verdict;
 import barnabas.wire.ElectLeadersRequest;
 import barnabas.wire.ElectLeadersRequest.TopicPartitions;
 import barnabas.wire.ElectLeadersResponse;
@@ -16,7 +18,10 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// ElectLeaders, key 43, versions 0 to 2: elects partition leaders (KIP-183).
@@ -24,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// - 1 says which of the two, and has an error of the whole response (KIP-460).
 /// - 2 is flexible.
 ///
-/// With one replica per partition, no election is ever needed.
+/// An unclean election may lose acknowledged records. It happens only to a partition without a
+/// leader.
 final class ElectLeadersHandler implements Handler {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
@@ -47,15 +53,12 @@ final class ElectLeadersHandler implements Handler {
       return;
     }
     List<TopicPartitions> asked = request.topicPartitions();
-    List<ReplicaElectionResult> results = new ArrayList<>();
-    for (TopicPartitions topic : asked == null ? all() : asked) {
-      List<PartitionResult> partitions = new ArrayList<>();
-      for (int index : topic.partitions()) {
-        partitions.add(elected(topic.topic(), index, type));
-      }
-      results.add(new ReplicaElectionResult(topic.topic(), partitions, List.of()));
-    }
-    context.answer(ElectLeadersResponse.DEFAULT.withReplicaElectionResults(results));
+    ClusterImage image = parts.shard().image();
+    parts.submit(
+        context,
+        new ElectLeaders(type == UNCLEAN, asked == null ? null : known(image, asked)),
+        request.timeoutMs(),
+        answer -> context.answer(response(request, image, answer)));
   }
 
   @Override
@@ -77,53 +80,67 @@ final class ElectLeadersHandler implements Handler {
         .withReplicaElectionResults(results);
   }
 
-  /// Each topic, with the partitions that need an election.
-  private List<TopicPartitions> all() {
-    List<TopicPartitions> all = new ArrayList<>();
-    for (Topic topic : parts.shard().image().topics().values()) {
-      List<Integer> needy = new ArrayList<>();
-      for (int index = 0; index < topic.partitions().size(); index++) {
-        if (topic.partitions().get(index).leader() < 0) {
-          needy.add(index);
-        }
+  private static List<PartitionId> known(ClusterImage image, List<TopicPartitions> asked) {
+    List<PartitionId> ids = new ArrayList<>();
+    for (TopicPartitions each : asked) {
+      Topic topic = image.topic(each.topic());
+      if (topic != null) {
+        each.partitions().forEach(index -> ids.add(new PartitionId(topic.id(), index)));
       }
+    }
+    return ids.stream().filter(id -> image.partition(id) != null).distinct().toList();
+  }
+
+  private static ElectLeadersResponse response(
+      ElectLeadersRequest request, ClusterImage image, ElectLeaders.Answer answer) {
+    if (answer.refusal().refused()) {
+      return failure(request, answer.refusal().code(), String.valueOf(answer.refusal().message()));
+    }
+    Map<PartitionId, Verdict> verdicts = new HashMap<>();
+    answer.partitions().forEach(each -> verdicts.put(each.id(), each.refusal()));
+    List<TopicPartitions> asked = request.topicPartitions();
+    List<ReplicaElectionResult> results = new ArrayList<>();
+    for (TopicPartitions topic : asked == null ? all(image, verdicts) : asked) {
+      List<PartitionResult> partitions =
+          topic.partitions().stream()
+              .map(index -> elected(image, topic.topic(), index, verdicts))
+              .toList();
+      results.add(new ReplicaElectionResult(topic.topic(), partitions, List.of()));
+    }
+    return ElectLeadersResponse.DEFAULT.withReplicaElectionResults(results);
+  }
+
+  /// Each topic, with the partitions that needed an election.
+  private static List<TopicPartitions> all(ClusterImage image, Map<PartitionId, Verdict> verdicts) {
+    List<TopicPartitions> all = new ArrayList<>();
+    for (Topic topic : image.topics().values()) {
+      List<Integer> needy =
+          IntStream.range(0, topic.partitions().size())
+              .filter(index -> verdicts.containsKey(new PartitionId(topic.id(), index)))
+              .boxed()
+              .toList();
       all.add(new TopicPartitions(topic.name(), needy, List.of()));
     }
     return all;
   }
 
-  private PartitionResult elected(String name, int index, byte type) {
+  private static PartitionResult elected(
+      ClusterImage image, String name, int index, Map<PartitionId, Verdict> verdicts) {
     if (TopicNames.fault(name) != null) {
       return result(index, ErrorCode.INVALID_TOPIC_EXCEPTION, TopicNames.fault(name));
     }
-    Topic topic = parts.shard().image().topic(name);
+    Topic topic = image.topic(name);
     if (topic == null) {
       return result(index, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "No such topic as " + name);
     }
-    if (index < 0 || index >= topic.partitions().size()) {
+    Verdict verdict = verdicts.get(new PartitionId(topic.id(), index));
+    if (verdict == null) {
       return result(
           index,
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
           "No such partition as " + name + "-" + index);
     }
-    PartitionState partition = topic.partitions().get(index);
-    boolean needless =
-        type == PREFERRED
-            ? partition.leader() == partition.replicas().getFirst()
-            : partition.leader() >= 0;
-    if (needless) {
-      return result(
-          index, ErrorCode.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");
-    }
-    return type == PREFERRED
-        ? result(
-            index,
-            ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-            "The preferred leader was not available.")
-        : result(
-            index,
-            ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-            "Eligible topic partition leaders are not available.");
+    return result(index, verdict.code(), verdict.message());
   }
 
   private static PartitionResult result(int index, ErrorCode error, @Nullable String words) {

@@ -10,6 +10,7 @@ import barnabas.replica.ReadAnswer;
 import barnabas.replica.ReadRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
+import barnabas.wire.FetchResponse;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
@@ -231,11 +232,13 @@ final class Fetch {
     finish();
     FetchAnswer answer = new FetchAnswer(bytesMax, request.isolationLevel());
     List<FetchSession.Entry> served = new ArrayList<>();
+    boolean misdirected = false;
     long bytes = 0;
     for (int slot = 0; slot < answers.length; slot++) {
       FetchSession.Entry entry = entries.get(slot);
       ReadAnswer chosen = answer.choose(answer(slot));
       answers[slot] = chosen;
+      misdirected |= LeaderHints.helpWith(chosen.error());
       if (chosen.records().size() > 0) {
         served.add(entry);
         bytes += chosen.records().size();
@@ -249,7 +252,8 @@ final class Fetch {
       session.served(served);
     }
     context.reads(bytes);
-    context.answer(answer.response(session == null ? 0 : session.id()));
+    FetchResponse response = answer.response(session == null ? 0 : session.id());
+    context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);
   }
 
   private void count(@Nullable Topic topic, FetchSession.Entry entry, ReadAnswer chosen) {

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// - 17 brings the fetching replica's directory (KIP-853).
 /// - 18 brings the high watermark that a replica knows (KIP-1166).
 ///
-/// Only consumers may fetch. A replica id of 0 or more is refused, because nothing proves that the
-/// client is a broker (CVE-2018-1288).
+/// Only consumers may fetch; followers have a link of their own. A replica id of 0 or more is
+/// refused, because nothing proves that the client is a broker (CVE-2018-1288).
 final class FetchHandler implements Handler {
   private static final short TOPIC_IDS_SINCE = 13;
 

@@ -40,7 +40,7 @@ final class FetchRead {
     for (Wanted each : wanted) {
       Partition partition = owner.partition(each.topic, each.index);
       if (partition == null) {
-        give(each.slot, ReadAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+        give(each.slot, ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
       } else {
         read(each, partition);
       }
@@ -63,7 +63,7 @@ final class FetchRead {
     }
     given.add(new Given(slot, answer));
     if (given.size() == wanted.size()) {
-      asking.loop().post(this::deliver);
+      owner.tell(asking, this::deliver);
     }
   }
 

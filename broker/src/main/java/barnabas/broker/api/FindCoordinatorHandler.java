@@ -1,13 +1,9 @@
 package barnabas.broker.api;
 
-import barnabas.broker.Answers;
 import barnabas.broker.TopicCoordinators;
 import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
-import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
@@ -16,7 +12,6 @@ import barnabas.wire.FindCoordinatorResponse.Coordinator;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,15 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// - 5 may answer TRANSACTION_ABORTABLE (KIP-890).
 /// - 6 may ask for share groups (KIP-932).
 ///
-/// The first request creates `__consumer_offsets` or `__transaction_state` and waits until its
-/// coordinator is ready, because kafkajs fails while it is loading.
+/// The first request creates `__consumer_offsets` or `__transaction_state`.
 final class FindCoordinatorHandler implements Handler {
   private static final int FIRST_WITH_MANY = 4;
   private static final byte GROUP = 0;
   private static final byte TRANSACTION = 1;
-
-  private static final int LOOK_AGAIN_MS = 10;
-  private static final int LOOKS_MAX = 500;
 
   private final ApiParts parts;
   private final Kind groups;
@@ -74,7 +65,7 @@ final class FindCoordinatorHandler implements Handler {
         || keys(context, request).stream().noneMatch(key -> kind.allows(context, key))) {
       context.answer(response(context, request));
     } else {
-      kind.topic.then(context, () -> answerOnceOpen(context, request, LOOKS_MAX));
+      kind.topic.then(context, () -> context.answer(response(context, request)));
     }
   }
 
@@ -93,35 +84,6 @@ final class FindCoordinatorHandler implements Handler {
       case TRANSACTION -> transactions;
       default -> null;
     };
-  }
-
-  private void answerOnceOpen(
-      RequestContext context, FindCoordinatorRequest request, int looksLeft) {
-    Answers.<String, Boolean>all(
-        keys(context, request),
-        (key, open) -> isOpen(context, request.keyType(), key, open),
-        open -> {
-          if (looksLeft == 0 || !open.contains(false)) {
-            context.answer(response(context, request));
-          } else {
-            Runnable again = () -> answerOnceOpen(context, request, looksLeft - 1);
-            parts.shard().loop().after(LOOK_AGAIN_MS, () -> context.step(again));
-          }
-        });
-  }
-
-  /// Says whether the coordinator of a key takes requests; that of another broker is taken to.
-  private void isOpen(RequestContext context, byte keyType, String key, Consumer<Boolean> answer) {
-    Kind kind = kind(keyType);
-    if (kind == null || coordinator(context, keyType, key).nodeId() != parts.brokerId()) {
-      answer.accept(true);
-      return;
-    }
-    kind.coordinators.<Boolean>ask(
-        key,
-        (coordinator, open) -> open.accept(coordinator.isOpen()),
-        _ -> false,
-        open -> context.step(() -> answer.accept(open)));
   }
 
   private static List<String> keys(RequestContext context, FindCoordinatorRequest request) {
@@ -160,22 +122,16 @@ final class FindCoordinatorHandler implements Handler {
     if (!kind.allows(context, key)) {
       return refused(key, kind.resource.apply(key).denied(), Resource.DENIED);
     }
-    ClusterImage image = parts.shard().image();
-    PartitionId id = kind.coordinators.partitionOf(key);
-    PartitionState partition = id == null ? null : image.partition(id);
-    if (partition == null) {
-      return unavailable(key);
-    }
-    Broker leader = image.brokers().get(partition.leader());
-    Broker.Endpoint endpoint =
-        leader == null ? null : leader.endpoint(context.session().listener());
-    return leader == null || endpoint == null
+    PartitionState partition = kind.coordinators.stateOf(key);
+    BrokerView.Entry leader =
+        partition == null ? null : BrokerView.of(parts.shard(), context).live(partition.leader());
+    return leader == null
         ? unavailable(key)
         : Coordinator.DEFAULT
             .withKey(key)
             .withNodeId(leader.id())
-            .withHost(endpoint.host())
-            .withPort(endpoint.port());
+            .withHost(leader.host())
+            .withPort(leader.port());
   }
 
   private static Coordinator unavailable(String key) {

@@ -25,6 +25,7 @@ import java.util.Set;
 ///
 /// - 2 brings the isolation level.
 /// - 4 brings the leader's epoch and answers that of the record (KIP-320).
+/// - 5 may answer OFFSET_NOT_AVAILABLE; before, that is LEADER_NOT_AVAILABLE (KIP-207).
 /// - 6 is flexible.
 /// - 7 knows -3, the largest timestamp (KIP-734).
 /// - 8 knows -4, the earliest local offset (KIP-405).
@@ -35,6 +36,7 @@ import java.util.Set;
 /// The replica id is ignored: kafka-python 3 sends 0. There is no tiered storage, so -4 (earliest
 /// local offset) means -2 (earliest), and -5 and -6 find nothing.
 final class ListOffsetsHandler implements Handler {
+  private static final short NOT_AVAILABLE_SINCE = 5;
   private static final long[] LOWEST_TIMESTAMP_BY_VERSION = {
     -2, -2, -2, -2, -2, -2, -2, -3, -4, -5, -5, -6
   };
@@ -53,7 +55,7 @@ final class ListOffsetsHandler implements Handler {
             parts.shard(),
             context,
             ListOffsetsHandler::refused,
-            answers -> context.answer(response(request, answers)));
+            answers -> context.answer(response(request, context.version(), answers)));
     Set<PartitionName> twice = namedTwice(request);
     boolean stable = request.isolationLevel() == FetchAnswer.READ_COMMITTED;
     for (ListOffsetsTopic topic : request.topics()) {
@@ -81,7 +83,8 @@ final class ListOffsetsHandler implements Handler {
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
-    return response(ListOffsetsRequest.read(body, version), PartitionCalls.forAll(refused(error)));
+    return response(
+        ListOffsetsRequest.read(body, version), version, PartitionCalls.forAll(refused(error)));
   }
 
   /// The partitions that are asked for more than once, which nobody needs and which would multiply
@@ -105,7 +108,7 @@ final class ListOffsetsHandler implements Handler {
   }
 
   private static ListOffsetsResponse response(
-      ListOffsetsRequest request, List<ListedOffset> answers) {
+      ListOffsetsRequest request, short version, List<ListedOffset> answers) {
     Iterator<ListedOffset> next = answers.iterator();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>();
     for (ListOffsetsTopic topic : request.topics()) {
@@ -115,7 +118,7 @@ final class ListOffsetsHandler implements Handler {
         partitions.add(
             new ListOffsetsPartitionResponse(
                 partition.partitionIndex(),
-                answer.error().code(),
+                told(answer.error(), version).code(),
                 answer.timestampMs(),
                 answer.offset(),
                 answer.leaderEpoch(),
@@ -124,6 +127,12 @@ final class ListOffsetsHandler implements Handler {
       topics.add(new ListOffsetsTopicResponse(topic.name(), partitions, List.of()));
     }
     return ListOffsetsResponse.DEFAULT.withTopics(topics);
+  }
+
+  private static ErrorCode told(ErrorCode error, short version) {
+    return error == ErrorCode.OFFSET_NOT_AVAILABLE && version < NOT_AVAILABLE_SINCE
+        ? ErrorCode.LEADER_NOT_AVAILABLE
+        : error;
   }
 
   private record PartitionName(String topic, int index) {}

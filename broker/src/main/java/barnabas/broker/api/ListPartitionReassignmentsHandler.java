@@ -13,7 +13,7 @@ import barnabas.wire.ResponseMessage;
 /// ListPartitionReassignments, key 46, version 0: lists partitions that are moving to other brokers
 /// (KIP-455).
 ///
-/// Always empty, because there is one broker. Kafka's tools ask for it.
+/// Always empty, because no API moves replicas. Kafka's tools ask for it.
 final class ListPartitionReassignmentsHandler implements Handler {
 
   @Override

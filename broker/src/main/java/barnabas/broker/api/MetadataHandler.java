@@ -2,9 +2,9 @@ package barnabas.broker.api;
 
 import static barnabas.broker.session.Operation.DESCRIBE;
 
+import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
-import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.CreateTopics;
 import barnabas.metadata.PartitionState;
@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// - 2 answers the cluster's id.
 /// - 4 says whether unknown topics may be created.
 /// - 5 answers offline replicas.
+/// - 6 may answer LISTENER_NOT_FOUND; before, that is LEADER_NOT_AVAILABLE.
 /// - 7 answers leader epochs (KIP-320).
 /// - 8 asks for and answers what the client may do.
 /// - 9 is flexible.
@@ -47,12 +48,15 @@ import org.jspecify.annotations.Nullable;
 /// topic, the answer waits until the topic is ready.
 final class MetadataHandler implements Handler {
   private static final int CREATE_TIMEOUT_MS = 30_000;
+  private static final short LISTENER_ERROR_SINCE = 6;
   private static final short FIRST_BY_ID_ALONE = 12;
 
   private final ApiParts parts;
+  private final CatchUp catchUp;
 
-  MetadataHandler(ApiParts parts) {
+  MetadataHandler(ApiParts parts, CatchUp catchUp) {
     this.parts = parts;
+    this.catchUp = catchUp;
   }
 
   @Override
@@ -200,26 +204,33 @@ final class MetadataHandler implements Handler {
     if (name == null || TopicNames.fault(name) != null) {
       return ErrorCode.INVALID_TOPIC_EXCEPTION;
     }
-    ErrorCode refusal = refusals.get(name);
-    return refusal == null || refusal == ErrorCode.TOPIC_ALREADY_EXISTS
-        ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-        : refusal;
+    ErrorCode refusal = refusals.getOrDefault(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    return switch (refusal) {
+      case TOPIC_ALREADY_EXISTS -> ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      case NOT_CONTROLLER, REQUEST_TIMED_OUT -> ErrorCode.LEADER_NOT_AVAILABLE;
+      default -> refusal;
+    };
   }
 
-  private static MetadataResponseTopic described(
+  private MetadataResponseTopic described(
       RequestContext context, Topic topic, MetadataRequest request) {
     List<MetadataResponsePartition> partitions = new ArrayList<>(topic.partitions().size());
+    BrokerView brokers = BrokerView.of(parts.shard(), context);
     int index = 0;
     for (PartitionState partition : topic.partitions()) {
+      ErrorCode error = brokers.leaderError(partition);
+      if (error == ErrorCode.LISTENER_NOT_FOUND && context.version() < LISTENER_ERROR_SINCE) {
+        error = ErrorCode.LEADER_NOT_AVAILABLE;
+      }
       partitions.add(
           new MetadataResponsePartition(
-              partition.leaderless() ? ErrorCode.LEADER_NOT_AVAILABLE.code() : 0,
+              error.code(),
               index++,
-              partition.leader(),
+              error == ErrorCode.NONE ? partition.leader() : PartitionState.NO_LEADER,
               partition.leaderEpoch(),
               partition.replicas(),
               partition.isr(),
-              List.of(),
+              brokers.offlineReplicas(partition),
               List.of()));
     }
     return new MetadataResponseTopic(
@@ -236,20 +247,17 @@ final class MetadataHandler implements Handler {
 
   private MetadataResponse response(
       RequestContext context, MetadataRequest request, List<MetadataResponseTopic> topics) {
-    ClusterImage image = parts.shard().image();
+    BrokerView view = BrokerView.of(parts.shard(), context);
     List<MetadataResponseBroker> brokers = new ArrayList<>();
-    for (Broker broker : image.brokers().values()) {
-      Broker.Endpoint endpoint = broker.endpoint(context.session().listener());
-      if (endpoint != null) {
-        brokers.add(
-            new MetadataResponseBroker(
-                broker.id(), endpoint.host(), endpoint.port(), broker.rack(), List.of()));
-      }
+    for (BrokerView.Entry broker : view.usable(parts.brokerId())) {
+      brokers.add(
+          new MetadataResponseBroker(
+              broker.id(), broker.host(), broker.port(), broker.rack(), List.of()));
     }
     return MetadataResponse.DEFAULT
         .withBrokers(brokers)
-        .withClusterId(image.clusterId())
-        .withControllerId(parts.brokerId())
+        .withClusterId(view.image().clusterId())
+        .withControllerId(view.controllerId(catchUp.controllerId(), parts.brokerId()))
         .withTopics(topics)
         .withClusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()

@@ -1,9 +1,12 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
+import barnabas.broker.CatchUp;
 import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
+import barnabas.coordinator.GroupCoordinator;
+import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetFetchRequest;
@@ -32,6 +35,8 @@ import java.util.function.Consumer;
 /// - 8 asks for many groups at once (KIP-709).
 /// - 9 says who asks, which only the newer group protocol checks (KIP-848).
 /// - 10 names topics by their ids alone (KIP-848).
+///
+/// The offsets are never older than a commit that was acknowledged before, by whichever broker.
 final class OffsetFetchHandler implements Handler {
   private static final int FIRST_WITH_GROUP_ERROR = 2;
   private static final int FIRST_WITH_GROUPS = 8;
@@ -39,10 +44,12 @@ final class OffsetFetchHandler implements Handler {
   private static final long NOTHING_COMMITTED = -1;
 
   private final ApiParts parts;
+  private final CatchUp catchUp;
   private final GroupCalls groups;
 
-  OffsetFetchHandler(ApiParts parts) {
+  OffsetFetchHandler(ApiParts parts, CatchUp catchUp) {
     this.parts = parts;
+    this.catchUp = catchUp;
     groups = new GroupCalls(parts);
   }
 
@@ -88,15 +95,59 @@ final class OffsetFetchHandler implements Handler {
         topics == null
             ? group
             : group.withTopics(topics.stream().map(topic -> named(topic, byId)).toList());
-    groups.<OffsetFetchResponseGroup>ask(
+    ask(
         context,
-        group.groupId(),
-        (coordinator, answered) -> coordinator.fetchOffsets(named, stable, answered),
-        error -> refused(group, error),
+        named,
+        stable,
         given -> {
           OffsetFetchResponseGroup visible = visible(context, given, topics != null);
           answer.accept(byId ? identified(visible, topics != null) : visible);
         });
+  }
+
+  private void ask(
+      RequestContext context,
+      OffsetFetchRequestGroup group,
+      boolean stable,
+      Consumer<OffsetFetchResponseGroup> answer) {
+    confirmCoordinator(
+        context,
+        group.groupId(),
+        doubt -> {
+          if (doubt != ErrorCode.NONE) {
+            answer.accept(refused(group, doubt));
+            return;
+          }
+          groups.ask(
+              context,
+              group.groupId(),
+              (coordinator, answered) -> coordinator.fetchOffsets(group, stable, answered),
+              error -> refused(group, error),
+              answer);
+        });
+  }
+
+  /// A coordinator that is deposed and does not know it has old offsets. The quorum can rule that
+  /// out, and while there is none, the partition's replicas can.
+  private void confirmCoordinator(
+      RequestContext context, String groupId, Consumer<ErrorCode> then) {
+    if (!mayBeDeposed(groupId)) {
+      then.accept(ErrorCode.NONE);
+      return;
+    }
+    catchUp.then(
+        upToDate -> {
+          if (upToDate) {
+            context.step(() -> then.accept(ErrorCode.NONE));
+          } else {
+            groups.ask(context, groupId, GroupCoordinator::confirm, error -> error, then);
+          }
+        });
+  }
+
+  private boolean mayBeDeposed(String groupId) {
+    PartitionState partition = parts.groups().stateOf(groupId);
+    return partition != null && partition.replicas().size() > 1;
   }
 
   /// A topic that the client may not see is an error if it was asked for, and left out where all

@@ -11,6 +11,7 @@ import static barnabas.broker.session.Operation.IDEMPOTENT_WRITE;
 import static barnabas.broker.session.Operation.READ;
 import static barnabas.broker.session.Operation.WRITE;
 
+import barnabas.broker.Shard;
 import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
@@ -77,5 +78,18 @@ final class Operations {
       bits |= context.allows(operation, resource) ? operation.bit() : 0;
     }
     return bits;
+  }
+
+  /// Refuses a request that only a broker may make, unless it can be a broker's.
+  ///
+  /// @return whether it is refused, and thereby answered
+  static boolean refusedUnlessBroker(RequestContext context, Shard shard) {
+    String forBrokers = shard.interBrokerListener();
+    if (forBrokers == null || forBrokers.equals(context.session().listener())) {
+      return context.refusedWithout(Operation.CLUSTER_ACTION, Resource.CLUSTER);
+    }
+    context.noteRefusal("only brokers may ask this, on listener " + forBrokers);
+    context.deny(Resource.CLUSTER);
+    return true;
   }
 }

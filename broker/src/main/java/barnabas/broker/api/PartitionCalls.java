@@ -19,6 +19,7 @@ final class PartitionCalls<A> {
   private final Shard asking;
   private final RequestContext context;
   private final A unknown;
+  private final A elsewhere;
   private final A failed;
   private final Consumer<List<A>> done;
   private final List<@Nullable A> answers = new ArrayList<>();
@@ -36,6 +37,7 @@ final class PartitionCalls<A> {
     this.asking = asking;
     this.context = context;
     this.unknown = refused.apply(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    this.elsewhere = refused.apply(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.failed = refused.apply(ErrorCode.UNKNOWN_SERVER_ERROR);
     this.done = done;
   }
@@ -110,7 +112,7 @@ final class PartitionCalls<A> {
       for (Call<A> call : calls) {
         Partition partition = owner.partition(call.topic, call.index);
         if (partition == null) {
-          give(call.slot, unknown);
+          give(call.slot, elsewhere);
         } else {
           ask(call, partition);
         }

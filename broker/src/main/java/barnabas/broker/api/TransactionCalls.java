@@ -55,18 +55,9 @@ record TransactionCalls(ApiParts parts) {
   ///
   /// @param fencedSince the first version that knows PRODUCER_FENCED (KIP-588)
   static ErrorCode told(RequestContext context, ErrorCode error, int fencedSince) {
-    switch (error) {
-      case PRODUCER_FENCED ->
-          context.noteRefusal(
-              "its transaction has timed out, or a newer producer has its transactional id");
-      case INVALID_PRODUCER_ID_MAPPING ->
-          context.noteRefusal("its transactional id has expired, or is another producer's");
-      case INVALID_TXN_STATE ->
-          context.noteRefusal("it has no transaction that could end this way");
-      case INVALID_TRANSACTION_TIMEOUT ->
-          context.noteRefusal(
-              "its transaction.timeout.ms is not between 1 and transaction.max.timeout.ms");
-      default -> {}
+    String fault = TransactionCoordinator.fault(error);
+    if (fault != null) {
+      context.noteRefusal(fault);
     }
     return error == ErrorCode.PRODUCER_FENCED && context.version() < fencedSince
         ? ErrorCode.INVALID_PRODUCER_EPOCH

@@ -138,7 +138,8 @@ final class TxnOffsetCommitHandler implements Handler {
     return switch (error) {
       case GROUP_ID_NOT_FOUND, STALE_MEMBER_EPOCH ->
           version >= IDS_SINCE ? error : ErrorCode.ILLEGAL_GENERATION;
-      case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> ErrorCode.NOT_COORDINATOR;
+      case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, KAFKA_STORAGE_ERROR ->
+          ErrorCode.NOT_COORDINATOR;
       case NOT_ENOUGH_REPLICAS, LEADER_NOT_AVAILABLE, CONCURRENT_TRANSACTIONS ->
           ErrorCode.COORDINATOR_NOT_AVAILABLE;
       default -> error;

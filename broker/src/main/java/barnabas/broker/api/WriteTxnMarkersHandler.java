@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
 /// hanging ones.
 ///
 /// - 2 says whether the transaction raised its producer's epoch (KIP-1228).
+///
+/// A commit is taken only on the inter-broker listener, where there is one.
 final class WriteTxnMarkersHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(WriteTxnMarkersHandler.class);
   private static final int RAISES_EPOCH = 2;
@@ -40,8 +42,9 @@ final class WriteTxnMarkersHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     WriteTxnMarkersRequest request = WriteTxnMarkersRequest.read(context.body(), context.version());
-    if (!context.allows(Operation.ALTER, Resource.CLUSTER)
-        && context.refusedWithout(Operation.CLUSTER_ACTION, Resource.CLUSTER)) {
+    boolean onlyAborts = request.markers().stream().noneMatch(WritableTxnMarker::transactionResult);
+    if (!(context.allows(Operation.ALTER, Resource.CLUSTER) && onlyAborts)
+        && Operations.refusedUnlessBroker(context, shard)) {
       return;
     }
     PartitionCalls<ErrorCode> calls =

@@ -7,9 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction that has held `read_committed` consumers back for long. Immutable.
 ///
-/// @param holder what its coordinator says of it, null if none on this broker knows it
+/// @param holder what its coordinator says of it, null if none knows it
 /// @param holds where it is open, oldest first; at least one
 public record BlockingTransaction(TransactionSurvey.@Nullable Open holder, List<Hold> holds) {
+
+  /// Stands for the holder while some coordinator can't be asked.
+  static final TransactionSurvey.Open UNKNOWN = new TransactionSurvey.Open("", -1, "", -1, -1);
 
   /// A transaction in one partition.
   ///
@@ -25,7 +28,7 @@ public record BlockingTransaction(TransactionSurvey.@Nullable Open holder, List<
     }
   }
 
-  /// Its transactional id, shortened and fit for a log or a label; empty if it hangs.
+  /// Its transactional id, shortened and fit for a log or a label; empty if it is not known.
   public String printableId() {
     return holder == null ? "" : MembershipChanges.printable(holder.transactionalId());
   }

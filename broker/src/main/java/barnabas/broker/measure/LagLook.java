@@ -4,22 +4,29 @@ import barnabas.broker.Answers;
 import barnabas.broker.Coordinators;
 import barnabas.broker.Coordinators.Surveyed;
 import barnabas.broker.Shard;
+import barnabas.broker.peer.FindLags;
+import barnabas.broker.peer.FindLags.Known;
+import barnabas.broker.peer.FindLags.Question;
+import barnabas.broker.peer.LagsFound;
+import barnabas.broker.peer.LagsFound.Finding;
 import barnabas.coordinator.GroupSurvey;
 import barnabas.coordinator.GroupSurvey.Position;
 import barnabas.metadata.Topic;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One look at how far all groups are behind: a coordinator tells where its groups stand, then the
-/// partitions' loops tell where the logs do, then it is the next coordinator's turn. Owned by the
+/// partitions' leaders tell where the logs do, then it is the next coordinator's turn. Owned by the
 /// asking loop.
 ///
 /// One coordinator after the other, since whatever a loop serves waits for each of its turns, and
@@ -30,15 +37,24 @@ final class LagLook {
 
   /// The most records of a loop's partitions that are read to learn their age. What a look finds
   /// out, the next one knows.
-  private static final int READS_MAX = 1_000;
+  static final int READS_MAX = 1_000;
 
   private final Shard asking;
   private final List<Coordinators> coordinators;
+  private final Inquiries inquiries;
   private final LagReport before;
   private final BiConsumer<LagLook, LagReport> done;
   private final List<GroupSurvey> groups = new ArrayList<>();
   private final Map<Lag.Place, Lag> lags = new LinkedHashMap<>();
-  private final int[] readsLeft;
+
+  /// What the questions are about, by their slots.
+  private final List<Subject> subjects = new ArrayList<>();
+
+  private final Map<Integer, Integer> readsByBroker = new HashMap<>();
+
+  /// Brokers that are not waited for a second time.
+  private final Set<Integer> silent = new HashSet<>();
+
   private int asked;
 
   /// @param coordinators those of each loop
@@ -47,14 +63,14 @@ final class LagLook {
   LagLook(
       Shard asking,
       List<Coordinators> coordinators,
+      Inquiries inquiries,
       LagReport before,
       BiConsumer<LagLook, LagReport> done) {
     this.asking = asking;
     this.coordinators = coordinators;
     this.before = before;
     this.done = done;
-    this.readsLeft = new int[coordinators.size()];
-    Arrays.fill(readsLeft, READS_MAX);
+    this.inquiries = inquiries;
   }
 
   void go() {
@@ -89,36 +105,66 @@ final class LagLook {
   }
 
   private void askPartitions(List<GroupSurvey> of, Runnable then) {
-    Answers.<LagQuestions, LagQuestions.Found>all(
-        List.copyOf(questions(of).values()),
-        (each, answer) ->
-            asking.look(
-                each.owner(),
-                () -> each.answer(found -> each.owner().look(asking, () -> answer.accept(found)))),
+    Answers.<Map.Entry<Integer, List<Question>>, List<Finding>>all(
+        List.copyOf(questions(of).entrySet()),
+        (each, answer) -> askLeader(each.getKey(), each.getValue(), answer),
         all -> {
-          all.forEach(this::answered);
+          all.forEach(findings -> findings.forEach(this::note));
           then.run();
         });
   }
 
-  /// What has to be asked of each loop.
-  private SortedMap<Integer, LagQuestions> questions(List<GroupSurvey> of) {
-    SortedMap<Integer, LagQuestions> questions = new TreeMap<>();
+  private void askLeader(int brokerId, List<Question> questions, Consumer<List<Finding>> answer) {
+    int readsLeft = READS_MAX - readsByBroker.getOrDefault(brokerId, 0);
+    inquiries.ask(
+        brokerId,
+        new FindLags(asking.loop().nanos() - before.nanos(), readsLeft, questions, List.of()),
+        LagsFound.class,
+        found -> {
+          readsByBroker.merge(brokerId, found.reads(), Integer::sum);
+          answer.accept(found.findings());
+        },
+        () -> {
+          silent.add(brokerId);
+          answer.accept(List.of());
+        });
+  }
+
+  /// What has to be asked of each broker.
+  private SortedMap<Integer, List<Question>> questions(List<GroupSurvey> of) {
+    SortedMap<Integer, List<Question>> questions = new TreeMap<>();
     for (GroupSurvey group : of) {
       for (Position position : group.positions()) {
         Topic topic = topic(position);
         if (topic != null && asked++ < LAGS_MAX) {
           Lag.Place place =
               new Lag.Place(group.groupId(), topic.name(), topic.id(), position.partition());
-          Shard owner = asking.owner(topic.id(), position.partition());
+          int leader = topic.partitions().get(position.partition()).leader();
           questions
-              .computeIfAbsent(
-                  owner.number(), loop -> new LagQuestions(owner, before.nanos(), readsLeft[loop]))
-              .add(place, position.offset(), before.lags().get(place));
+              .computeIfAbsent(leader, _ -> new ArrayList<>())
+              .add(question(place, position.offset()));
         }
       }
     }
+    questions.keySet().removeIf(silent::contains);
     return questions;
+  }
+
+  private Question question(Lag.Place place, long committed) {
+    Lag last = before.lags().get(place);
+    Known known =
+        last == null
+            ? null
+            : new Known(
+                last.committed(),
+                last.oldest().offset(),
+                last.oldest().timestampMs(),
+                last.oldest().settled(),
+                last.appendedBytes(),
+                List.of());
+    subjects.add(new Subject(place, committed));
+    return new Question(
+        subjects.size() - 1, place.topicId(), place.partition(), committed, known, List.of());
   }
 
   private @Nullable Topic topic(Position position) {
@@ -131,9 +177,21 @@ final class LagLook {
     return meant ? topic : null;
   }
 
-  private void answered(LagQuestions.Found found) {
-    readsLeft[found.loop()] -= found.reads();
-    found.lags().forEach(lag -> lags.put(lag.place(), lag));
+  private void note(Finding found) {
+    Subject subject = subjects.get(found.slot());
+    lags.put(
+        subject.place,
+        new Lag(
+            subject.place,
+            subject.committed,
+            found.startOffset(),
+            found.highWatermark(),
+            new OldestUnread(
+                found.oldestOffset(), found.oldestTimestampMs(), found.oldestSettled()),
+            found.deletedAtMs(),
+            found.reason(),
+            found.endangered(),
+            found.appendedBytes()));
   }
 
   private LagReport report() {
@@ -145,4 +203,6 @@ final class LagLook {
         asking.loop().nanos(),
         0);
   }
+
+  private record Subject(Lag.Place place, long committed) {}
 }

@@ -1,10 +1,18 @@
 package barnabas.broker.measure;
 
+import barnabas.broker.Answers;
 import barnabas.broker.Shard;
+import barnabas.broker.peer.FindLags;
+import barnabas.broker.peer.FindLags.Known;
+import barnabas.broker.peer.FindLags.Question;
+import barnabas.broker.peer.LagsFound;
+import barnabas.broker.peer.LagsFound.Finding;
 import barnabas.log.PartitionLog;
 import barnabas.replica.Partition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,49 +22,57 @@ import org.jspecify.annotations.Nullable;
 /// Records whose age is not known are read one after the other, as many as are allowed.
 final class LagQuestions {
   private final Shard owner;
-  private final long beforeNanos;
+  private final long sinceNanos;
   private final int readsMax;
   private final List<Question> questions = new ArrayList<>();
-  private final List<Lag> lags = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
   private int reads;
 
-  /// @param beforeNanos when the last look was
-  LagQuestions(Shard owner, long beforeNanos, int readsMax) {
+  private LagQuestions(Shard owner, FindLags wanted) {
     this.owner = owner;
-    this.beforeNanos = beforeNanos;
-    this.readsMax = readsMax;
+    this.sinceNanos = wanted.sinceNanos();
+    this.readsMax = Math.min(wanted.readsMax(), LagLook.READS_MAX);
   }
 
-  /// The answers.
+  /// Asks the loops of this broker.
   ///
-  /// @param loop whose partitions were asked of
-  /// @param reads how many records were read for it
-  record Found(int loop, List<Lag> lags, int reads) {}
-
-  Shard owner() {
-    return owner;
+  /// @param done called on the asking loop
+  static void ask(Shard asking, FindLags wanted, Consumer<? super LagsFound> done) {
+    SortedMap<Integer, LagQuestions> byLoop = new TreeMap<>();
+    for (Question question : wanted.questions()) {
+      Shard owner = asking.owner(question.topicId(), question.partition());
+      byLoop
+          .computeIfAbsent(owner.number(), _ -> new LagQuestions(owner, wanted))
+          .questions
+          .add(question);
+    }
+    Answers.<LagQuestions, LagsFound>all(
+        List.copyOf(byLoop.values()),
+        (each, answer) -> each.handOver(asking, answer),
+        all -> done.accept(sum(all)));
   }
 
-  /// @param known what the last look found there
-  void add(Lag.Place place, long committed, @Nullable Lag known) {
-    questions.add(new Question(place, committed, known));
+  private void handOver(Shard asking, Consumer<LagsFound> answer) {
+    asking.look(
+        owner, () -> answerFrom(0, found -> owner.look(asking, () -> answer.accept(found))));
   }
 
-  /// Answers all of them. On the owner's loop.
-  void answer(Consumer<Found> done) {
-    answerFrom(0, done);
+  private static LagsFound sum(List<LagsFound> all) {
+    return new LagsFound(
+        all.stream().mapToInt(LagsFound::reads).max().orElse(0),
+        all.stream().flatMap(each -> each.findings().stream()).toList(),
+        List.of());
   }
 
-  private void answerFrom(int first, Consumer<Found> done) {
+  private void answerFrom(int first, Consumer<LagsFound> done) {
     for (int i = first; i < questions.size(); i++) {
       Question question = questions.get(i);
-      Lag.Place place = question.place;
-      Partition partition = owner.partitions().find(place.topicId(), place.partition());
+      Partition partition = owner.partitions().find(question.topicId(), question.partition());
       PartitionLog log = partition == null ? null : partition.log();
       if (partition == null || log == null || !partition.isLeading()) {
         continue;
       }
-      OldestUnread oldest = question.knownOldest(log.startOffset());
+      OldestUnread oldest = knownOldest(question, log.startOffset());
       if (oldest.offset() < partition.highWatermark() && !oldest.settled() && reads < readsMax) {
         int next = i + 1;
         read(question, partition, oldest.offset(), () -> answerFrom(next, done));
@@ -64,7 +80,7 @@ final class LagQuestions {
       }
       add(question, partition, oldest);
     }
-    done.accept(new Found(owner.number(), List.copyOf(lags), reads));
+    done.accept(new LagsFound(reads, List.copyOf(findings), List.of()));
   }
 
   /// Reads on while batches don't count, and leaves half of the reads for the first batches of
@@ -91,7 +107,7 @@ final class LagQuestions {
 
   private void add(Question question, Partition partition, OldestUnread found) {
     PartitionLog log = partition.log();
-    if (log == null) {
+    if (log == null || !partition.isLeading()) {
       return;
     }
     long nowMs = owner.loop().wallMs();
@@ -103,40 +119,35 @@ final class LagQuestions {
         new Retaining(log.fateOf(oldest.offset()), log.settings(), oldest.timestampMs());
     Retaining.End end =
         behind
-            ? retaining.end(nowMs, question.bytesPerSecond(appendedBytes, nanosSince()))
+            ? retaining.end(nowMs, bytesPerSecond(question.known(), appendedBytes))
             : Retaining.End.NONE;
-    lags.add(
-        new Lag(
-            question.place,
-            question.committed,
+    findings.add(
+        new Finding(
+            question.slot(),
             log.startOffset(),
             partition.highWatermark(),
-            oldest,
+            oldest.offset(),
+            oldest.timestampMs(),
+            oldest.settled(),
             end.atMs(),
             end.reason(),
             behind && retaining.isSoon(nowMs),
-            appendedBytes));
+            appendedBytes,
+            List.of()));
   }
 
-  private long nanosSince() {
-    return owner.loop().nanos() - beforeNanos;
+  /// What the last look found out, if that still holds.
+  private static OldestUnread knownOldest(Question question, long startOffset) {
+    Known known = question.known();
+    long first = Math.max(question.committed(), startOffset);
+    return known != null && known.committed() <= first && first <= known.oldestOffset()
+        ? new OldestUnread(known.oldestOffset(), known.oldestTimestampMs(), known.oldestSettled())
+        : OldestUnread.at(first);
   }
 
-  /// @param committed the next offset that the group wants
-  private record Question(Lag.Place place, long committed, @Nullable Lag known) {
-
-    /// What the last look found out, if that still holds.
-    OldestUnread knownOldest(long startOffset) {
-      long first = Math.max(committed, startOffset);
-      return known != null && known.committed() <= first && first <= known.oldest().offset()
-          ? known.oldest()
-          : OldestUnread.at(first);
-    }
-
-    double bytesPerSecond(long appendedBytes, long nanosSince) {
-      return known == null || nanosSince <= 0
-          ? 0
-          : (appendedBytes - known.appendedBytes()) * 1_000_000_000.0 / nanosSince;
-    }
+  private double bytesPerSecond(@Nullable Known known, long appendedBytes) {
+    return known == null || sinceNanos <= 0
+        ? 0
+        : (appendedBytes - known.appendedBytes()) * 1_000_000_000.0 / sinceNanos;
   }
 }

@@ -57,8 +57,12 @@ final class LagWarnings {
             : 0;
     if (lost > 0) {
       lines.accept(
-          "%s has lost %d records: retention deleted those before %d, it had read those before %d"
-              .formatted(lag.place(), lost, lag.startOffset(), lag.committed()));
+          "%s has lost %s: retention deleted those before %d, it had read those before %d"
+              .formatted(
+                  lag.place(),
+                  TransactionWarnings.records(lost),
+                  lag.startOffset(),
+                  lag.committed()));
     }
     return Math.max(0, lost);
   }
@@ -91,11 +95,11 @@ final class LagWarnings {
     }
     warnedMs.put(lag.place(), nowMs);
     lines.accept(
-        ("%s has %d records unread; retention (%s) deletes the first of them, from %d on, %s: read"
+        ("%s has %s unread; retention (%s) deletes the first of them, from %d on, %s: read"
                 + " faster, or raise the topic's retention")
             .formatted(
                 lag.place(),
-                lag.records(),
+                TransactionWarnings.records(lag.records()),
                 lag.reason(),
                 lag.oldest().offset(),
                 byWhen(lag, nowMs)));

@@ -21,6 +21,7 @@ public final class LagWatch {
   private final Shard shard;
   private final Loop loop;
   private final List<Coordinators> coordinators;
+  private final Inquiries inquiries;
   private final List<Consumer<LagReport>> waiting = new ArrayList<>();
   private final LagWarnings warnings = new LagWarnings(LOG::warn);
   private @Nullable LagLook looking;
@@ -28,10 +29,11 @@ public final class LagWatch {
 
   /// @param shard the first one
   /// @param coordinators those of each loop
-  LagWatch(Shard shard, List<Coordinators> coordinators) {
+  LagWatch(Shard shard, List<Coordinators> coordinators, Inquiries inquiries) {
     this.shard = shard;
     this.loop = shard.loop();
     this.coordinators = List.copyOf(coordinators);
+    this.inquiries = inquiries;
   }
 
   /// Looks now. Whoever asks while a look is under way hears of that one.
@@ -42,7 +44,7 @@ public final class LagWatch {
       return;
     }
     beganNanos = loop.nanos();
-    LagLook begun = new LagLook(shard, coordinators, warnings.last(), this::looked);
+    LagLook begun = new LagLook(shard, coordinators, inquiries, warnings.last(), this::looked);
     looking = begun;
     begun.go();
   }

@@ -9,6 +9,7 @@ import java.util.List;
 /// How a partition on this broker stands at a moment.
 ///
 /// @param offline whether it serves nothing because of its log or its disk
+/// @param replicaLag by how many records this replica is behind its leader
 /// @param startOffset the first offset that is kept, -1 while its log is not open
 /// @param highWatermark the end of what is committed, -1 while this broker does not lead
 /// @param lastStableOffset the end of what no open transaction holds back, -1 likewise
@@ -22,6 +23,8 @@ public record PartitionReading(
     boolean offline,
     int replicas,
     int inSync,
+    int inSyncMin,
+    long replicaLag,
     long startOffset,
     long highWatermark,
     long lastStableOffset,
@@ -31,7 +34,7 @@ public record PartitionReading(
     int segments,
     PartitionCounts.Reading appended) {
 
-  static PartitionReading of(Partition partition) {
+  static PartitionReading of(Partition partition, int inSyncMin) {
     PartitionLog log = partition.log();
     List<OpenTransaction> open = partition.openTransactions();
     return new PartitionReading(
@@ -41,6 +44,8 @@ public record PartitionReading(
         partition.isOffline(),
         partition.leadership().replicas().size(),
         partition.leadership().inSync().size(),
+        inSyncMin,
+        partition.replicaLag(),
         log == null ? -1 : log.startOffset(),
         partition.highWatermark(),
         partition.lastStableOffset(),
@@ -51,8 +56,18 @@ public record PartitionReading(
         partition.counts().read());
   }
 
-  /// Whether a replica is not in sync.
+  /// Whether a replica is not in sync. Only the leader says so, so that it counts once.
   public boolean underReplicated() {
-    return inSync < replicas;
+    return leading && inSync < replicas;
+  }
+
+  /// Whether it has lost replicas, and can't lose another without refusing writes.
+  public boolean atMinIsr() {
+    return underReplicated() && inSync == inSyncMin;
+  }
+
+  /// Whether it commits nothing for lack of replicas.
+  public boolean underMinIsr() {
+    return underReplicated() && inSync < inSyncMin;
   }
 }

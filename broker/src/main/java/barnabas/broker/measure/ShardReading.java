@@ -2,6 +2,7 @@ package barnabas.broker.measure;
 
 import barnabas.broker.Shard;
 import barnabas.broker.session.Desk;
+import barnabas.metadata.Configs;
 import barnabas.metadata.Topic;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +24,7 @@ public record ShardReading(
     SortedMap<String, TopicReads.Read> read) {
 
   /// Reads a shard. On its loop.
-  public static ShardReading of(Shard shard, List<Desk> desks) {
+  public static ShardReading of(Shard shard, List<Desk> desks, Configs configs) {
     SortedMap<String, Integer> connections = new TreeMap<>();
     desks.forEach(desk -> connections.merge(desk.listener(), desk.connections(), Integer::sum));
     SortedMap<String, TopicReads.Read> read = new TreeMap<>();
@@ -43,7 +44,12 @@ public record ShardReading(
         shard.buffers().takenBytes(),
         shard.writers().lentBytes(),
         shard.requests().read(),
-        shard.partitions().all().stream().map(PartitionReading::of).toList(),
+        shard.partitions().all().stream()
+            .map(
+                each ->
+                    PartitionReading.of(
+                        each, configs.inSyncReplicasMin(shard.image(), each.topic())))
+            .toList(),
         read);
   }
 }

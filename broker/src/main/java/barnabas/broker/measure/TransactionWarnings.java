@@ -76,11 +76,11 @@ final class TransactionWarnings {
     inPeriod++;
     if (inPeriod <= WARNINGS_MAX) {
       warnings.accept(
-          "%s has been open for %d s and holds %d records back from read_committed consumers, in %s: %s"
+          "%s has been open for %d s and holds %s back from read_committed consumers, in %s: %s"
               .formatted(
                   name(one),
                   one.openMs() / 1_000,
-                  one.records(),
+                  records(one.records()),
                   places(one),
                   outlook(one, nowMs)));
     } else if (inPeriod == WARNINGS_MAX + 1) {
@@ -92,8 +92,15 @@ final class TransactionWarnings {
     return inPeriod <= WARNINGS_MAX;
   }
 
+  /// So many records, in words.
+  static String records(long count) {
+    return count == 1 ? "1 record" : count + " records";
+  }
+
   private static String name(BlockingTransaction one) {
-    return (one.hangs() ? "a transaction" : "transaction '" + one.printableId() + "'")
+    return (one.printableId().isEmpty()
+            ? "a transaction"
+            : "transaction '" + one.printableId() + "'")
         + " of producer "
         + one.producerId();
   }
@@ -116,6 +123,9 @@ final class TransactionWarnings {
           + " find-hanging`, end it with `barnabas transactions abort --topic "
           + one.holds().getFirst().start().topic()
           + "`";
+    }
+    if (holder.equals(BlockingTransaction.UNKNOWN)) {
+      return "its coordinator may be one that can't be asked now; see `barnabas cluster`";
     }
     if (!holder.state().equals("Ongoing")) {
       return "it is in state " + holder.state() + " and ends when its markers are written";

@@ -5,14 +5,18 @@ import barnabas.broker.Coordinators;
 import barnabas.broker.Shard;
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
+import barnabas.broker.peer.FindHolders;
+import barnabas.broker.peer.HoldersFound;
 import barnabas.coordinator.transaction.TransactionSurvey;
+import barnabas.metadata.PartitionState;
+import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
 import barnabas.replica.OpenTransaction;
 import barnabas.replica.Partition;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,25 +25,32 @@ import org.slf4j.LoggerFactory;
 public final class TransactionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionWatch.class);
 
+  /// The most producers that coordinators are asked about in one look.
+  private static final int PRODUCERS_MAX = 10_000;
+
   private final Shard asking;
   private final List<Coordinators> coordinators;
+  private final Inquiries inquiries;
   private final TransactionWarnings warnings = new TransactionWarnings(LOG::warn, LOG::info);
 
-  TransactionWatch(Shard asking, List<Coordinators> coordinators) {
+  TransactionWatch(Shard asking, List<Coordinators> coordinators, Inquiries inquiries) {
     this.asking = asking;
     this.coordinators = List.copyOf(coordinators);
+    this.inquiries = inquiries;
   }
 
-  /// Looks now. Coordinators are asked before partitions: the other way round, a transaction that
-  /// ends in between would seem to hang.
+  /// Looks now.
   public void look(Consumer<TransactionReport> report) {
-    if (asking.image().topic(TopicNames.TRANSACTION_STATE) == null) {
+    Topic state = asking.image().topic(TopicNames.TRANSACTION_STATE);
+    if (state == null) {
       report.accept(TransactionReport.NONE);
       return;
     }
-    askAll(
+    Inquiries.askLoops(
+        asking,
         shard -> coordinators.get(shard.number()).surveyTransactions(),
-        surveys -> askPartitions(TransactionSurvey.sum(surveys), report));
+        surveys ->
+            askPartitions(holds -> explain(state, TransactionSurvey.sum(surveys), holds, report)));
   }
 
   /// Says in the log what is new in a report.
@@ -47,26 +58,53 @@ public final class TransactionWatch {
     warnings.judge(report.blocking(), asking.loop().wallMs());
   }
 
-  private void askPartitions(TransactionSurvey coordinated, Consumer<TransactionReport> report) {
-    askAll(
-        TransactionWatch::holds,
-        all -> {
-          List<Hold> holds = all.stream().flatMap(List::stream).toList();
-          report.accept(TransactionReport.of(coordinated, holds, asking.loop().wallMs()));
-        });
+  /// Finds the holders, if any transaction blocks. Partitions are asked again after the
+  /// coordinators: else a transaction that ends in between would seem to hang.
+  private void explain(
+      Topic state,
+      TransactionSurvey coordinated,
+      List<Hold> holds,
+      Consumer<TransactionReport> report) {
+    if (holds.stream().allMatch(hold -> hold.openMs() < TransactionReport.BLOCKING_MS)) {
+      report.accept(TransactionReport.of(coordinated, holds, _ -> BlockingTransaction.UNKNOWN));
+      return;
+    }
+    List<Long> oldest =
+        holds.stream()
+            .sorted(Comparator.comparingLong(Hold::openMs).reversed())
+            .map(Hold::producerId)
+            .distinct()
+            .limit(PRODUCERS_MAX)
+            .toList();
+    askCoordinators(
+        state,
+        new FindHolders(oldest, List.of()),
+        holders ->
+            askPartitions(
+                still -> report.accept(TransactionReport.of(coordinated, still, holders::of))));
   }
 
-  private <A> void askAll(Function<Shard, A> question, Consumer<List<A>> done) {
-    Answers.<Shard, A>all(
-        asking.shards(),
-        (shard, answer) ->
-            asking.look(
-                shard,
-                () -> {
-                  A found = question.apply(shard);
-                  shard.look(asking, () -> answer.accept(found));
-                }),
-        done);
+  private void askCoordinators(Topic state, FindHolders wanted, Consumer<Holders> done) {
+    Answers.<Integer, HoldersFound>all(
+        state.partitions().stream().map(PartitionState::leader).distinct().toList(),
+        (broker, answer) ->
+            inquiries.ask(
+                broker,
+                wanted,
+                HoldersFound.class,
+                answer,
+                () -> answer.accept(HoldersFound.DEFAULT)),
+        all ->
+            done.accept(
+                new Holders(
+                    wanted, Holders.sum(all), state.partitions().size(), asking.loop().wallMs())));
+  }
+
+  private void askPartitions(Consumer<List<Hold>> done) {
+    Inquiries.askLoops(
+        asking,
+        TransactionWatch::holds,
+        all -> done.accept(all.stream().flatMap(List::stream).toList()));
   }
 
   private static List<Hold> holds(Shard shard) {

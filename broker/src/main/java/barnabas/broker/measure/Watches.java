@@ -23,8 +23,9 @@ public final class Watches {
   /// @param coordinators those of each loop
   public Watches(Shard shard, List<Coordinators> coordinators) {
     this.loop = shard.loop();
-    this.lag = new LagWatch(shard, coordinators);
-    this.transactions = new TransactionWatch(shard, coordinators);
+    Inquiries inquiries = new Inquiries(shard, coordinators);
+    this.lag = new LagWatch(shard, coordinators, inquiries);
+    this.transactions = new TransactionWatch(shard, coordinators, inquiries);
   }
 
   public LagWatch lag() {

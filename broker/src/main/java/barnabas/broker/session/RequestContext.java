@@ -145,8 +145,13 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     if (allows(operation, resource)) {
       return false;
     }
-    session.desk().requests().refuse(this, resource.denied(), Resource.DENIED);
+    deny(resource);
     return true;
+  }
+
+  /// Answers that the client has no right to a resource.
+  public void deny(Resource resource) {
+    session.desk().requests().refuse(this, resource.denied(), Resource.DENIED);
   }
 
   /// How many bytes the client may read at once.

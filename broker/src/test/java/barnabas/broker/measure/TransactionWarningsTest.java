@@ -4,17 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
+import barnabas.broker.peer.FindHolders;
 import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.coordinator.transaction.TransactionSurvey.Open;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What the log says of transactions that hold readers back.
 class TransactionWarningsTest {
   private final List<String> lines = new ArrayList<>();
   private final TransactionWarnings warnings = new TransactionWarnings(lines::add, lines::add);
+  private List<Integer> loaded = List.of(0, 1);
+
+  @Test
+  void oneIsNotSaidToHangWhileSomeCoordinatorIsSilent() {
+    loaded = List.of(0);
+
+    look(31, List.of(), new Hold(7, new Start("flights", 0, 40), 1, 31_000));
+
+    assertThat(lines.getFirst())
+        .contains("holds 1 record back", "can't be asked")
+        .doesNotContain("abort");
+  }
 
   @Test
   void aTransactionIsToldOnceWhenItIsOldAndOnceWhenItHasEnded() {
@@ -79,7 +93,9 @@ class TransactionWarningsTest {
   private void look(long atSeconds, List<Open> known, Hold... holds) {
     long nowMs = atSeconds * 1_000;
     var survey = new TransactionSurvey(known.size(), 0, 0, 0, known);
-    warnings.judge(TransactionReport.of(survey, List.of(holds), nowMs).blocking(), nowMs);
+    var wanted = new FindHolders(Stream.of(holds).map(Hold::producerId).toList(), List.of());
+    var holders = new Holders(wanted, Holders.find(wanted, survey, loaded, nowMs), 2, nowMs);
+    warnings.judge(TransactionReport.of(survey, List.of(holds), holders::of).blocking(), nowMs);
   }
 
   private static List<Open> ongoing(String id, long startSeconds) {

@@ -1,0 +1,79 @@
+package barnabas.broker.api;
+
+import barnabas.broker.Shard;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.Broker;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.PartitionState;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster's brokers as the clients of one listener see them. A value.
+record BrokerView(ClusterImage image, String listener) {
+  static BrokerView of(Shard shard, RequestContext context) {
+    return new BrokerView(shard.image(), context.session().listener());
+  }
+
+  /// A broker, with its address on this listener.
+  record Entry(int id, String host, int port, @Nullable String rack, boolean fenced) {}
+
+  /// Those that have the listener, fenced or not.
+  List<Entry> registered() {
+    return image.brokers().keySet().stream().map(this::find).filter(Objects::nonNull).toList();
+  }
+
+  /// Those that clients should use. If all are fenced, that is the one they are asking: some
+  /// clients never ask again after an empty list.
+  List<Entry> usable(int askedId) {
+    List<Entry> live = registered().stream().filter(each -> !each.fenced).toList();
+    Entry asked = find(askedId);
+    return live.isEmpty() && asked != null ? List.of(asked) : live;
+  }
+
+  /// A broker, unless it is unknown, fenced, or lacks the listener.
+  @Nullable Entry live(int brokerId) {
+    Entry found = find(brokerId);
+    return found == null || found.fenced ? null : found;
+  }
+
+  /// Where clients should send their changes: to the active controller if it is a live broker, else
+  /// to any other, which passes them on.
+  int controllerId(int activeId, int askedId) {
+    if (live(activeId) != null) {
+      return activeId;
+    }
+    return live(askedId) != null
+        ? askedId
+        : usable(askedId).stream().mapToInt(Entry::id).findFirst().orElse(askedId);
+  }
+
+  /// Why clients can't reach a partition's leader; NONE if they can.
+  ErrorCode leaderError(PartitionState partition) {
+    Broker leader = image.brokers().get(partition.leader());
+    if (leader == null || leader.fenced()) {
+      return ErrorCode.LEADER_NOT_AVAILABLE;
+    }
+    return leader.endpoint(listener) == null ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.NONE;
+  }
+
+  List<Integer> offlineReplicas(PartitionState partition) {
+    List<Integer> offline = new ArrayList<>();
+    for (int replica : partition.replicas()) {
+      if (live(replica) == null) {
+        offline.add(replica);
+      }
+    }
+    return List.copyOf(offline);
+  }
+
+  private @Nullable Entry find(int brokerId) {
+    Broker broker = image.brokers().get(brokerId);
+    Broker.Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
+    return broker == null || endpoint == null
+        ? null
+        : new Entry(brokerId, endpoint.host(), endpoint.port(), broker.rack(), broker.fenced());
+  }
+}

@@ -1,0 +1,54 @@
+package barnabas.broker.api;
+
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.Verdict;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.wire.Uuid;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What adding a voter and removing one have in common.
+final class VoterChanges {
+  private VoterChanges() {}
+
+  /// Checks whom a request names, then has the change made.
+  ///
+  /// @param clusterId null for any
+  /// @param change runs on the quorum's loop
+  static void make(
+      ApiParts parts,
+      RequestContext context,
+      @Nullable String clusterId,
+      int voterId,
+      Uuid directoryId,
+      BiConsumer<Metadata, Consumer<@Nullable Refusal>> change,
+      Consumer<Verdict> answer) {
+    parts.ask(
+        context,
+        (metadata, back) -> {
+          Verdict checked = check(metadata.image().clusterId(), clusterId, voterId, directoryId);
+          if (checked.refused()) {
+            back.accept(checked);
+          } else {
+            change.accept(metadata, refusal -> back.accept(verdict(refusal)));
+          }
+        },
+        answer);
+  }
+
+  private static Verdict check(
+      String ownId, @Nullable String clusterId, int voterId, Uuid directoryId) {
+    if (clusterId != null && !clusterId.equals(ownId)) {
+      return new Verdict(ErrorCode.INCONSISTENT_CLUSTER_ID, "This is cluster " + ownId + ".");
+    }
+    return voterId < 0 || directoryId.isZero()
+        ? new Verdict(ErrorCode.INVALID_REQUEST, "A voter needs a node id and a directory id.")
+        : Verdict.NONE;
+  }
+
+  private static Verdict verdict(@Nullable Refusal refusal) {
+    return refusal == null ? Verdict.NONE : new Verdict(refusal.code(), refusal.reason());
+  }
+}

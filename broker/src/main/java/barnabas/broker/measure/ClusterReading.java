@@ -1,0 +1,38 @@
+package barnabas.broker.measure;
+
+import barnabas.metadata.Broker;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.PartitionState;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The cluster as one node sees it at a moment. Immutable.
+///
+/// @param appliedIndex the last entry of the metadata log that the image has
+/// @param nowMs the wall clock at that moment
+public record ClusterReading(
+    ClusterImage image, long appliedIndex, QuorumStatus quorum, long nowMs) {
+  /// That of a node that knows nothing yet.
+  public static final ClusterReading NONE =
+      new ClusterReading(
+          ClusterImage.EMPTY, 0, new QuorumStatus(-1, 0, 0, List.of(), List.of()), 0);
+
+  public long fencedBrokers() {
+    return image.brokers().values().stream().filter(Broker::fenced).count();
+  }
+
+  public long leaderlessPartitions() {
+    return partitions().filter(PartitionState::leaderless).count();
+  }
+
+  /// Partitions that another than their first replica leads.
+  public long displacedLeaders() {
+    return partitions()
+        .filter(each -> !each.leaderless() && each.leader() != each.replicas().getFirst())
+        .count();
+  }
+
+  private Stream<PartitionState> partitions() {
+    return image.topics().values().stream().flatMap(topic -> topic.partitions().stream());
+  }
+}
