@@ -43,8 +43,39 @@ enum Metric {
   PARTITIONS(GAUGE, "Partitions that this broker holds."),
   PARTITIONS_LED(GAUGE, "Partitions that this broker leads and serves."),
   PARTITIONS_OFFLINE(GAUGE, "Partitions that serve nothing because of their log or its disk."),
-  PARTITIONS_UNDER_REPLICATED(
-      GAUGE, "Partitions with a replica that is not in sync; 0 on one broker alone."),
+  PARTITIONS_UNDER_REPLICATED(GAUGE, "Partitions led here with a replica that is not in sync."),
+  PARTITIONS_AT_MIN_ISR(
+      GAUGE, "Under-replicated partitions led here that refuse writes if one more replica fails."),
+  PARTITIONS_UNDER_MIN_ISR(
+      GAUGE, "Partitions led here that have fewer replicas in sync than min.insync.replicas."),
+  ISR_SHRINKS(COUNTER, "topic", "Times that the ISR of a partition led here has shrunk."),
+  ISR_EXPANDS(COUNTER, "topic", "Times that the ISR of a partition led here has grown."),
+  REPLICA_LAG_RECORDS(
+      GAUGE, "topic", "Records by which the followers on this broker are behind their leaders."),
+  REPLICA_COPIED_BYTES(COUNTER, "topic", "Bytes that followers on this broker have copied."),
+  REPLICA_TRUNCATED_RECORDS(
+      COUNTER,
+      "topic",
+      "Records that followers on this broker have dropped because their leader lacks them."),
+  CLUSTER_BROKERS(GAUGE, "Brokers that are registered, fenced or not."),
+  CLUSTER_BROKERS_FENCED(GAUGE, "Brokers that are down or cut off."),
+  CLUSTER_PARTITIONS_LEADERLESS(GAUGE, "Partitions of the cluster that have no leader."),
+  CLUSTER_LEADERS_NOT_PREFERRED(
+      GAUGE, "Partitions of the cluster that another than their first replica leads."),
+  CONTROLLER_ACTIVE(GAUGE, "Whether this node is the active controller: 1 or 0."),
+  QUORUM_LEADER(GAUGE, "The node id of the active controller, -1 if this node knows none."),
+  QUORUM_TERM(GAUGE, "The term of the metadata quorum; it grows with each election."),
+  QUORUM_VOTERS(GAUGE, "Voters of the metadata quorum."),
+  QUORUM_APPLIED_INDEX(GAUGE, "The last entry of the metadata log that this node has applied."),
+  QUORUM_LAG_ENTRIES(
+      GAUGE,
+      "node_id role",
+      "Committed entries that a voter or an observer lacks; only on the active controller."),
+  QUORUM_SILENT_SECONDS(
+      GAUGE,
+      "node_id role",
+      "For how long a node has not answered, +Inf if not in this term; only on the active controller."),
+
   REQUESTS(COUNTER, "api version", "Requests that were answered."),
   REQUEST_ERRORS(
       COUNTER,

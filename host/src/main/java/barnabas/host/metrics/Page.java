@@ -2,6 +2,7 @@ package barnabas.host.metrics;
 
 import barnabas.broker.measure.ApiReading;
 import barnabas.broker.measure.BlockingTransaction;
+import barnabas.broker.measure.ClusterReading;
 import barnabas.broker.measure.Lag;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
@@ -13,8 +14,7 @@ import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.host.HostMeter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /// Fills the metrics in from what a node and its meter say. Owned by the thread that makes it.
 final class Page {
@@ -30,6 +30,7 @@ final class Page {
   static List<MetricSnapshot> of(NodeReading node, HostMeter meter) {
     Page page = new Page();
     page.node(node);
+    page.quorum(node);
     node.shards().forEach(page::shard);
     page.partitions(node);
     page.lag(node.lag());
@@ -44,8 +45,42 @@ final class Page {
   }
 
   private void node(NodeReading node) {
-    families.add(Metric.BUILD, 1, VERSION, "" + node.brokerId(), node.clusterId());
-    families.add(Metric.TOPICS, node.topics());
+    ClusterReading cluster = node.cluster();
+    families.add(Metric.BUILD, 1, VERSION, "" + node.brokerId(), cluster.image().clusterId());
+    families.add(Metric.TOPICS, cluster.image().topics().size());
+    families.add(Metric.CLUSTER_BROKERS, cluster.image().brokers().size());
+    families.add(Metric.CLUSTER_BROKERS_FENCED, cluster.fencedBrokers());
+    families.add(Metric.CLUSTER_PARTITIONS_LEADERLESS, cluster.leaderlessPartitions());
+    families.add(Metric.CLUSTER_LEADERS_NOT_PREFERRED, cluster.displacedLeaders());
+  }
+
+  private void quorum(NodeReading node) {
+    QuorumStatus quorum = node.cluster().quorum();
+    boolean active = quorum.leaderId() == node.brokerId();
+    families.add(Metric.CONTROLLER_ACTIVE, active ? 1 : 0);
+    families.add(Metric.QUORUM_LEADER, quorum.leaderId());
+    families.add(Metric.QUORUM_TERM, quorum.term());
+    families.add(Metric.QUORUM_VOTERS, quorum.voters().size());
+    families.add(Metric.QUORUM_APPLIED_INDEX, node.cluster().appliedIndex());
+    if (active) {
+      quorum.voters().forEach(each -> member(node.cluster(), each, "voter"));
+      quorum.observers().forEach(each -> member(node.cluster(), each, "observer"));
+    }
+  }
+
+  private void member(ClusterReading cluster, QuorumStatus.Member member, String role) {
+    String[] labels = {"" + member.nodeId(), role};
+    if (member.endIndex() >= 0) {
+      families.add(
+          Metric.QUORUM_LAG_ENTRIES,
+          Math.max(0, cluster.quorum().commitIndex() - member.endIndex()),
+          labels);
+    }
+    double silentSeconds =
+        member.lastFetchMs() < 0
+            ? Double.POSITIVE_INFINITY
+            : Math.max(0, cluster.nowMs() - member.lastFetchMs()) / 1_000.0;
+    families.add(Metric.QUORUM_SILENT_SECONDS, silentSeconds, labels);
   }
 
   private void shard(ShardReading shard) {
@@ -80,16 +115,30 @@ final class Page {
   }
 
   private void partitions(NodeReading node) {
-    Function<NodeReading, Stream<PartitionReading>> all =
-        reading -> reading.shards().stream().flatMap(shard -> shard.partitions().stream());
-    all.apply(node).forEach(this::partition);
-    families.add(Metric.PARTITIONS, all.apply(node).count());
-    families.add(Metric.PARTITIONS_LED, all.apply(node).filter(PartitionReading::leading).count());
-    families.add(
-        Metric.PARTITIONS_OFFLINE, all.apply(node).filter(PartitionReading::offline).count());
-    families.add(
-        Metric.PARTITIONS_UNDER_REPLICATED,
-        all.apply(node).filter(PartitionReading::underReplicated).count());
+    List<PartitionReading> all =
+        node.shards().stream().flatMap(shard -> shard.partitions().stream()).toList();
+    all.forEach(this::partition);
+    all.stream().filter(each -> each.replicas() > 1).forEach(this::replica);
+    families.add(Metric.PARTITIONS, all.size());
+    count(Metric.PARTITIONS_LED, all, PartitionReading::leading);
+    count(Metric.PARTITIONS_OFFLINE, all, PartitionReading::offline);
+    count(Metric.PARTITIONS_UNDER_REPLICATED, all, PartitionReading::underReplicated);
+    count(Metric.PARTITIONS_AT_MIN_ISR, all, PartitionReading::atMinIsr);
+    count(Metric.PARTITIONS_UNDER_MIN_ISR, all, PartitionReading::underMinIsr);
+  }
+
+  private void count(
+      Metric metric, List<PartitionReading> all, Predicate<PartitionReading> counts) {
+    families.add(metric, all.stream().filter(counts).count());
+  }
+
+  private void replica(PartitionReading partition) {
+    String topic = partition.topic();
+    families.add(Metric.ISR_SHRINKS, partition.appended().isrShrinks(), topic);
+    families.add(Metric.ISR_EXPANDS, partition.appended().isrExpands(), topic);
+    families.add(Metric.REPLICA_LAG_RECORDS, partition.replicaLag(), topic);
+    families.add(Metric.REPLICA_COPIED_BYTES, partition.appended().copiedBytes(), topic);
+    families.add(Metric.REPLICA_TRUNCATED_RECORDS, partition.appended().truncatedRecords(), topic);
   }
 
   private void partition(PartitionReading partition) {

@@ -2,6 +2,7 @@ package barnabas.host.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.broker.measure.ClusterReading;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.TransactionReport;
@@ -31,8 +32,7 @@ class MetricsEndpointTest {
     NodeReading nothing =
         new NodeReading(
             1,
-            "cluster",
-            0,
+            ClusterReading.NONE,
             List.of(),
             new LagReport(List.of(), Map.of(), 0, 0, 0, 0),
             TransactionReport.NONE);

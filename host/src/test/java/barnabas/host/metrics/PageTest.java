@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.broker.measure.BlockingTransaction;
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
+import barnabas.broker.measure.ClusterReading;
 import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.TransactionReport;
@@ -46,7 +47,8 @@ class PageTest {
     var lag = new LagReport(List.of(), Map.of(), 0, 0, 0, 0);
     var transactions =
         new TransactionReport(TransactionReport.NONE.coordinated(), blocking, 40_000);
-    return Page.of(new NodeReading(1, "cluster", 0, List.of(), lag, transactions), new HostMeter())
+    return Page.of(
+            new NodeReading(1, ClusterReading.NONE, List.of(), lag, transactions), new HostMeter())
         .stream()
         .filter(each -> each.getMetadata().getName().equals(name))
         .flatMap(each -> ((GaugeSnapshot) each).getDataPoints().stream())
