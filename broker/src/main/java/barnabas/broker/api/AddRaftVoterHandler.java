@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// The answer always waits for the commit. Of several listeners, the first counts.
 final class AddRaftVoterHandler implements Handler {
 
-  private final ApiParts parts;
+  private final QuorumCalls calls;
 
-  AddRaftVoterHandler(ApiParts parts) {
-    this.parts = parts;
+  AddRaftVoterHandler(QuorumCalls calls) {
+    this.calls = calls;
   }
 
   @Override
@@ -41,8 +41,7 @@ final class AddRaftVoterHandler implements Handler {
     }
     AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
     Network.Address address = new Network.Address(listener.host(), listener.port());
-    VoterChanges.make(
-        parts,
+    calls.changeVoter(
         context,
         request.clusterId(),
         request.voterId(),

@@ -14,7 +14,6 @@ import barnabas.metadata.Configs;
 import barnabas.world.Disk;
 import barnabas.world.LogLevels;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// What the handlers of one loop work with.
@@ -41,12 +40,8 @@ public record ApiParts(
         shard.loop(), command, timeoutMs, given -> context.step(() -> answer.accept(given)));
   }
 
-  /// Puts a question about the quorum for a request.
-  ///
-  /// @param answer called on this loop
-  <A> void ask(
-      RequestContext context, BiConsumer<Metadata, Consumer<A>> question, Consumer<A> answer) {
-    control.ask(shard.loop(), question, given -> context.step(() -> answer.accept(given)));
+  QuorumCalls quorum() {
+    return new QuorumCalls(shard.loop(), control);
   }
 
   BrokerSettings settings() {

@@ -2,6 +2,7 @@ package barnabas.broker.api;
 
 import barnabas.broker.Bugs;
 import barnabas.broker.CatchUp;
+import barnabas.broker.Control;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Requests;
 import barnabas.wire.ApiKey;
@@ -9,6 +10,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import barnabas.world.Loop;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -36,13 +38,15 @@ public final class ApiTable implements Requests {
   private final Map<ApiKey, Handler> handlers = new EnumMap<>(ApiKey.class);
   private final ApiVersionsHandler versions;
   private final Bugs bugs;
-  private final CatchUp catchUp;
+  private final @Nullable CatchUp catchUp;
 
   /// @param parts what the handlers work with
   public ApiTable(ApiParts parts) {
     bugs = parts.shard().bugs();
     catchUp = new CatchUp(parts.shard(), parts.control());
-    versions = new ApiVersionsHandler(parts, handlers.keySet());
+    versions =
+        new ApiVersionsHandler(
+            parts.brokerId(), parts.shard()::image, parts.shard()::imageIndex, handlers.keySet());
     handlers.put(ApiKey.PRODUCE, new ProduceHandler(parts));
     handlers.put(ApiKey.FETCH, new FetchHandler(parts));
     handlers.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(parts));
@@ -58,7 +62,7 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(parts));
     handlers.put(ApiKey.CREATE_PARTITIONS, new CreatePartitionsHandler(parts));
     handlers.put(ApiKey.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(parts));
-    handlers.put(ApiKey.DESCRIBE_CLUSTER, new DescribeClusterHandler(parts, catchUp));
+    handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofBrokers(parts, catchUp));
     handlers.put(ApiKey.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(parts));
     handlers.put(ApiKey.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(parts));
     handlers.put(ApiKey.INIT_PRODUCER_ID, new InitProducerIdHandler(parts));
@@ -79,9 +83,7 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(parts));
     handlers.put(ApiKey.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(parts));
     handlers.put(ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler());
-    handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(parts));
-    handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(parts));
-    handlers.put(ApiKey.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(parts));
+    serveQuorum(parts.quorum());
     handlers.put(ApiKey.UNREGISTER_BROKER, new UnregisterBrokerHandler(parts));
     handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(parts));
     handlers.put(ApiKey.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(parts));
@@ -97,12 +99,30 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.LIST_TRANSACTIONS, new ListTransactionsHandler(parts));
   }
 
+  /// What the controller listener serves, on the quorum's loop: enough for `kafka-metadata-quorum
+  /// --bootstrap-controller` (KIP-919).
+  public ApiTable(int nodeId, Loop loop, Metadata metadata, Control control, Bugs bugs) {
+    this.bugs = bugs;
+    catchUp = null;
+    versions = new ApiVersionsHandler(nodeId, metadata::image, metadata::index, handlers.keySet());
+    QuorumCalls calls = new QuorumCalls(loop, control);
+    handlers.put(ApiKey.API_VERSIONS, versions);
+    handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofControllers(calls));
+    serveQuorum(calls);
+  }
+
+  private void serveQuorum(QuorumCalls calls) {
+    handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(calls));
+    handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(calls));
+    handlers.put(ApiKey.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(calls));
+  }
+
   @Override
   public void handle(RequestContext context) {
     Handler handler = handlers.get(context.key());
     if (handler == null || !context.key().serves(context.version())) {
       refuse(context);
-    } else if (DESCRIBING.contains(context.key()) && catchUp.isNeeded()) {
+    } else if (DESCRIBING.contains(context.key()) && catchUp != null && catchUp.isNeeded()) {
       catchUp.then(_ -> context.step(() -> serve(handler, context)));
     } else {
       serve(handler, context);

@@ -1,6 +1,7 @@
 package barnabas.broker.api;
 
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Features;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
@@ -12,6 +13,8 @@ import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// ApiVersions, key 18, versions 0 to 5: lists the supported APIs.
 ///
@@ -27,12 +30,17 @@ final class ApiVersionsHandler implements Handler {
   private static final short SOFTWARE_NAME_SINCE = 3;
   private static final short LOWEST_OF_ZERO_SINCE = 4;
 
-  private final ApiParts parts;
+  private final int nodeId;
+  private final Supplier<ClusterImage> image;
+  private final LongSupplier imageIndex;
   private final Set<ApiKey> served;
 
   /// @param served the keys of the table, which is still being filled
-  ApiVersionsHandler(ApiParts parts, Set<ApiKey> served) {
-    this.parts = parts;
+  ApiVersionsHandler(
+      int nodeId, Supplier<ClusterImage> image, LongSupplier imageIndex, Set<ApiKey> served) {
+    this.nodeId = nodeId;
+    this.image = image;
+    this.imageIndex = imageIndex;
     this.served = served;
   }
 
@@ -51,9 +59,9 @@ final class ApiVersionsHandler implements Handler {
         ApiVersionsResponse.DEFAULT
             .withApiKeys(served.stream().map(ApiVersionsHandler::range).toList())
             .withSupportedFeatures(supported(context.version()))
-            .withFinalizedFeaturesEpoch(parts.shard().imageIndex())
+            .withFinalizedFeaturesEpoch(imageIndex.getAsLong())
             .withFinalizedFeatures(
-                Features.finalized(parts.shard().image()).entrySet().stream()
+                Features.finalized(image.get()).entrySet().stream()
                     .map(each -> finalized(each.getKey(), each.getValue()))
                     .toList()));
   }
@@ -100,8 +108,7 @@ final class ApiVersionsHandler implements Handler {
     if (!namesNode) {
       return ErrorCode.INVALID_REQUEST;
     }
-    return clusterId.equals(parts.shard().image().clusterId())
-            && request.nodeId() == parts.brokerId()
+    return clusterId.equals(image.get().clusterId()) && request.nodeId() == nodeId
         ? ErrorCode.NONE
         : ErrorCode.REBOOTSTRAP_REQUIRED;
   }

@@ -2,48 +2,71 @@ package barnabas.broker.api;
 
 import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ClusterImage;
 import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /// DescribeCluster, key 60, versions 0 to 2: describes the cluster and its brokers.
 ///
 /// - 1 says whether brokers or controllers are asked (KIP-919).
 /// - 2 can ask for fenced brokers and answers which are (KIP-1073).
 ///
-/// Requests for controllers are refused on a broker's listener.
+/// Controllers are described on the controller listener. That also serves ApiVersions,
+/// DescribeQuorum, AddRaftVoter and RemoveRaftVoter, and nothing else.
 final class DescribeClusterHandler implements Handler {
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;
 
-  private final ApiParts parts;
-  private final CatchUp catchUp;
+  private final byte endpointType;
+  private final BiConsumer<RequestContext, DescribeClusterRequest> describe;
 
-  DescribeClusterHandler(ApiParts parts, CatchUp catchUp) {
-    this.parts = parts;
-    this.catchUp = catchUp;
+  private DescribeClusterHandler(
+      byte endpointType, BiConsumer<RequestContext, DescribeClusterRequest> describe) {
+    this.endpointType = endpointType;
+    this.describe = describe;
+  }
+
+  static Handler ofBrokers(ApiParts parts, CatchUp catchUp) {
+    return new DescribeClusterHandler(
+        BROKERS,
+        (context, request) ->
+            context.answer(brokers(context, request, parts, catchUp.controllerId())));
+  }
+
+  static Handler ofControllers(QuorumCalls calls) {
+    return new DescribeClusterHandler(
+        CONTROLLERS,
+        (context, request) ->
+            calls.describe(
+                context, (quorum, image) -> controllers(common(context, request, image), quorum)));
   }
 
   @Override
   public void handle(RequestContext context) {
     DescribeClusterRequest request = DescribeClusterRequest.read(context.body(), context.version());
-    switch (request.endpointType()) {
-      case BROKERS -> context.answer(described(context, request));
-      case CONTROLLERS ->
-          context.answer(
-              refused(
-                  ErrorCode.MISMATCHED_ENDPOINT_TYPE,
-                  "This listener is a broker's, not a controller's."));
-      default ->
-          context.answer(
-              refused(
-                  ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-                  "There are no endpoints of type " + request.endpointType() + "."));
+    byte asked = request.endpointType();
+    if (asked == endpointType) {
+      describe.accept(context, request);
+    } else if (asked == BROKERS || asked == CONTROLLERS) {
+      context.answer(
+          refused(
+              ErrorCode.MISMATCHED_ENDPOINT_TYPE,
+              asked == BROKERS
+                  ? "This listener is a controller's, not a broker's."
+                  : "This listener is a broker's, not a controller's."));
+    } else {
+      context.answer(
+          refused(
+              ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
+              "There are no endpoints of type " + asked + "."));
     }
   }
 
@@ -52,8 +75,8 @@ final class DescribeClusterHandler implements Handler {
     return refused(error, message);
   }
 
-  private DescribeClusterResponse described(
-      RequestContext context, DescribeClusterRequest request) {
+  private static DescribeClusterResponse brokers(
+      RequestContext context, DescribeClusterRequest request, ApiParts parts, int controllerId) {
     BrokerView view = BrokerView.of(parts.shard(), context);
     List<DescribeClusterBroker> brokers = new ArrayList<>();
     for (BrokerView.Entry broker :
@@ -67,11 +90,30 @@ final class DescribeClusterHandler implements Handler {
               broker.fenced(),
               List.of()));
     }
+    return common(context, request, view.image())
+        .withControllerId(view.controllerId(controllerId, parts.brokerId()))
+        .withBrokers(brokers);
+  }
+
+  private static DescribeClusterResponse controllers(
+      DescribeClusterResponse common, QuorumStatus quorum) {
+    List<DescribeClusterBroker> controllers = new ArrayList<>();
+    for (QuorumStatus.Member voter : quorum.voters()) {
+      Network.Address address = voter.address();
+      if (address != null) {
+        controllers.add(
+            new DescribeClusterBroker(
+                voter.nodeId(), address.host(), address.port(), null, false, List.of()));
+      }
+    }
+    return common.withControllerId(quorum.leaderId()).withBrokers(controllers);
+  }
+
+  private static DescribeClusterResponse common(
+      RequestContext context, DescribeClusterRequest request, ClusterImage image) {
     return DescribeClusterResponse.DEFAULT
-        .withEndpointType(BROKERS)
-        .withClusterId(view.image().clusterId())
-        .withControllerId(view.controllerId(catchUp.controllerId(), parts.brokerId()))
-        .withBrokers(brokers)
+        .withEndpointType(request.endpointType())
+        .withClusterId(image.clusterId())
         .withClusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()
                 ? Operations.onCluster(context)

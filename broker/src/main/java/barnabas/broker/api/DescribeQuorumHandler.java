@@ -5,6 +5,7 @@ import static barnabas.broker.session.Operation.DESCRIBE;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
 import barnabas.metadata.Broker;
+import barnabas.metadata.ClusterImage;
 import barnabas.metadata.TopicNames;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// DescribeQuorum, key 55, versions 0 to 2: describes the voters and observers of the metadata log
 /// (KIP-595).
@@ -31,13 +33,13 @@ import java.util.TreeMap;
 /// The log is partition 0 of `__cluster_metadata`. The answer is the leader's. If none answers, it
 /// is this node's, with leader -1.
 final class DescribeQuorumHandler implements Handler {
-  private static final int TIMEOUT_MS = 2_000;
+
   private static final String UNKNOWN = "This server does not host this topic-partition.";
 
-  private final ApiParts parts;
+  private final QuorumCalls calls;
 
-  DescribeQuorumHandler(ApiParts parts) {
-    this.parts = parts;
+  DescribeQuorumHandler(QuorumCalls calls) {
+    this.calls = calls;
   }
 
   @Override
@@ -46,10 +48,7 @@ final class DescribeQuorumHandler implements Handler {
     if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
       return;
     }
-    parts.<QuorumStatus>ask(
-        context,
-        (metadata, answer) -> metadata.quorum(TIMEOUT_MS, answer),
-        quorum -> context.answer(response(request, quorum)));
+    calls.describe(context, (quorum, image) -> response(request, quorum, image));
   }
 
   @Override
@@ -57,7 +56,8 @@ final class DescribeQuorumHandler implements Handler {
     return DescribeQuorumResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
   }
 
-  private DescribeQuorumResponse response(DescribeQuorumRequest request, QuorumStatus quorum) {
+  private static DescribeQuorumResponse response(
+      DescribeQuorumRequest request, QuorumStatus quorum, ClusterImage image) {
     boolean told = false;
     List<TopicData> topics = new ArrayList<>();
     for (DescribeQuorumRequest.TopicData topic : request.topics()) {
@@ -73,7 +73,7 @@ final class DescribeQuorumHandler implements Handler {
     }
     return DescribeQuorumResponse.DEFAULT
         .withTopics(topics)
-        .withNodes(told ? nodes(quorum) : List.of());
+        .withNodes(told ? nodes(quorum, image) : List.of());
   }
 
   private static PartitionData unknown(int index) {
@@ -110,23 +110,26 @@ final class DescribeQuorumHandler implements Handler {
     return index < 0 ? -1 : index + 1;
   }
 
-  private List<Node> nodes(QuorumStatus quorum) {
+  /// The voters, and the observers that could become one.
+  private static List<Node> nodes(QuorumStatus quorum, ClusterImage image) {
     SortedMap<Integer, Node> nodes = new TreeMap<>();
-    quorum
-        .voters()
+    Stream.concat(
+            quorum.observers().stream().filter(each -> each.address() != null),
+            quorum.voters().stream())
         .forEach(
-            voter ->
-                nodes.put(voter.nodeId(), new Node(voter.nodeId(), listeners(voter), List.of())));
+            each ->
+                nodes.put(
+                    each.nodeId(), new Node(each.nodeId(), listeners(each, image), List.of())));
     return List.copyOf(nodes.values());
   }
 
   /// A node on its own has no controller listener, and is reached as a broker.
-  private List<Listener> listeners(QuorumStatus.Member voter) {
+  private static List<Listener> listeners(QuorumStatus.Member voter, ClusterImage image) {
     Network.Address address = voter.address();
     if (address != null) {
       return List.of(new Listener(voter.listener(), address.host(), address.port(), List.of()));
     }
-    Broker broker = parts.shard().image().brokers().get(voter.nodeId());
+    Broker broker = image.brokers().get(voter.nodeId());
     return broker == null
         ? List.of()
         : broker.endpoints().stream()

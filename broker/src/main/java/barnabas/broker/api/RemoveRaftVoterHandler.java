@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class RemoveRaftVoterHandler implements Handler {
   private static final int TIMEOUT_MS = 25_000;
 
-  private final ApiParts parts;
+  private final QuorumCalls calls;
 
-  RemoveRaftVoterHandler(ApiParts parts) {
-    this.parts = parts;
+  RemoveRaftVoterHandler(QuorumCalls calls) {
+    this.calls = calls;
   }
 
   @Override
@@ -28,8 +28,7 @@ final class RemoveRaftVoterHandler implements Handler {
     if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
       return;
     }
-    VoterChanges.make(
-        parts,
+    calls.changeVoter(
         context,
         request.clusterId(),
         request.voterId(),

@@ -1,5 +1,6 @@
 package barnabas.compat.answers;
 
+
 /// The differences that stay, each below its reason: `API | script: question | field | what Apache
 /// Kafka answers | what Barnabas answers`.
 final class ReasonTable {
@@ -7,8 +8,8 @@ final class ReasonTable {
       """
       Barnabas has no security yet.
         ApiVersions | * | apiKeys[30] or apiKeys[31] or apiKeys[38] or apiKeys[39] or apiKeys[40] or apiKeys[41] or apiKeys[51] | there | absent
-      Barnabas runs on one node, and moves no replicas.
-        ApiVersions | * | apiKeys[34] or apiKeys[45] or apiKeys[64] or apiKeys[80] or apiKeys[81] or apiKeys[94] | there | absent
+      Barnabas moves no replicas, and a node on its own has no controller listener.
+        ApiVersions | * | apiKeys[34] or apiKeys[45] or apiKeys[94] | there | absent
         ApiVersions | * | *Features[kraft.version] or *Features[eligible.leader.replicas.version] | there | absent
         DescribeQuorum | * | nodes[1].listeners[CONTROLLER] | there | absent
         DescribeQuorum | * | nodes[1].listeners[PLAINTEXT] | absent | there

@@ -1,31 +1,46 @@
 package barnabas.broker.api;
 
+import barnabas.broker.Control;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Verdict;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
+import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
+import barnabas.world.Loop;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What adding a voter and removing one have in common.
-final class VoterChanges {
-  private VoterChanges() {}
+/// The way from the handlers of one loop to the metadata quorum and back. Owned by that loop.
+record QuorumCalls(Loop loop, Control control) {
+  private static final int STATUS_TIMEOUT_MS = 1_000;
+
+  /// Answers a request from the leader's view of the quorum, or from this node's if none answers.
+  void describe(
+      RequestContext context, BiFunction<QuorumStatus, ClusterImage, ResponseMessage> response) {
+    this.<View>ask(
+        context,
+        (metadata, back) ->
+            metadata.quorum(
+                STATUS_TIMEOUT_MS, status -> back.accept(new View(status, metadata.image()))),
+        view -> context.answer(response.apply(view.status, view.image)));
+  }
 
   /// Checks whom a request names, then has the change made.
   ///
   /// @param clusterId null for any
   /// @param change runs on the quorum's loop
-  static void make(
-      ApiParts parts,
+  void changeVoter(
       RequestContext context,
       @Nullable String clusterId,
       int voterId,
       Uuid directoryId,
       BiConsumer<Metadata, Consumer<@Nullable Refusal>> change,
       Consumer<Verdict> answer) {
-    parts.ask(
+    ask(
         context,
         (metadata, back) -> {
           Verdict checked = check(metadata.image().clusterId(), clusterId, voterId, directoryId);
@@ -36,6 +51,11 @@ final class VoterChanges {
           }
         },
         answer);
+  }
+
+  private <A> void ask(
+      RequestContext context, BiConsumer<Metadata, Consumer<A>> question, Consumer<A> answer) {
+    control.ask(loop, question, given -> context.step(() -> answer.accept(given)));
   }
 
   private static Verdict check(
@@ -51,4 +71,6 @@ final class VoterChanges {
   private static Verdict verdict(@Nullable Refusal refusal) {
     return refusal == null ? Verdict.NONE : new Verdict(refusal.code(), refusal.reason());
   }
+
+  private record View(QuorumStatus status, ClusterImage image) {}
 }

@@ -1,0 +1,109 @@
+package barnabas.broker;
+
+import barnabas.broker.api.ApiTable;
+import barnabas.broker.measure.RequestCounts;
+import barnabas.broker.session.Authorizer;
+import barnabas.broker.session.BufferPool;
+import barnabas.broker.session.Cost;
+import barnabas.broker.session.Desk;
+import barnabas.broker.session.RefusalLog;
+import barnabas.broker.session.Session;
+import barnabas.broker.session.SessionLimits;
+import barnabas.broker.session.Throttle;
+import barnabas.broker.session.WriterPool;
+import barnabas.world.Loop;
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Serves Kafka's tools on the controller listener. Owned by the quorum's loop, which must stay
+/// quick: requests are small, and come one at a time. Nothing is made before the first client
+/// comes.
+final class ControllerDesk {
+  private static final SessionLimits LIMITS =
+      new SessionLimits(16 << 10, 1, 1 << 20, 30_000, 600_000);
+  private static final long MEMORY_BYTES = 2 << 20;
+
+  private final Node node;
+  private @Nullable Desk desk;
+
+  ControllerDesk(Node node) {
+    this.node = node;
+  }
+
+  /// The session for a client's connection.
+  Session session(String listener) {
+    if (desk == null) {
+      desk = desk(listener);
+      desk.open();
+    }
+    return new Session(desk);
+  }
+
+  void close() {
+    if (desk != null) {
+      desk.closeAll("the node stops");
+    }
+  }
+
+  private Desk desk(String listener) {
+    Loop loop = node.world().quorumLoop();
+    ApiTable apis =
+        new ApiTable(
+            node.id(),
+            loop,
+            node.metadata(),
+            new Control(loop, node.metadata(), List.of()),
+            new Bugs(loop, node.world().meter()));
+    return new Desk(
+        loop,
+        listener,
+        LIMITS,
+        new BufferPool(MEMORY_BYTES),
+        new WriterPool(MEMORY_BYTES),
+        apis,
+        Authorizer.ALLOW_ALL,
+        new RefusalLog(loop),
+        new NoQuotas(),
+        new RequestCounts());
+  }
+
+  /// Quotas are for the clients of brokers.
+  private static final class NoQuotas implements Throttle {
+    @Override
+    public boolean active() {
+      return false;
+    }
+
+    @Override
+    public boolean timesRequests() {
+      return false;
+    }
+
+    @Override
+    public void charge(Cost cost, IntConsumer throttleMs) {
+      throttleMs.accept(0);
+    }
+
+    @Override
+    public int fetchBytesMax(String user, String clientId, int wantedBytes) {
+      return wantedBytes;
+    }
+
+    @Override
+    public void mutate(
+        String user, String clientId, int partitions, boolean refusable, IntConsumer waitMs) {
+      waitMs.accept(0);
+    }
+
+    @Override
+    public void connect(String host, IntConsumer waitMs) {
+      waitMs.accept(0);
+    }
+
+    @Override
+    public int longestWaitMs() {
+      return 0;
+    }
+  }
+}
