@@ -19,7 +19,8 @@ public final class CatchUp {
   private State state = State.IDLE;
   private int controllerId = -1;
 
-  /// May be ahead of the shard's index, since not every entry changes the image.
+  /// Another broker's index that is known to be reached. The same image has a higher index where it
+  /// came from a snapshot.
   private long reachedIndex = -1;
 
   public CatchUp(Shard shard, Control control) {
@@ -52,7 +53,13 @@ public final class CatchUp {
     if (hasReached(imageIndex)) {
       task.accept(true);
     } else {
-      then(_ -> task.accept(hasReached(imageIndex)));
+      then(
+          upToDate -> {
+            if (upToDate) {
+              reachedIndex = imageIndex;
+            }
+            task.accept(hasReached(imageIndex));
+          });
     }
   }
 
@@ -67,21 +74,18 @@ public final class CatchUp {
     state = State.READING;
     int covered = waiting.size();
     Loop.Timer timer = shard.loop().after(WAIT_MS_MAX, this::giveUp);
-    control.<Read>ask(
+    control.<Integer>ask(
         shard.loop(),
-        (metadata, answer) ->
-            metadata.upToDate(
-                () -> answer.accept(new Read(metadata.index(), metadata.controllerId()))),
-        read -> {
+        (metadata, answer) -> metadata.upToDate(() -> answer.accept(metadata.controllerId())),
+        controller -> {
           timer.cancel();
-          finish(read, covered);
+          finish(controller, covered);
         });
   }
 
   /// @param covered how many had come before the read began
-  private void finish(Read read, int covered) {
-    reachedIndex = read.index;
-    controllerId = read.controllerId;
+  private void finish(int controller, int covered) {
+    controllerId = controller;
     if (state == State.READING) {
       release(covered, true);
     }
@@ -106,6 +110,4 @@ public final class CatchUp {
     READING,
     OVERDUE
   }
-
-  private record Read(long index, int controllerId) {}
 }

@@ -5,6 +5,7 @@ import barnabas.broker.CatchUp;
 import barnabas.broker.Control;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Requests;
+import barnabas.metadata.Metadata;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MalformedMessageException;

@@ -3,6 +3,7 @@ package barnabas.broker.api;
 import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
+import barnabas.quorum.QuorumStatus;
 import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;

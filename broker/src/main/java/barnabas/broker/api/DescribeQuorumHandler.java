@@ -7,6 +7,7 @@ import barnabas.broker.session.Resource;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.TopicNames;
+import barnabas.quorum.QuorumStatus;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;
 import barnabas.wire.DescribeQuorumResponse.Listener;

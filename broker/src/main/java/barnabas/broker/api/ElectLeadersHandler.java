@@ -5,6 +5,7 @@ import static barnabas.broker.session.Operation.ALTER;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ElectLeaders;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;

@@ -3,6 +3,7 @@ package barnabas.broker.api;
 import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
+import barnabas.metadata.UnregisterBroker;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;

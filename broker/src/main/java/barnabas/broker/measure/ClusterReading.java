@@ -3,6 +3,7 @@ package barnabas.broker.measure;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.PartitionState;
+import barnabas.quorum.QuorumStatus;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -9,6 +9,7 @@ import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.coordinator.transaction.TransactionSurvey.Open;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package barnabas.compat.answers;
 
-
 /// The differences that stay, each below its reason: `API | script: question | field | what Apache
 /// Kafka answers | what Barnabas answers`.
 final class ReasonTable {
