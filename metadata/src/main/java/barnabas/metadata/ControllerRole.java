@@ -51,6 +51,10 @@ final class ControllerRole {
     return self;
   }
 
+  boolean isActive() {
+    return controller.isActive();
+  }
+
   /// @param predecessor the last controller, or -1
   void takeOffice(int predecessor) {
     controller.activate();

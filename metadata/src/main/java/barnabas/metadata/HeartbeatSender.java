@@ -27,6 +27,7 @@ final class HeartbeatSender implements LinkHandler {
   private static final int REDIAL_AFTER_BEATS = 12;
 
   private final Links links;
+  private final Consensus consensus;
   private final ControllerRole local;
   private final ImageFollower follower;
   private final long intervalMs;
@@ -34,17 +35,19 @@ final class HeartbeatSender implements LinkHandler {
   private final BooleanSupplier healthy;
   private @Nullable Dialer dialer;
   private Loop.Timer timer;
-  private boolean controllerIsLocal;
+
   private int beatsWithoutEcho;
 
   HeartbeatSender(
       Links links,
+      Consensus consensus,
       ControllerRole local,
       ImageFollower follower,
       long intervalMs,
       long brokerEpoch,
       BooleanSupplier healthy) {
     this.links = links;
+    this.consensus = consensus;
     this.local = local;
     this.follower = follower;
     this.intervalMs = intervalMs;
@@ -58,16 +61,14 @@ final class HeartbeatSender implements LinkHandler {
     return Math.max(1, configs.brokerNumber(ClusterImage.EMPTY, INTERVAL_KEY));
   }
 
-  /// While no controller is known, the last one gets the heartbeats.
-  ///
-  /// @param peer where it listens, if it is another node
-  void controllerIs(int nodeId, @Nullable Peer peer) {
-    if (nodeId == Consensus.Leadership.NOBODY) {
-      return;
+  /// Dials anew, also to the same node: it may have lost its power, and the link with it. While no
+  /// controller is known, the last one gets the heartbeats.
+  void controllerChanged() {
+    Peer peer = consensus.leader();
+    if (peer != null || local.isActive()) {
+      hangUp();
+      dialer = peer == null ? null : new Dialer(links, peer, Service.HEARTBEATS, this);
     }
-    controllerIsLocal = nodeId == links.nodeId();
-    hangUp();
-    dialer = peer == null ? null : new Dialer(links, peer, Service.HEARTBEATS, this);
   }
 
   void stop() {
@@ -97,7 +98,10 @@ final class HeartbeatSender implements LinkHandler {
 
   private void tick() {
     timer = links.loop().after(intervalMs, this::tick);
-    if (controllerIsLocal) {
+    if (dialer == null || !dialer.peer().equals(consensus.leader())) {
+      controllerChanged();
+    }
+    if (local.isActive()) {
       local.sessions().heard(links.nodeId(), heartbeat(false), null);
     } else if (dialer != null && dialer.link().isOpen()) {
       send(dialer.link());

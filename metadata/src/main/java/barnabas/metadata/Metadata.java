@@ -56,7 +56,7 @@ public final class Metadata {
     follower = new ImageFollower(configs.catalogue(), this::changed, this::fail);
     Controller controller = new Controller(consensus, follower, configs, randomness, listener);
     role = new ControllerRole(links, consensus, follower, controller, configs);
-    requests = new Requests(links, role, follower);
+    requests = new Requests(links, consensus, role, follower);
     links.serve(Service.COMMANDS, () -> new ForwardedRequests(role));
     links.serve(Service.HEARTBEATS, () -> role.sessions());
   }
@@ -208,12 +208,13 @@ public final class Metadata {
       heartbeats =
           new HeartbeatSender(
               links,
+              consensus,
               role,
               follower,
               HeartbeatSender.intervalMs(configs),
               registration.brokerEpoch(),
               registration.healthy());
-      heartbeats.controllerIs(controllerId(), consensus.leader());
+      heartbeats.controllerChanged();
     }
   }
 
@@ -231,17 +232,17 @@ public final class Metadata {
       follower.publish();
       if (next.leaderId() != Leadership.NOBODY) {
         LOG.info("node {} leads the cluster's metadata in term {}", next.leaderId(), next.term());
-        if (next.leads(links.nodeId()) && consensus.leader() == null && !stopped) {
+        if (next.leads(links.nodeId()) && !stopped) {
           role.takeOffice(lastControllerId);
         }
         lastControllerId = next.leaderId();
       }
     }
     if (heartbeats != null) {
-      heartbeats.controllerIs(controllerId(), consensus.leader());
+      heartbeats.controllerChanged();
     }
     keepRegistered();
-    requests.controllerIs(controllerId(), consensus.leader());
+    requests.controllerChanged();
   }
 
   /// The listener hears the cause before the refusals that follow from it.

@@ -20,22 +20,27 @@ final class Requests {
   private static final int UNDER_WAY_MAX = 10_000;
   private static final long PAUSE_MS_MAX = 200;
 
+  /// A new controller is announced; its address may become known later, and silently.
+  private static final long UNKNOWN_PAUSE_MS = 1_000;
+
   /// After so long a repeatable request is first sent again, in case its link leads nowhere.
   private static final long PATIENCE_MS = 3_000;
 
   private final Links links;
   private final Loop loop;
+  private final Consensus consensus;
   private final ControllerRole local;
   private final ImageFollower follower;
   private final Set<Errand<?>> errands = new LinkedHashSet<>();
   private final Set<Errand<?>> answered = new LinkedHashSet<>();
-  private int controllerId = Consensus.Leadership.NOBODY;
+
   private @Nullable Forwarder forwarder;
   private boolean stopped;
 
-  Requests(Links links, ControllerRole local, ImageFollower follower) {
+  Requests(Links links, Consensus consensus, ControllerRole local, ImageFollower follower) {
     this.links = links;
     this.loop = links.loop();
+    this.consensus = consensus;
     this.local = local;
     this.follower = follower;
   }
@@ -60,21 +65,9 @@ final class Requests {
     }
   }
 
-  /// While no controller is known, the last one may still answer.
-  ///
-  /// @param peer where it listens, if it is another node
-  void controllerIs(int nodeId, @Nullable Peer peer) {
-    controllerId = nodeId;
-    if (nodeId == Consensus.Leadership.NOBODY) {
-      return;
-    }
-    Forwarder last = forwarder;
-    if (last == null || !last.peer().equals(peer)) {
-      forwarder = peer == null ? null : new Forwarder(links, peer, local.self());
-      if (last != null) {
-        last.hangUp("the controller changed");
-      }
-    }
+  /// Sends what has waited for a controller.
+  void controllerChanged() {
+    route();
     List.copyOf(errands).forEach(Errand::hurry);
   }
 
@@ -91,6 +84,23 @@ final class Requests {
     if (forwarder != null) {
       forwarder.hangUp("the node stops");
     }
+  }
+
+  /// The way to the controller, if that is another node. While none is known, the last one may
+  /// still answer what it was asked.
+  private @Nullable Forwarder route() {
+    Peer peer = consensus.leader();
+    if (peer == null && !local.isActive()) {
+      return null;
+    }
+    Forwarder last = forwarder;
+    if (last == null || !last.peer().equals(peer)) {
+      forwarder = peer == null ? null : new Forwarder(links, peer, local.self());
+      if (last != null) {
+        last.hangUp("the controller changed");
+      }
+    }
+    return forwarder;
   }
 
   private static Verdict stopping() {
@@ -130,24 +140,26 @@ final class Requests {
     }
 
     void attempt() {
+      Forwarder remote = route();
       if (sent || !errands.contains(this)) {
         return;
       }
       endPause();
       sentNanos = loop.nanos();
       int leftMs = (int) Math.max(0, (deadlineNanos - sentNanos) / 1_000_000);
-      if (forwarder == null && controllerId == links.nodeId()) {
+      if (local.isActive()) {
         sent = true;
         local.handle(request, local.self(), leftMs, this);
-      } else if (forwarder != null && controllerId != Consensus.Leadership.NOBODY) {
+      } else if (remote != null) {
         sent = true;
-        forwarder.send(
+        remote.send(
             request,
             leftMs,
             request.repeatable() ? patienceMs : Math.max(leftMs, patienceMs),
             this);
       } else {
         obstacle = "there is no active controller; a majority of the voters must be reachable";
+        pause = loop.after(UNKNOWN_PAUSE_MS, this::attempt);
       }
     }
 
