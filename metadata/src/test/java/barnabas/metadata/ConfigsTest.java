@@ -142,7 +142,7 @@ class ConfigsTest {
 
   private ConfigEntry shown(String key) {
     Map<String, String> own = rulings.image.configs(ConfigResource.topic("t"));
-    return rulings.configs.describeTopic(rulings.image, own).stream()
+    return rulings.configs.describeTopic(rulings.image, "t", 1, own).stream()
         .filter(entry -> entry.key().name().equals(key))
         .findFirst()
         .orElseThrow();

@@ -21,7 +21,7 @@ class ControllerTest {
   @BeforeEach
   void aClusterOfOneBroker() {
     house = new House(node);
-    house.submit(House.broker(1, true));
+    house.submit(House.broker(house.image(), 1, true));
     world.run(100_000);
   }
 
@@ -96,7 +96,7 @@ class ControllerTest {
 
     CreateTopics.Made made = create(House.topic("t", 1, 1));
 
-    assertThat(made.refusal().code()).isEqualTo(ErrorCode.NOT_CONTROLLER);
+    assertThat(made.refusal().code()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
     assertThat(house.image().topic("t")).isNull();
     assertThat(house.failures).hasSize(1);
   }
@@ -123,9 +123,9 @@ class ControllerTest {
   void anUncleanRestartRaisesTheLeaderEpochsAndACleanOneDoesNot() {
     create(House.topic("t", 1, 1));
 
-    long first = answer(House.broker(1, false)).brokerEpoch();
+    long first = answer(House.broker(house.image(), 1, false)).brokerEpoch();
     assertThat(house.image().topic("t").partitions().get(0).leaderEpoch()).isEqualTo(1);
-    long second = answer(House.broker(1, true)).brokerEpoch();
+    long second = answer(House.broker(house.image(), 1, true)).brokerEpoch();
 
     assertThat(second).isGreaterThan(first);
     assertThat(house.image().topic("t").partitions().get(0).leaderEpoch()).isEqualTo(1);
@@ -136,9 +136,9 @@ class ControllerTest {
   void anUncleanRestartOfManyPartitionsIsOneSmallEvent() {
     Rulings rulings = new Rulings().brokers(2);
     rulings.created("many", 9_000, 1);
-    rulings.created("few", 10, 2);
+    rulings.created("few", 10, 1);
 
-    rulings.decide(House.broker(1, false));
+    rulings.decide(House.broker(rulings.image, 1, false));
 
     assertThat(Entries.encode(rulings.last).remaining()).isLessThan(500);
     for (Topic topic : rulings.image.topics().values()) {
@@ -163,7 +163,18 @@ class ControllerTest {
   }
 
   private static RegisterBroker registration(int life, List<Uuid> directories, List<Uuid> missed) {
-    return new RegisterBroker(1, new Uuid(9, life), List.of(), null, directories, missed, true);
+    return new RegisterBroker(
+        1,
+        new Uuid(9, life),
+        List.of(),
+        null,
+        directories,
+        missed,
+        true,
+        life == 1 ? -1 : life - 1,
+        List.of(),
+        List.of(),
+        null);
   }
 
   @Test

@@ -211,7 +211,7 @@ class CreateTopicsTest {
   void replicasAndLeadersSpreadEvenlyOverBrokersAndRacks() {
     Rulings racks = new Rulings();
     for (int id = 1; id <= 6; id++) {
-      RegisterBroker plain = House.broker(id, true);
+      RegisterBroker plain = House.broker(racks.image, id, true);
       racks.decide(
           new RegisterBroker(
               id,
@@ -220,7 +220,11 @@ class CreateTopicsTest {
               "rack" + id % 2,
               List.of(),
               List.of(),
-              true));
+              true,
+              -1,
+              List.of(),
+              List.of(),
+              null));
     }
 
     racks.created("t", 60, 3);

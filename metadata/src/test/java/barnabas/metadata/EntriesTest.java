@@ -3,12 +3,12 @@ package barnabas.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.quorum.Consensus.Proposal;
-import barnabas.quorum.Consensus.Rejection;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.MalformedMessageException;
+import barnabas.wire.UnknownTag;
+import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class EntriesTest {
         assertThat(itDoesNotFit).hasMessageNotContaining("nobody applies");
       }
     }
-    assertThat(Event.class.getPermittedSubclasses()).hasSize(11);
+    assertThat(Event.class.getPermittedSubclasses()).hasSize(12);
   }
 
   @Test
@@ -54,7 +54,7 @@ class EntriesTest {
     Rulings rulings = new Rulings().brokers(2);
     rulings.created("t", 3, 2, "retention.ms", "5");
     SimRandomness randomness = new SimRandomness(3);
-    for (ByteBuffer piece : Entries.pieces(rulings.image)) {
+    for (ByteBuffer piece : Entries.pieces(rulings.image, 0)) {
       for (int i = 0; i < 20_000; i++) {
         ByteBuffer changed = ByteBuffer.allocate(piece.remaining()).put(piece.duplicate()).flip();
         changed.put(randomness.nextInt(changed.limit()), (byte) randomness.nextLong());
@@ -76,17 +76,7 @@ class EntriesTest {
     world.run(100_000);
     ClusterImage before = house.image();
 
-    house.loop.post(
-        () ->
-            house.voter.propose(
-                ByteBuffer.wrap(new byte[] {7, 7, 7}),
-                new Proposal() {
-                  @Override
-                  public void committed(long index) {}
-
-                  @Override
-                  public void refused(Rejection refusal) {}
-                }));
+    house.propose(ByteBuffer.wrap(new byte[] {7, 7, 7}));
     world.run(100_000);
 
     assertThat(house.failures)
@@ -99,5 +89,37 @@ class EntriesTest {
     assertThat(again.failures).hasSize(1);
     assertThat(again.deltas).isEmpty();
     assertThat(again.image()).isEqualTo(before);
+  }
+
+  @Test
+  void unknownTagsSurviveASnapshotAndGoWithTheirSubject() {
+    List<UnknownTag> tags = List.of(new UnknownTag(77, ByteBuffer.wrap(new byte[] {1, 2})));
+    Uuid id = new Uuid(1, 2);
+    var endpoint = BrokerRegistered.Endpoint.DEFAULT.withUnknownTags(tags);
+    List<Event> newer =
+        List.of(
+            new ClusterCreated("c", tags),
+            new FeatureSet(Features.BARNABAS_VERSION, (short) 1, tags),
+            BrokerRegistered.DEFAULT.withEndpoints(List.of(endpoint)).withUnknownTags(tags),
+            new BrokerStateSet(0, (byte) 1, tags),
+            new TopicCreated(id, "t", tags),
+            PartitionSet.DEFAULT.withTopicId(id).withUnknownTags(tags),
+            new ConfigSet((byte) 2, "t", "retention.ms", "5", tags),
+            new QuotaSet(
+                List.of(new QuotaSet.EntityPart("user", "u", tags)),
+                "producer_byte_rate",
+                5,
+                false,
+                tags),
+            new BrokerEpochsTaken(1, 9, tags),
+            new ProducerIdsTaken(1000, -1, -1, tags));
+
+    ClusterImage image = ClusterImage.EMPTY.with(Entries.decode(Entries.encode(newer)));
+
+    assertThat(Entries.decode(Entries.pieces(image, 9).iterator().next())).isEqualTo(newer);
+    ClusterImage emptied =
+        image.with(List.of(new TopicDeleted(id, List.of()), BrokerRemoved.DEFAULT));
+    assertThat(emptied.unknownTags().keySet())
+        .noneMatch(key -> key.matches("(topic|config|broker)/.*"));
   }
 }

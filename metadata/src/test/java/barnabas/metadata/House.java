@@ -1,53 +1,63 @@
 package barnabas.metadata;
 
+import barnabas.link.Links;
 import barnabas.metadata.Broker.Endpoint;
-import barnabas.quorum.Beginning;
+import barnabas.quorum.Consensus;
+import barnabas.quorum.Discovery;
 import barnabas.quorum.Identity;
-import barnabas.quorum.Peers;
+import barnabas.quorum.Quorum;
 import barnabas.quorum.QuorumSettings;
-import barnabas.quorum.RaftVoter;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.wire.Uuid;
+import barnabas.world.Network;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A controller on a simulated node, and what its listener heard.
-final class House implements Controller.ClusterListener {
+/// The metadata of a simulated node, and what its listener heard.
+final class House implements ClusterListener {
   static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 
   final SimLoop loop;
   final Configs configs;
-  final RaftVoter voter;
-  final Controller controller;
+  final Links links;
+  final Quorum voter;
+  final Metadata metadata;
   final List<ClusterDelta> deltas = new ArrayList<>();
   final List<String> failures = new ArrayList<>();
 
   House(SimNode node, QuorumSettings settings, SortedMap<String, String> fixed) {
-    this(node, settings, fixed, Beginning.ALONE, Peers.NONE);
+    this(node, settings, fixed, 1, Discovery.ALONE);
   }
 
   House(
       SimNode node,
       QuorumSettings settings,
       SortedMap<String, String> fixed,
-      Beginning beginning,
-      Peers peers) {
-    loop = node.blockingLoop("quorum");
-    configs = new Configs(CATALOGUE, 1, fixed);
+      int id,
+      Discovery discovery) {
+    loop = node.loop("quorum");
+    configs = new Configs(CATALOGUE, id, fixed);
+    links = new Links(loop, node.network(), id);
     voter =
-        new RaftVoter(
-            loop,
+        new Quorum(
+            links,
             node.disk("data"),
             node.randomness(),
             settings,
-            new Identity.Wanted("cluster", 1),
-            beginning,
-            peers);
-    controller = new Controller(loop, voter, configs, node.randomness(), this);
-    loop.post(controller::start);
+            new Identity.Wanted("cluster", id),
+            discovery);
+    metadata = new Metadata(links, voter, configs, node.randomness(), this);
+    if (discovery.mayVote() && !discovery.equals(Discovery.ALONE)) {
+      loop.post(
+          () ->
+              voter.advertise(
+                  "CONTROLLER", new Network.Address(node.name(), Houses.CONTROLLER_PORT)));
+    }
+    loop.post(metadata::start);
   }
 
   House(SimNode node) {
@@ -57,19 +67,52 @@ final class House implements Controller.ClusterListener {
   /// Hands a command in; the list gets its answer.
   <A> List<A> submit(Command<A> command) {
     List<A> answers = new ArrayList<>();
-    loop.post(() -> controller.submit(command, 60_000, answers::add));
+    loop.post(() -> metadata.submit(command, 60_000, answers::add));
     return answers;
   }
 
-  static RegisterBroker broker(int id, boolean cleanStart) {
+  /// Writes an entry past the controller, as another release would have.
+  void propose(ByteBuffer entry) {
+    var proposal =
+        new Consensus.Proposal() {
+          @Override
+          public void committed(long index) {}
+
+          @Override
+          public void refused(Consensus.Rejection refusal) {
+            throw new AssertionError(refusal);
+          }
+        };
+    loop.post(() -> voter.propose(entry, proposal));
+  }
+
+  /// A new process of a broker that has lost nothing.
+  static RegisterBroker broker(ClusterImage image, int id, boolean cleanStart) {
+    return broker(image, id, cleanStart, List.of(), List.of());
+  }
+
+  static RegisterBroker broker(
+      ClusterImage image,
+      int id,
+      boolean cleanStart,
+      List<PartitionId> absent,
+      List<PartitionId> lost) {
     return new RegisterBroker(
         id,
-        new Uuid(9, id * 1000L + (cleanStart ? 1 : 2)),
+        new Uuid(id, epoch(image, id)),
         List.of(new Endpoint("PLAINTEXT", "host" + id, 9092, (short) 0)),
         null,
         List.of(),
         List.of(),
-        cleanStart);
+        cleanStart,
+        epoch(image, id),
+        absent,
+        lost,
+        null);
+  }
+
+  static long epoch(ClusterImage image, int id) {
+    return image.brokers().containsKey(id) ? image.brokers().get(id).epoch() : -1;
   }
 
   static CreateTopics.Wanted topic(String name, int partitions, int factor, String... configs) {
@@ -81,7 +124,7 @@ final class House implements Controller.ClusterListener {
   }
 
   ClusterImage image() {
-    return controller.image();
+    return metadata.image();
   }
 
   @Override

@@ -86,7 +86,7 @@ class InternalTopicsTest {
     Uuid id = new Uuid(4, 5);
     List<Event> ordinary = new ArrayList<>();
     ordinary.add(new TopicCreated(id, "__consumer_offsets", List.of()));
-    ordinary.add(ImageEvents.partition(id, 0, PartitionRules.fresh(List.of(1))));
+    ordinary.add(ImageEvents.partition(id, 0, Eligibility.fresh(List.of(1), _ -> true, 1)));
     rulings.image = rulings.image.with(ordinary);
 
     assertThat(settings().compacted()).isTrue();
@@ -101,5 +101,26 @@ class InternalTopicsTest {
 
   private TopicSettings settings() {
     return TopicSettings.of(rulings.configs, rulings.image, "__consumer_offsets");
+  }
+
+  @Test
+  void anInternalTopicGainsReplicasAsBrokersJoinAndNeverHasTooFewInSync() {
+    Rulings growing =
+        new Rulings(1, new TreeMap<>(Map.of(MinIsr.TRANSACTIONS_KEY, "2"))).brokers(1);
+    String name = TopicNames.TRANSACTION_STATE;
+    Uuid id = growing.create(House.topic(name, 2, -1)).topicId();
+
+    for (int broker = 2; broker <= 4; broker++) {
+      growing.decide(House.broker(growing.image, broker, true));
+    }
+
+    for (int index = 0; index < 2; index++) {
+      PartitionId partition = new PartitionId(id, index);
+      assertThat(growing.image.partition(partition).replicas()).containsExactlyInAnyOrder(1, 2, 3);
+      assertThat(MinIsr.of(growing.image, name)).isEqualTo(1);
+      growing.decide(growing.alterIsr(partition, 1, 2));
+    }
+    assertThat(MinIsr.of(growing.image, name)).isEqualTo(2);
+    assertThat(growing.delta.changedConfigs()).containsExactly(ConfigResource.topic(name));
   }
 }

@@ -71,9 +71,9 @@ class ReplayTest {
 
     private House started() {
       House house = new House(node, TINY, new TreeMap<>());
-      assertThat(world.runUntil(() -> !house.deltas.isEmpty(), 60_000)).isTrue();
+      assertThat(world.runUntil(() -> house.metadata.controllerId() == 1, 60_000)).isTrue();
       List<RegisterBroker.Answer> answers =
-          house.submit(House.broker(1, world.chance().chance(50)));
+          house.submit(House.broker(house.image(), 1, world.chance().chance(50)));
       assertThat(world.runUntil(() -> !answers.isEmpty(), 60_000)).isTrue();
       return house;
     }
@@ -110,7 +110,7 @@ class ReplayTest {
               false);
       house.loop.post(
           () ->
-              house.controller.submit(
+              house.metadata.submit(
                   command,
                   60_000,
                   answer -> {
@@ -143,7 +143,7 @@ class ReplayTest {
     private void takeIds(House house, long epoch) {
       house.loop.post(
           () ->
-              house.controller.submit(
+              house.metadata.submit(
                   new TakeProducerIds(1, epoch),
                   60_000,
                   answer -> {
@@ -165,7 +165,7 @@ class ReplayTest {
 
     private static ClusterImage rebuilt(ClusterImage image) {
       ImageDraft draft = new ImageDraft(ClusterImage.EMPTY);
-      for (ByteBuffer piece : Entries.pieces(image)) {
+      for (ByteBuffer piece : Entries.pieces(image, 0)) {
         Entries.decode(piece).forEach(draft::apply);
       }
       return draft.image();

@@ -4,14 +4,18 @@ import barnabas.metadata.Command.Decision;
 import barnabas.metadata.Command.Situation;
 import barnabas.sim.ports.SimRandomness;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Decides commands one after the other on an image, without a log: for tests of what is decided.
 final class Rulings {
   ClusterImage image = ClusterImage.EMPTY;
   Configs configs;
   List<Event> last = List.of();
+  List<String> warnings = List.of();
+  ClusterDelta delta;
   private final SimRandomness randomness;
 
   Rulings(long seed, SortedMap<String, String> fixed) {
@@ -25,15 +29,19 @@ final class Rulings {
 
   Rulings brokers(int count) {
     for (int id = 1; id <= count; id++) {
-      decide(House.broker(id, true));
+      decide(House.broker(image, id, true));
     }
     return this;
   }
 
   <A> A decide(Command<A> command) {
-    Decision<A> decision = command.decide(new Situation(image, configs, randomness));
+    Decision<A> decision =
+        command.decide(new Situation(image, configs, Asker.of(configs), 1, randomness));
     last = decision.events();
-    image = image.with(decision.events());
+    warnings =
+        decision.notes().stream().filter(Command.Note::warns).map(Command.Note::text).toList();
+    delta = ClusterDelta.of(0, image, image.with(last), last);
+    image = delta.after();
     return decision.answer();
   }
 
@@ -53,5 +61,30 @@ final class Rulings {
         .resources()
         .getFirst()
         .refusal();
+  }
+
+  void set(Broker.State state, int... ids) {
+    for (int id : ids) {
+      decide(new ChangeBrokerState(id, House.epoch(image, id), state, "a test"));
+    }
+  }
+
+  /// Makes a topic of one partition.
+  PartitionId assigned(String name, Integer... replicas) {
+    var wanted =
+        new CreateTopics.Wanted(
+            name, -1, -1, new TreeMap<>(Map.of(0, List.of(replicas))), List.of());
+    return new PartitionId(create(wanted).topicId(), 0);
+  }
+
+  /// What the leader would ask for now.
+  AlterIsr alterIsr(PartitionId id, Integer... isr) {
+    PartitionState state = image.partition(id);
+    var members =
+        Stream.of(isr).map(each -> new AlterIsr.Member(each, House.epoch(image, each))).toList();
+    return new AlterIsr(
+        state.leader(),
+        House.epoch(image, state.leader()),
+        List.of(new AlterIsr.Change(id, state.leaderEpoch(), state.partitionEpoch(), members)));
   }
 }

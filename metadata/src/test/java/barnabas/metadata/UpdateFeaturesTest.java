@@ -1,6 +1,7 @@
 package barnabas.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.metadata.UpdateFeatures.Allowed;
 import barnabas.metadata.UpdateFeatures.Update;
@@ -79,5 +80,34 @@ class UpdateFeaturesTest {
   private Verdict update(String feature, int level, Allowed allowed) {
     return rulings.decide(
         new UpdateFeatures(List.of(new Update(feature, (short) level, allowed)), false));
+  }
+
+  @Test
+  void ourOwnLevelIsRaisedOnlyIfAllBrokersKnowItAndIsNeverLowered() {
+    Rulings mixed = new Rulings().brokers(1);
+    mixed.image = mixed.image.with(List.of(BrokerRegistered.DEFAULT.withBrokerId(2)));
+
+    assertThat(mixed.decide(ownLevel(1)).message()).contains("Broker 2 does not support");
+    assertThatThrownBy(() -> Features.requireReadable(mixed.image, List.of(BrokerStateSet.DEFAULT)))
+        .hasMessageContaining("needs level 1");
+    mixed.decide(House.broker(mixed.image, 2, true));
+    assertThat(mixed.decide(ownLevel(1))).isEqualTo(Verdict.NONE);
+    assertThat(mixed.decide(ownLevel(0)).message()).contains("can't be lowered");
+  }
+
+  @Test
+  void aBrokerThatDoesNotKnowTheClustersLevelIsNotRegistered() {
+    Rulings newer = new Rulings();
+    newer.image =
+        newer.image.with(List.of(new FeatureSet(Features.BARNABAS_VERSION, (short) 99, List.of())));
+
+    assertThat(newer.decide(House.broker(newer.image, 1, true)).refusal().code())
+        .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+  }
+
+  private static UpdateFeatures ownLevel(int level) {
+    return new UpdateFeatures(
+        List.of(new Update(Features.BARNABAS_VERSION, (short) level, Allowed.UNSAFE_DOWNGRADE)),
+        false);
   }
 }
