@@ -24,6 +24,7 @@ final class Release {
           "wire",
           "record",
           "world",
+          "link",
           "log",
           "quorum",
           "metadata",
