@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// the log's loop; the journal reads what doesn't change.
 final class Append extends Durable implements JournalEntry {
 
-  /// In place of [#released], if nobody wants to know.
-  static final Runnable UNHEARD = () -> {};
-
   final Segment segment;
   final int position;
   final long baseOffset;
@@ -43,7 +40,7 @@ final class Append extends Durable implements JournalEntry {
   /// How many operations have its bytes, and what runs when they are free.
   int holders;
 
-  final Runnable released;
+  final @Nullable Runnable released;
 
   Append(
       AppendQueue queue,
@@ -53,7 +50,7 @@ final class Append extends Durable implements JournalEntry {
       long endOffset,
       int recordCount,
       ByteBuffer bytes,
-      Runnable released) {
+      @Nullable Runnable released) {
     super(endOffset);
     this.queue = queue;
     this.segment = segment;

@@ -359,7 +359,7 @@ final class AppendQueue {
 
   /// By a message: whoever hears of it may append again.
   private void release(Append append) {
-    if (append.released != Append.UNHEARD) {
+    if (append.released != null) {
       loop.post(append.released);
     }
   }

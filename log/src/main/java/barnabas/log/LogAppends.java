@@ -6,6 +6,7 @@ import barnabas.record.RecordBatches;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// Gives batches their place in a log and notes their epochs and producers. Owned by the log's
 /// loop.
@@ -45,7 +46,7 @@ final class LogAppends {
       return new AppendResult.Refused(new Refusal(ErrorCode.RECORD_LIST_TOO_LARGE, reason));
     }
     long base = state.offsets().end();
-    return new AppendResult.Appended(base, place(batches, Append.UNHEARD));
+    return new AppendResult.Appended(base, place(batches, null));
   }
 
   /// See [PartitionLog#appendCopied].
@@ -79,7 +80,7 @@ final class LogAppends {
   }
 
   /// Appends batches to one segment, and gives the offset behind them.
-  private long place(ByteBuffer batches, Runnable released) {
+  private long place(ByteBuffer batches, @Nullable Runnable released) {
     int size = batches.remaining();
     long base = state.offsets().end();
     long next = base;

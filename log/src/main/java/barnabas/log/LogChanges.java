@@ -16,6 +16,7 @@ import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -173,8 +174,8 @@ final class LogChanges {
   }
 
   private void cut(Append lost, Runnable undone) {
-    boolean stillThere = segments.active().nextOffset() > lost.baseOffset;
-    if (!stillThere) {
+    // Another cut may have come first: it leaves none of the old segments in the list.
+    if (!segments.has(lost.segment)) {
       cuts--;
       changed();
       undone.run();
@@ -214,6 +215,11 @@ final class LogChanges {
     ask(floor -> new LogRestart(state.id(), state.facts(), offset, floor), restarted);
   }
 
+  /// Does what `rebuild` makes of a cut at the log's end.
+  void rebuildAtEnd(Function<LogTruncation, LogRebuild> rebuild, Outcome<Long> done) {
+    ask(floor -> rebuild.apply(within(state.offsets().end(), floor)), done);
+  }
+
   /// Tells those who wait for a cut that the log is closed.
   void closed(Refusal refusal) {
     while (!asking.isEmpty()) {
@@ -226,7 +232,10 @@ final class LogChanges {
     if (offset < state.offsets().start()) {
       return new LogRestart(state.id(), state.facts(), offset, floor);
     }
-    long end = Math.min(offset, state.offsets().end());
+    return within(Math.min(offset, state.offsets().end()), floor);
+  }
+
+  private LogTruncation within(long end, long floor) {
     return new LogTruncation(
         cutAt(RecoveryPoint.start(end), floor), segments.facts(), captures.blankOffset(end));
   }
@@ -239,7 +248,8 @@ final class LogChanges {
 
   /// @param rebuild made of the journal floor, once it is its turn and no append is under way
   private void ask(LongFunction<LogRebuild> rebuild, Outcome<Long> done) {
-    state.refuseAppends(new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "being truncated"));
+    state.refuseAppends(
+        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "being truncated or repaired"));
     cuts++;
     asking.addLast(done);
     changes.addLast(() -> queue.whenQuiet(() -> alone(floor -> insist(rebuild.apply(floor)))));

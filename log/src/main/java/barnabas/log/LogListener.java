@@ -33,6 +33,9 @@ public interface LogListener {
   /// will find them, so that whoever hears of it may write them anew under another name.
   void undone(long from, Refusal refusal);
 
+  /// More was added to [PartitionLog#damages].
+  default void damaged() {}
+
   /// Retention has deleted the log's oldest records.
   default void removed(LogRemoval removal) {}
 

@@ -77,7 +77,7 @@ final class LogReader {
               size == 0
                   ? nothingAt(wanted.offset())
                   : new ReadResult.Batches(segment.file().slice(position, size), nextOffset));
-      case ReadPlan.Damaged(Damage damage) -> result.accept(damaged(damage));
+      case ReadPlan.Damaged(Damage damage) -> refuse(damage, result);
       case ReadPlan.Check(int from, int to) -> check(segment, from, to, wanted, result, rounds - 1);
     }
   }
@@ -98,8 +98,8 @@ final class LogReader {
         _ -> check.all(blocks),
         Outcome.of(
             found -> {
-              found.forEach(block -> block.damages().forEach(this::report));
               if (segment.isOpen()) {
+                found.forEach(block -> block.damages().forEach(this::report));
                 found.reversed().forEach(segment::found);
               }
               read(wanted, result, rounds);
@@ -115,7 +115,8 @@ final class LogReader {
     } else if (wanted.offset() >= segments.active().nextOffset()) {
       result.accept(nothingAt(wanted.offset()));
     } else {
-      result.accept(damaged(new Damage(wanted.offset(), wanted.offset() + 1, "no segment")));
+      refuse(
+          new Damage(wanted.offset(), segments.baseBehind(wanted.offset()), "no segment"), result);
     }
   }
 
@@ -128,6 +129,7 @@ final class LogReader {
       Consumer<ReadResult> result,
       int rounds) {
     if (segments.has(segment)) {
+      state.unreadable(wanted.offset(), wanted.offset() + 1, cause);
       result.accept(refused(cause));
     } else {
       read(wanted, result, rounds);
@@ -136,6 +138,12 @@ final class LogReader {
 
   private void report(Damage damage) {
     LOG.error("{}: {}", state.name(), damage);
+    state.found(damage);
+  }
+
+  private void refuse(Damage damage, Consumer<ReadResult> result) {
+    state.found(damage);
+    result.accept(damaged(damage));
   }
 
   /// What is read where the aborted transactions can't be found out.

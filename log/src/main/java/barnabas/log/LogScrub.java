@@ -2,6 +2,7 @@ package barnabas.log;
 
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
+import barnabas.log.file.Damage;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
@@ -51,6 +52,9 @@ public final class LogScrub {
       read.accept(new Piece(0, 0, true));
       return;
     }
+    if (offset >= segments.holding(offset).nextOffset()) {
+      offset = segments.baseBehind(offset);
+    }
     Segment segment = segments.holding(offset);
     boolean wasOpen = segment.isOpen();
     segments.open(
@@ -72,6 +76,7 @@ public final class LogScrub {
   private void passOver(Segment segment, @Nullable IOException cause) {
     if (cause != null && segments.has(segment)) {
       LOG.warn("{}: segment {} can't be scrubbed", state.name(), segment.baseOffset(), cause);
+      state.unreadable(offset, offset + 1, cause);
     }
     offset = Math.max(offset + 1, segment.nextOffset());
   }
@@ -79,8 +84,9 @@ public final class LogScrub {
   private void check(Segment segment, Consumer<Piece> read) {
     List<BlockCheck.Block> blocks = blocks(segment);
     if (blocks.isEmpty()) {
+      int damages = checkEnd(segment);
       leave(segment);
-      read.accept(new Piece(0, 0, false));
+      read.accept(new Piece(0, damages, false));
       return;
     }
     long bytes = blocks.getLast().end() - blocks.getFirst().position();
@@ -123,13 +129,29 @@ public final class LogScrub {
     }
     int damages = 0;
     for (BlockCheck.Found block : found) {
-      block.damages().forEach(damage -> LOG.error("{}: {}", state.name(), damage));
+      block.damages().forEach(this::report);
       damages += block.damages().size();
       if (!block.damages().isEmpty()) {
         segment.found(block);
       }
     }
     return damages;
+  }
+
+  /// Finds records that are missing behind a segment's last batch, and gives the number of damages.
+  private int checkEnd(Segment segment) {
+    long end = segment.baseOffset() + segment.blocks().endDelta();
+    long next = Math.min(segment.nextOffset(), state.offsets().written());
+    if (end >= next) {
+      return 0;
+    }
+    report(new Damage(end, next, "the bytes are missing"));
+    return 1;
+  }
+
+  private void report(Damage damage) {
+    LOG.error("{}: {}", state.name(), damage);
+    state.found(damage);
   }
 
   /// Goes on behind a segment, and closes its file if nobody else came for it.

@@ -7,7 +7,8 @@ import barnabas.log.file.LogId;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.Refusal;
-import java.util.List;
+import barnabas.world.OutOfRoom;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// What a log is at the moment, besides its segments. What works on the log holds this, and this
@@ -21,7 +22,7 @@ final class LogState {
   private LogFacts facts;
   private EpochHistory epochs;
   private ProducerStates producers;
-  private List<Damage> damages;
+  private final LogDamages damages;
   private long purgedOffset;
 
   /// Why appends are refused; null as a rule.
@@ -37,7 +38,7 @@ final class LogState {
     this.facts = recovered.facts();
     this.epochs = recovered.epochs();
     this.producers = recovered.producers();
-    this.damages = recovered.damages();
+    this.damages = new LogDamages(recovered.damages());
     this.offsets = new LogOffsets(facts.startOffset(), recovered.endOffset());
     this.purgedOffset = recovered.purgedOffset();
     offsets.committed(recovered.checkpoint().committedOffset());
@@ -110,8 +111,22 @@ final class LogState {
     purgedOffset = Math.max(purgedOffset, offset);
   }
 
-  List<Damage> damages() {
+  LogDamages damages() {
     return damages;
+  }
+
+  /// Notes damage, unless the log is being cut: then its files are not what is known of them.
+  void found(Damage damage) {
+    if (takesAppends() && damage.fromOffset() < offsets.written()) {
+      damages.found(damage, listener);
+    }
+  }
+
+  /// Notes offsets that can't be read, unless that is for want of room.
+  void unreadable(long from, long to, IOException cause) {
+    if (!OutOfRoom.causedBy(cause)) {
+      found(new Damage(from, to, String.valueOf(cause.getMessage())));
+    }
   }
 
   /// Why no appends are taken, null if they are.
@@ -157,7 +172,8 @@ final class LogState {
     recovered.producers().usedAt(nowNanos);
     recovered.producers().keepAges(producers);
     producers = recovered.producers();
-    damages = recovered.damages();
     offsets.cut(facts.startOffset(), recovered.endOffset());
+    damages.clear(recovered.endOffset(), Long.MAX_VALUE);
+    recovered.damages().forEach(damage -> damages.found(damage, listener));
   }
 }

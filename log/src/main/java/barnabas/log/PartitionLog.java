@@ -130,9 +130,9 @@ public final class PartitionLog {
     return segments.fateOf(offset);
   }
 
-  /// Committed records that were found unreadable when the log was opened.
+  /// Records that were found unreadable since the log was opened, and are not repaired.
   public List<Damage> damages() {
-    return state.damages();
+    return state.damages().from(offsets.start());
   }
 
   public LogSettings settings() {
@@ -359,7 +359,7 @@ public final class PartitionLog {
   /// Checks the batches from an offset on anew before they are served again: they arrived damaged
   /// somewhere.
   public void suspect(long offset) {
-    segments.holding(offset).doubtFrom(offset);
+    segments.holding(offset).doubt(offset, offsets.written());
   }
 
   /// See [LogListener#isReplicated].
@@ -401,6 +401,11 @@ public final class PartitionLog {
   public LogScrub scrub() {
     environment.loop().requireCurrent();
     return new LogScrub(state, segments, closer, environment);
+  }
+
+  /// What a repair may do with it.
+  public RepairSite repairSite() {
+    return new RepairSite(state, segments, roller, changes, environment);
   }
 
   /// What its folder says of it.

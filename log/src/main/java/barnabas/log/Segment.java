@@ -160,17 +160,20 @@ public final class Segment {
     return maxTimestamp >= 0 ? maxTimestamp : changedMs;
   }
 
-  /// Has the closed blocks from an offset on checked again before they are served.
-  void doubtFrom(long offset) {
-    if (isOpen()) {
-      BlockTable table = blocks().table();
-      for (int block = table.holding(Math.clamp(offset - baseOffset, 0, Integer.MAX_VALUE));
-          block < table.count();
-          block++) {
-        table.doubt(block);
-      }
-      opening = readBlocks.opening();
+  /// Has the blocks from an offset on checked again before they are served.
+  ///
+  /// @param writtenOffset up to where the batches are in the file
+  void doubt(long offset, long writtenOffset) {
+    if (!isOpen()) {
+      return;
     }
+    blocks().close();
+    BlockTable table = blocks().table();
+    int block = table.holding(Math.clamp(offset - baseOffset, 0, Integer.MAX_VALUE));
+    while (block < table.count() && baseOffset + table.nextDelta(block) <= writtenOffset) {
+      table.doubt(block++);
+    }
+    opening = readBlocks.opening();
   }
 
   /// Takes in what a check of a block found.
@@ -190,7 +193,9 @@ public final class Segment {
     if (block == closed) {
       return blocks().open();
     }
-    if (block == closed - 1 && blocks().previous().count() > 0) {
+    if (block == closed - 1
+        && blocks().table().verified(block)
+        && blocks().previous().count() > 0) {
       return blocks().previous();
     }
     BlockCheck.Found check = check(block);

@@ -117,6 +117,16 @@ public final class Segments {
     return all.get(low);
   }
 
+  /// Where the first segment behind an offset begins; the log's end if there is none.
+  long baseBehind(long offset) {
+    for (Segment segment : all) {
+      if (segment.baseOffset() > offset) {
+        return segment.baseOffset();
+      }
+    }
+    return active().nextOffset();
+  }
+
   /// The leader epochs that wrote the log, as they are now, for a task.
   public EpochHistory epochs() {
     return new EpochHistory(state.epochs().entries());

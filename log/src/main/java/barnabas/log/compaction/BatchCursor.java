@@ -91,6 +91,6 @@ final class BatchCursor {
 
   private SegmentDamaged damaged(String what) {
     return new SegmentDamaged(
-        "%s at %d, offset %d, of %s".formatted(what, position, offset, file.path()));
+        "%s at %d, offset %d, of %s".formatted(what, position, offset, file.path()), offset);
   }
 }

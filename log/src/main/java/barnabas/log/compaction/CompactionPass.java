@@ -5,6 +5,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.Segment;
 import barnabas.log.Segments;
 import barnabas.log.file.CompactedFile;
+import barnabas.log.file.Damage;
 import barnabas.log.file.PurgedFile;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.producer.AbortedPageDamaged;
@@ -303,6 +304,10 @@ public final class CompactionPass {
       giveUp();
     } else if (cause instanceof SegmentDamaged || cause instanceof AbortedPageDamaged) {
       LOG.warn("{} can't be compacted: {}", log.name(), cause.getMessage());
+      if (cause instanceof SegmentDamaged damaged && damaged.offset >= 0) {
+        log.repairSite()
+            .found(new Damage(damaged.offset, damaged.offset + 1, "compaction can't read them"));
+      }
       giveUp(End.Kind.DAMAGED);
     } else if (OutOfRoom.causedBy(cause) || log.isClosed()) {
       LOG.info("{} isn't compacted now: {}", log.name(), cause.getMessage());

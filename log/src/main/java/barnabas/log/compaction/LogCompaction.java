@@ -86,6 +86,7 @@ public final class LogCompaction {
     boolean able =
         settings.enabled()
             && damagedGeneration != log.facts().generation()
+            && !(log.isReplicated() && !log.damages().isEmpty())
             && underWay == null
             && environment.loop().nanos() - pausedToNanos >= 0
             && segments.count() > 1

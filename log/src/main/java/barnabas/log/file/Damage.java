@@ -8,6 +8,11 @@ package barnabas.log.file;
 /// @param words what is wrong there
 public record Damage(long fromOffset, long toOffset, String words) {
 
+  /// Whether all offsets of another one are among these.
+  public boolean covers(Damage other) {
+    return fromOffset <= other.fromOffset && toOffset >= other.toOffset;
+  }
+
   @Override
   public String toString() {
     return "offsets %d to %d are damaged: %s".formatted(fromOffset, toOffset - 1, words);

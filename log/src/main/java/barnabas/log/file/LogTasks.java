@@ -52,6 +52,22 @@ public final class LogTasks {
     }
   }
 
+  /// Makes all names in a log's folder durable, and then an empty file that speaks of them.
+  ///
+  /// @return false if there was no room, and no start will find the file
+  static boolean mark(Folder folder, LogId log, String path) throws IOException {
+    folder.sync(log.folderName());
+    try {
+      folder.open(path).close();
+      return true;
+    } catch (IOException cause) {
+      full(cause);
+      deleteIfThere(folder, path);
+      folder.sync(log.folderName());
+      return false;
+    }
+  }
+
   /// Appends block entries to a segment's block file.
   ///
   /// @return false if there was no space

@@ -1,7 +1,6 @@
 package barnabas.log.file;
 
 import barnabas.world.Folder;
-import barnabas.world.OutOfRoom;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,19 +42,11 @@ public record SegmentSwap(LogId log, long base, long end) {
   }
 
   private boolean decide(Folder folder) throws IOException {
-    folder.sync(log.folderName());
-    try {
-      folder.open(path()).close();
-      return true;
-    } catch (IOException cause) {
-      if (!OutOfRoom.causedBy(cause)) {
-        throw cause;
-      }
-      LogTasks.deleteIfThere(folder, path());
-      folder.sync(log.folderName());
+    boolean decided = LogTasks.mark(folder, log, path());
+    if (!decided) {
       discard(folder, log, base);
-      return false;
     }
+    return decided;
   }
 
   private boolean finished(Folder folder) throws IOException {
@@ -68,6 +59,7 @@ public record SegmentSwap(LogId log, long base, long end) {
   /// The first thing that a start does with a log.
   public static void recover(Folder folder, LogId log) throws IOException {
     List<String> names = folder.list(log.folderName());
+    RepairSwap.recover(folder, log, names);
     for (String name : names) {
       if (LogFiles.swapBase(name) >= 0) {
         // The name may not be durable yet, and what follows must not come before it.

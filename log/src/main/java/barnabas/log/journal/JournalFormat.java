@@ -32,7 +32,7 @@ public final class JournalFormat {
   static final int FIRST_VERSION = 1;
 
   /// The version of heads that is written. Since 2 they name the version of their groups and have
-  /// tags; since 3 the directory may hold transactions.
+  /// tags; since 3 the directory may hold transactions; since 4 it may belong to a cluster.
   static final int VERSION = 4;
 
   /// The only version of groups and their frames so far.

@@ -1,5 +1,6 @@
 package barnabas.log.producer;
 
+import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.WholeFile;
@@ -19,6 +20,7 @@ public final class ProducerSnapshot {
   private static final int MAGIC = 0x42505245;
 
   private static final int TRANSACTIONS_SINCE = 3;
+  private static final int MISSED_SINCE = 4;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private ProducerSnapshot() {}
@@ -37,6 +39,9 @@ public final class ProducerSnapshot {
           out.int64(offset);
           out.int32(states.count() + states.open().size());
           states.entries().forEach(entry -> write(version, out, entry));
+          if (version >= MISSED_SINCE) {
+            writeMissed(out, states.missed());
+          }
           if (version >= TRANSACTIONS_SINCE) {
             states.ended().write(out);
           }
@@ -90,6 +95,9 @@ public final class ProducerSnapshot {
       entries.add(read(version, WholeFile.entry(version, in)));
     }
     ProducerStates states = ProducerStates.of(entries);
+    if (version >= MISSED_SINCE && in.bool()) {
+      states.missed(in.int64(), in.int64());
+    }
     if (version >= TRANSACTIONS_SINCE) {
       states.ended().read(in);
     }
@@ -126,6 +134,14 @@ public final class ProducerSnapshot {
     }
     entry.tags = WholeFile.tail(version, in);
     return entry;
+  }
+
+  private static void writeMissed(Writer out, @Nullable Damage missed) {
+    out.bool(missed != null);
+    if (missed != null) {
+      out.int64(missed.fromOffset());
+      out.int64(missed.toOffset());
+    }
   }
 
   private static void writeTransaction(Writer out, ProducerEntry entry) {

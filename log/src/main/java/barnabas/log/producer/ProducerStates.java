@@ -1,5 +1,6 @@
 package barnabas.log.producer;
 
+import barnabas.log.file.Damage;
 import barnabas.record.BatchHeader;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
@@ -37,6 +38,8 @@ public final class ProducerStates {
   private final LinkedHashMap<Long, ProducerEntry> open = new LinkedHashMap<>();
 
   private final EndedTransactions ended = new EndedTransactions();
+
+  private @Nullable Damage missed;
 
   /// The states of entries in the order of [#entries].
   static ProducerStates of(Collection<ProducerEntry> used) {
@@ -189,6 +192,16 @@ public final class ProducerStates {
     }
   }
 
+  /// Notes that these states lack the batches from `from` to before `to`.
+  public void missed(long from, long to) {
+    missed = new Damage(from, to, "a start could not read them");
+  }
+
+  /// The last batches that these states lack; null if they were made of all.
+  public @Nullable Damage missed() {
+    return missed;
+  }
+
   /// The entry of a batch's producer with that batch, taken out of those that may be forgotten.
   private ProducerEntry take(BatchHeader batch, long nowNanos) {
     Long id = batch.producerId();
@@ -285,7 +298,7 @@ public final class ProducerStates {
 
   /// Whether nothing is remembered.
   public boolean isBlank() {
-    return entries.isEmpty() && open.isEmpty() && ended.isBlank();
+    return entries.isEmpty() && open.isEmpty() && ended.isBlank() && missed == null;
   }
 
   /// What is remembered: least recently used first, then those of [#open].

@@ -31,7 +31,7 @@ final class EpochRecovery {
   }
 
   /// Says which epochs wrote the log, so that they need not be looked up.
-  void given(List<EpochHistory.Entry> epochs) {
+  void given(@Nullable List<EpochHistory.Entry> epochs) {
     given = epochs;
   }
 

@@ -33,6 +33,11 @@ public record LogCut(
 
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
+    return LogRecovery.of(folder, log, cutFiles(folder), epochs);
+  }
+
+  /// Gives the facts after the cut.
+  LogFacts cutFiles(Folder folder) throws IOException {
     LogFacts after = facts.truncated(journalFloor, point);
     List<Long> gone = new ArrayList<>();
     for (String name : folder.list(log.folderName())) {
@@ -60,7 +65,7 @@ public record LogCut(
       file.close();
     }
     folder.sync(log.folderName());
-    return LogRecovery.of(folder, log, after, epochs);
+    return after;
   }
 
   /// The same cut at another place.

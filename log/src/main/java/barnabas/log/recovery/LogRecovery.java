@@ -72,9 +72,10 @@ public final class LogRecovery {
 
   /// Recovers a log whose facts were written just now, and all of whose files are synced.
   ///
-  /// @param epochs those that wrote it, possibly also what doesn't belong to it any more
+  /// @param epochs those that wrote it, possibly also what doesn't belong to it any more; null if
+  ///   its batches have to tell
   public static RecoveredLog of(
-      Folder folder, LogId log, LogFacts facts, List<EpochHistory.Entry> epochs)
+      Folder folder, LogId log, LogFacts facts, @Nullable List<EpochHistory.Entry> epochs)
       throws IOException {
     try (SyncBatch syncs = new SyncBatch(folder)) {
       LogRecovery recovery = new LogRecovery(folder, log, syncs);
@@ -121,6 +122,7 @@ public final class LogRecovery {
     if (first > facts.startOffset()) {
       damages.addFirst(new Damage(facts.startOffset(), first, "the bytes are missing"));
     }
+    addMissed(producers.missed());
     epochs.cutBefore(facts.startOffset());
     damages.removeIf(damage -> damage.toOffset() <= facts.startOffset());
     damages.forEach(damage -> LOG.error("log {}: {}", log, damage));
@@ -134,6 +136,14 @@ public final class LogRecovery {
         producers,
         damages,
         purged ? PurgedFile.read(folder, log, end.offset()) : 0);
+  }
+
+  /// Damage that an earlier start has found is still there: a repair rebuilds the producers.
+  private void addMissed(@Nullable Damage missed) {
+    if (missed != null
+        && damages.stream().noneMatch(each -> each.toOffset() >= missed.toOffset())) {
+      damages.add(missed);
+    }
   }
 
   /// The offset below which everything is known to have been acknowledged.

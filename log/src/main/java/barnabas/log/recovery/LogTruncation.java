@@ -3,7 +3,9 @@ package barnabas.log.recovery;
 import barnabas.log.file.BlockFile;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.EpochFile;
+import barnabas.log.file.EpochHistory;
 import barnabas.log.file.FileWindow;
+import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
@@ -44,6 +46,18 @@ public final class LogTruncation implements LogRebuild {
 
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
+    LogFacts after = cutFiles(folder);
+    LogTasks.keepCompacted(folder, log, after);
+    return LogRecovery.of(folder, log, after, epochs());
+  }
+
+  /// Those that wrote the log.
+  List<EpochHistory.Entry> epochs() {
+    return whole.epochs();
+  }
+
+  /// Gives the facts after the cut.
+  LogFacts cutFiles(Folder folder) throws IOException {
     if (place == null) {
       place = place(folder);
     }
@@ -52,9 +66,7 @@ public final class LogTruncation implements LogRebuild {
     if (blankOffset > 0 && blankOffset <= cut.offset()) {
       noteBlank(folder);
     }
-    RecoveredLog recovered = whole.at(cut).run(folder);
-    LogTasks.keepCompacted(folder, log, recovered.facts());
-    return recovered;
+    return whole.at(cut).cutFiles(folder);
   }
 
   /// Without a snapshot, the whole log would be read to find its producers.

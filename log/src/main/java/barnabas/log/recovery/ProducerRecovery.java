@@ -51,7 +51,8 @@ final class ProducerRecovery {
       }
     }
     ProducerStates states = new ProducerStates();
-    replay(states, 0, offset, segments);
+    replay(
+        states, segments.isEmpty() ? offset : segments.getFirst().baseOffset(), offset, segments);
     return states;
   }
 

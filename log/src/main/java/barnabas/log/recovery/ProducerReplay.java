@@ -54,6 +54,7 @@ final class ProducerReplay {
   void reach(long offset) throws IOException {
     if (offset > nextOffset) {
       lostFrom(nextOffset);
+      states.missed(nextOffset, offset);
       nextOffset = offset;
       storePages();
     }

@@ -75,10 +75,15 @@ final class CompactionRig {
   /// Whether all producers but the first write in transactions.
   boolean transactions;
 
+  /// Whether the log has other replicas, and how far all of them have it.
+  boolean replicated;
+
+  long everywhere = Long.MAX_VALUE;
+
   private int written;
 
   /// While the log is being truncated, no more than this counts as acknowledged.
-  private long acknowledgedMax = Long.MAX_VALUE;
+  long acknowledgedMax = Long.MAX_VALUE;
 
   CompactionRig(long seed) {
     this(seed, SimTuning.ROUGH, drawn(new SimRandomness(seed)));
@@ -219,7 +224,7 @@ final class CompactionRig {
   /// Lets time pass and sweeps now and then, as a node does; false if the power goes.
   boolean rest(long ms) {
     for (long left = ms; left > 0; left -= 10) {
-      if (!onLoop(() -> log.sweep(acknowledged)) || !pass(10)) {
+      if (!onLoop(() -> log.sweep(acknowledged, everywhere)) || !pass(10)) {
         return false;
       }
     }
@@ -408,6 +413,11 @@ final class CompactionRig {
 
   private LogListener hearing() {
     return new LogListener() {
+      @Override
+      public boolean isReplicated() {
+        return replicated;
+      }
+
       @Override
       public void safe(long end) {
         acknowledged = Math.max(acknowledged, Math.min(end, acknowledgedMax));

@@ -54,8 +54,12 @@ final class CrashCheck {
     long end = log.endOffset();
     long start = log.startOffset();
     rig.story.tell(rig, model, "found %d to %d, %s".formatted(start, end, log.damages()));
+    if (model.restarting && model.truncating == start) {
+      model.restarted(start, end);
+    }
     checkEnds(start, end);
     model.truncating = null;
+    model.restarting = false;
     model.truncated &= rig.failing;
     model.batches.removeIf(batch -> batch.nextOffset() > end);
     List<CrashLog.Batch> expected = model.from(start);

@@ -61,7 +61,7 @@ final class CrashDamage {
 
   private void damage(String path) throws IOException {
     long size = medium.size(path);
-    if (size == 0 || path.endsWith(".cleaned")) {
+    if (size == 0 || path.endsWith(".cleaned") || path.endsWith(".repaired")) {
       return;
     }
     boolean flip = chance.chance(70);

@@ -103,6 +103,7 @@ final class CrashLife {
                 path.endsWith(WholeFile.UNFINISHED)
                     || path.endsWith(".cleaned")
                     || path.endsWith(".swap")
+                    || path.contains("repair")
                     || path.contains(LogFiles.DELETED_SUFFIX)
                     || path.endsWith(".blocks") && !files.contains(path.replace(".blocks", ".log")))
         .toList();
@@ -119,7 +120,11 @@ final class CrashLife {
 
   private void act(CrashLog log) {
     int kind = chance.nextInt(40);
-    if (kind < 34) {
+    if (rig.replicated && kind == 0 && chance.chance(40)) {
+      new CrashReplica(rig, log).restart();
+    } else if (rig.replicated && kind < 4) {
+      new CrashReplica(rig, log).repair(_ -> {});
+    } else if (kind < 34) {
       rig.append(log);
     } else if (kind < 36) {
       rig.deleteSome(log);

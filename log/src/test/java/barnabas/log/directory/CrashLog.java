@@ -32,6 +32,12 @@ final class CrashLog {
   /// Where a truncation that may not have come to its end began.
   @Nullable Long truncating;
 
+  /// Whether that empties the log.
+  boolean restarting;
+
+  /// The open log in which a repair is under way.
+  @Nullable PartitionLog repairing;
+
   /// Whether it was truncated since the last start, so that perhaps nothing but its facts tells.
   boolean truncated;
 
@@ -68,6 +74,23 @@ final class CrashLog {
   /// Notes that what lies from one offset to another may be damaged from now on.
   void harm(long fromOffset, long toOffset) {
     harmed.add(new long[] {fromOffset, toOffset});
+  }
+
+  void heal() {
+    harmed.clear();
+  }
+
+  /// Notes that the log begins anew. If that was interrupted, the old batches from there on may be
+  /// left.
+  void restarted(long start, long end) {
+    if (end == start) {
+      batches.clear();
+    }
+    acknowledged = start;
+    startAcknowledged = start;
+    startAsked = start;
+    truncating = null;
+    restarting = false;
   }
 
   boolean isHarmed() {

@@ -67,6 +67,9 @@ final class CrashRig {
   /// Whether there are transactions, in the logs whose batches stay as they are.
   boolean transactions;
 
+  /// Whether the logs have other replicas, see [CrashReplica].
+  boolean replicated;
+
   /// Who is told what happens.
   final CrashStory story;
 
@@ -194,7 +197,7 @@ final class CrashRig {
     return node.lives() == life;
   }
 
-  private void failed(IOException cause) {
+  void failed(IOException cause) {
     failures.add(String.valueOf(cause.getMessage()));
   }
 
@@ -229,7 +232,10 @@ final class CrashRig {
     batches.forEach(batch -> all.put(batch.bytes()));
     model.batches.addAll(batches);
     story.tell(this, model, "append %d to %d, %d bytes".formatted(log.endOffset(), next, bytes));
-    AppendResult result = log.append(all.flip());
+    AppendResult result =
+        replicated && chance.chance(50)
+            ? CrashReplica.copy(log, all.flip())
+            : log.append(all.flip());
     if (!(result instanceof AppendResult.Appended)) {
       model.batches.removeAll(batches);
     }
@@ -314,7 +320,7 @@ final class CrashRig {
   void truncateSome(CrashLog model) {
     PartitionLog log = model.open();
     long span = log.endOffset() - log.startOffset();
-    if (span > 0 && log.takesAppends() && model.truncating == null) {
+    if (span > 0 && (log.takesAppends() || replicated) && model.truncating == null) {
       long offset = model.boundaryAt(log.endOffset() - chance.upTo(Math.min(span, 6)));
       if (offset < log.endOffset() && offset > Math.max(log.startOffset(), model.startAsked)) {
         model.acknowledged = Math.min(model.acknowledged, offset);
@@ -351,6 +357,16 @@ final class CrashRig {
       this.model = model;
     }
 
+    @Override
+    public boolean isReplicated() {
+      return replicated;
+    }
+
+    @Override
+    public boolean hasFollowers() {
+      return replicated && chance.chance(50);
+    }
+
     /// What is safe outlives the process, but in a relaxed log not the power.
     @Override
     public void safe(long end) {
@@ -366,7 +382,9 @@ final class CrashRig {
     @Override
     public void undone(long from, Refusal refusal) {
       story.tell(CrashRig.this, model, "undone from " + from);
-      assertThat(from).isGreaterThanOrEqualTo(model.acknowledged);
+      if (from >= model.open().startOffset()) {
+        assertThat(from).isGreaterThanOrEqualTo(model.acknowledged);
+      }
     }
 
     @Override

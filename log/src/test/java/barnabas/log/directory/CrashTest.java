@@ -125,6 +125,7 @@ final class CrashTest {
     CrashRig rig = new CrashRig(seed, story);
     rig.usual = usual;
     rig.transactions = transactions;
+    rig.replicated = transactions && seed % 2 == 1;
     rig.powerFails = kind.powerFails;
     failNoMore(rig);
     CrashLife life = new CrashLife(rig);
@@ -140,6 +141,9 @@ final class CrashTest {
       }
     }
     life.verifyAtRest();
+    if (rig.replicated) {
+      rig.logs.forEach(log -> new CrashReplica(rig, log).repairAll());
+    }
     if (kind.powerFails) {
       rig.node.cutPower();
     } else {

@@ -48,6 +48,10 @@ public final class LogWorld {
   ScrubSettings scrub = ScrubSettings.NEVER;
   public int producersMax = 1_000;
   int filesMax = Integer.MAX_VALUE;
+
+  /// Whether the log is led for followers.
+  public boolean replicated;
+
   public LogDirectory directory;
   public LogShelf shelf;
   public PartitionLog log;
@@ -286,6 +290,23 @@ public final class LogWorld {
   private LogListener hearing() {
     Consumer<String> hear = heard::add;
     return new LogListener() {
+      @Override
+      public boolean isReplicated() {
+        return replicated;
+      }
+
+      @Override
+      public boolean hasFollowers() {
+        return replicated;
+      }
+
+      @Override
+      public void written(long end) {
+        if (replicated) {
+          hear.accept("written " + end + ", synced " + log.syncedOffset());
+        }
+      }
+
       @Override
       public String name(LogId log) {
         return "flights-" + log.partition();

@@ -22,6 +22,7 @@ final class Rooms {
           "barnabas.log.recovery",
           "barnabas.log",
           "barnabas.log.compaction",
+          "barnabas.log.repair",
           "barnabas.log.directory",
           "barnabas.link",
           "barnabas.quorum",

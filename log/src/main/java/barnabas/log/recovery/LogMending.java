@@ -1,0 +1,45 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.CompactedFile;
+import barnabas.log.file.LogFacts;
+import barnabas.log.file.RepairSwap;
+import barnabas.world.Folder;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Puts repaired segments into a log. A cut at its end comes first: it removes nothing, but makes
+/// void what the journal and the checkpoint say of positions in the old files. A disk task's work;
+/// where it finds no room, the same object is run again.
+public final class LogMending {
+  private RepairSwap swap;
+  private @Nullable LogFacts facts;
+  private boolean decided;
+
+  public LogMending(RepairSwap swap) {
+    this.swap = swap;
+  }
+
+  /// Changes the files and gives what they hold then.
+  public RecoveredLog run(Folder folder, LogTruncation cut) throws IOException {
+    if (facts == null) {
+      swap = new RepairSwap(swap.log(), swap.rebuilds() || wasCompacted(folder));
+      facts = cut.cutFiles(folder);
+    }
+    decided = decided || swap.decide(folder);
+    if (decided) {
+      swap.finish(folder);
+    }
+    return LogRecovery.of(
+        folder, swap.log(), facts, decided && swap.rebuilds() ? null : cut.epochs());
+  }
+
+  /// Then another replica may have given aborted records that were removed and forgotten here.
+  private boolean wasCompacted(Folder folder) throws IOException {
+    return folder.exists(swap.log().folderName() + "/" + CompactedFile.NAME);
+  }
+
+  /// Whether the repaired segments count.
+  public boolean isDecided() {
+    return decided;
+  }
+}

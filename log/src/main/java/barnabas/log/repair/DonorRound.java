@@ -1,0 +1,54 @@
+package barnabas.log.repair;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Asks donors for an offset, one after the other, until what one gives is taken. Owned by the
+/// log's loop.
+final class DonorRound {
+  private final ArrayDeque<Donor> left;
+  private final long offset;
+  private final int maxBytes;
+  private final Taker taker;
+  private final Consumer<String> failed;
+  private final List<String> reasons = new ArrayList<>();
+
+  /// @param failed hears what each donor said, if none could help
+  DonorRound(List<Donor> donors, long offset, int maxBytes, Taker taker, Consumer<String> failed) {
+    this.left = new ArrayDeque<>(donors);
+    this.offset = offset;
+    this.maxBytes = maxBytes;
+    this.taker = taker;
+    this.failed = failed;
+  }
+
+  /// Who gets the copies.
+  interface Taker {
+    /// @param refused to be called with the reason if the next donor is to be asked
+    void take(Donor donor, Donor.Copy copy, Consumer<String> refused);
+  }
+
+  void run() {
+    Donor donor = left.pollFirst();
+    if (donor == null) {
+      failed.accept("no replica gives offset " + offset + " " + reasons);
+      return;
+    }
+    Consumer<String> refused =
+        reason -> {
+          reasons.add(donor.name() + ": " + reason);
+          run();
+        };
+    donor.fetch(
+        offset,
+        maxBytes,
+        answer -> {
+          switch (answer) {
+            case Donor.Copy copy -> taker.take(donor, copy, refused);
+            case Donor.Nothing(String reason) -> refused.accept(reason);
+          }
+        });
+  }
+}

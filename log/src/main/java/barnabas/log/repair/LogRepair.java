@@ -1,0 +1,313 @@
+package barnabas.log.repair;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.log.LogEnvironment;
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.log.RepairSite;
+import barnabas.log.file.Damage;
+import barnabas.log.file.EpochHistory;
+import barnabas.log.file.LogId;
+import barnabas.log.file.RepairSwap;
+import barnabas.world.Disk;
+import barnabas.world.FileSlice;
+import barnabas.world.OutOfRoom;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One attempt to repair the first known damage of a log. Its segment is written anew: from the
+/// log's own batches where they are sound, from a donor's where not. The log serves meanwhile.
+/// Owned by the log's loop.
+///
+/// Two replicas may be mixed only behind the last tombstone or marker that either has removed: the
+/// other may still have what that one deleted. Before it, the log's whole beginning comes from one
+/// donor.
+public final class LogRepair {
+  private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
+
+  /// The lane of all repairs of a directory.
+  private static final int LANE = -3;
+
+  private static final int PIECE_BYTES = 1 << 20;
+  private static final String CHANGED = "the log has changed meanwhile";
+
+  private final PartitionLog log;
+  private final RepairSite site;
+  private final LogEnvironment environment;
+  private final Damage damage;
+  private final Consumer<@Nullable String> ended;
+
+  /// The one that helped last comes first.
+  private final List<Donor> donors;
+
+  private final Set<String> helpers = new TreeSet<>();
+  private List<Long> bounds = List.of();
+  private @Nullable Beginning beginning;
+
+  /// @param log has damage
+  /// @param ended hears why the damage stays; null if it is gone
+  public LogRepair(PartitionLog log, List<Donor> donors, Consumer<@Nullable String> ended) {
+    this.log = log;
+    this.site = log.repairSite();
+    this.environment = site.environment();
+    this.damage = log.damages().getFirst();
+    this.donors = new ArrayList<>(donors);
+    this.ended = ended;
+  }
+
+  public void start() {
+    ArrayDeque<Long> offsets = new ArrayDeque<>();
+    for (Damage each : log.damages()) {
+      if (site.areTogether(firstOf(damage), firstOf(each))) {
+        offsets.add(firstOf(each));
+      }
+    }
+    probe(offsets);
+  }
+
+  private long firstOf(Damage damaged) {
+    return Math.max(damaged.fromOffset(), log.startOffset());
+  }
+
+  /// Nothing is copied before it is likely to be of use.
+  private void probe(ArrayDeque<Long> offsets) {
+    Long offset = offsets.pollFirst();
+    if (site.isVoid() || damage.toOffset() <= log.startOffset()) {
+      end(CHANGED);
+    } else if (offset == null) {
+      begin(firstOf(damage), firstOf(damage) + 1);
+    } else {
+      ask(
+          donors,
+          offset,
+          1,
+          (donor, _, _) -> {
+            prefer(donor);
+            probe(offsets);
+          });
+    }
+  }
+
+  private void begin(long from, long to) {
+    bounds = site.choose(from, to);
+    helpers.clear();
+    next(
+        new RepairedSegments(
+            log.id(), bounds, log.startOffset(), from < log.segments().first().baseOffset()));
+  }
+
+  private void next(RepairedSegments output) {
+    long offset = output.offset();
+    if (site.isVoid() || offset < log.startOffset()) {
+      end(CHANGED);
+    } else if (output.isComplete()) {
+      swap();
+    } else if (beginning != null && offset < beginning.endOffset) {
+      fetch(List.of(beginning.donor), output);
+    } else if (offset >= log.writtenOffset()) {
+      environment.tryAgain(() -> next(output));
+    } else {
+      log.read(offset, PIECE_BYTES, Long.MAX_VALUE, true, read -> copyOwn(read, output));
+    }
+  }
+
+  private void copyOwn(ReadResult read, RepairedSegments output) {
+    if (!(read instanceof ReadResult.Batches(FileSlice slice, long _))) {
+      fetch(donors, output);
+      return;
+    }
+    EpochHistory epochs = log.segments().epochs();
+    run(
+        folder -> output.add(folder, bytesOf(slice), Long.MAX_VALUE, epochs),
+        Outcome.of(
+            taken -> {
+              slice.release();
+              if (taken) {
+                next(output);
+              } else {
+                fetch(donors, output);
+              }
+            },
+            cause -> {
+              slice.release();
+              failed(cause);
+            }));
+  }
+
+  /// None if they can't be read.
+  private static ByteBuffer bytesOf(FileSlice slice) {
+    ByteBuffer bytes = ByteBuffer.allocate(slice.size());
+    try {
+      slice.file().read(slice.position(), bytes);
+      return bytes.flip();
+    } catch (IOException cause) {
+      LOG.warn(
+          "{} can't be read at {}: {}", slice.file().path(), slice.position(), cause.getMessage());
+      return bytes.limit(0);
+    }
+  }
+
+  private void fetch(List<Donor> asked, RepairedSegments output) {
+    ask(
+        asked,
+        output.offset(),
+        PIECE_BYTES,
+        (donor, copy, refused) -> take(donor, copy, output, refused));
+  }
+
+  private void ask(List<Donor> asked, long offset, int maxBytes, DonorRound.Taker taker) {
+    if (offset >= log.committedHint()) {
+      end("offset " + offset + " is not known to be committed");
+    } else {
+      new DonorRound(asked, offset, maxBytes, taker, this::end).run();
+    }
+  }
+
+  private void take(
+      Donor donor, Donor.Copy copy, RepairedSegments output, Consumer<String> refused) {
+    boolean inBeginning = beginning != null && output.offset() < beginning.endOffset;
+    if (site.isVoid()) {
+      end(CHANGED);
+    } else if (inBeginning && copy.purgedOffset() != requireNonNull(beginning).purgedOffset) {
+      refused.accept("it has compacted meanwhile");
+    } else if (!inBeginning && !mayMix(output.offset(), copy)) {
+      takeBeginning(donor, copy.purgedOffset(), refused);
+    } else {
+      prefer(donor);
+      long limit = log.committedHint();
+      // Epochs that began in what a start could not read are not known here.
+      EpochHistory epochs =
+          donor.isInSync() && wasMissed() ? new EpochHistory(List.of()) : log.segments().epochs();
+      run(
+          folder -> output.add(folder, copy.batches(), limit, epochs),
+          Outcome.of(
+              taken -> {
+                if (taken) {
+                  helpers.add(donor.name());
+                  next(output);
+                } else {
+                  refused.accept("its batch is damaged, or of another leader epoch");
+                }
+              },
+              this::failed));
+    }
+  }
+
+  private boolean mayMix(long offset, Donor.Copy copy) {
+    return offset >= Math.max(log.purgedOffset(), copy.purgedOffset());
+  }
+
+  private void takeBeginning(Donor donor, long purgedOffset, Consumer<String> refused) {
+    long to = Math.max(log.purgedOffset(), purgedOffset);
+    if (beginning != null || to > log.committedHint() || to <= log.startOffset()) {
+      refused.accept("compaction is ahead of this repair");
+      return;
+    }
+    beginning = new Beginning(donor, purgedOffset, to);
+    begin(log.startOffset(), Math.max(to, bounds.getLast()));
+  }
+
+  private void prefer(Donor donor) {
+    donors.remove(donor);
+    donors.addFirst(donor);
+  }
+
+  /// Whether the log's producers and epochs may have been found without the damaged batches.
+  private boolean wasMissed() {
+    Damage missed = log.producers().missed();
+    return (missed != null && missed.toOffset() > bounds.getFirst())
+        || bounds.getFirst() < log.segments().first().baseOffset();
+  }
+
+  /// A log that was copied from a compacted one has never seen some aborted records that a donor
+  /// may give.
+  private boolean needsRebuild() {
+    return wasMissed() || log.settings().compaction().enabled();
+  }
+
+  private void swap() {
+    if (helpers.isEmpty() && !wasMissed()) {
+      repaired("can be read again");
+      return;
+    }
+    if (beginning != null) {
+      log.notePurged(beginning.purgedOffset);
+    }
+    site.swap(
+        new RepairSwap(log.id(), needsRebuild()),
+        Outcome.of(
+            swapped -> {
+              if (swapped) {
+                repaired("are repaired from " + helpers);
+              } else {
+                end(CHANGED + ", or its disk is full");
+              }
+            },
+            this::failed));
+  }
+
+  private void repaired(String how) {
+    LOG.info(
+        "{}: offsets {} to {} {}",
+        log.name(),
+        damage.fromOffset(),
+        Math.min(damage.toOffset(), bounds.getLast()) - 1,
+        how);
+    site.sound(bounds.getFirst(), bounds.getLast());
+    end(null);
+  }
+
+  private void failed(IOException cause) {
+    failDisk(cause);
+    end(String.valueOf(cause.getMessage()));
+  }
+
+  private void failDisk(IOException cause) {
+    if (!OutOfRoom.causedBy(cause)) {
+      log.diskFailed(cause);
+    }
+  }
+
+  /// A closed log may be in the midst of the swap: its files are left to the next start.
+  private void end(@Nullable String reason) {
+    if (reason != null) {
+      site.postpone();
+    }
+    if (bounds.isEmpty() || log.isClosed()) {
+      ended.accept(reason);
+      return;
+    }
+    LogId id = log.id();
+    run(
+        folder -> {
+          RepairSwap.discard(folder, id);
+          return id;
+        },
+        Outcome.of(
+            _ -> ended.accept(reason),
+            cause -> {
+              failDisk(cause);
+              ended.accept(reason);
+            }));
+  }
+
+  private <T> void run(Disk.Task<T> task, Outcome<T> outcome) {
+    environment.disk().run(environment.loop(), LANE, task, outcome);
+  }
+
+  /// The part of the log that has to come from one donor.
+  ///
+  /// @param purgedOffset the donor's, which must not change meanwhile
+  private record Beginning(Donor donor, long purgedOffset, long endOffset) {}
+}

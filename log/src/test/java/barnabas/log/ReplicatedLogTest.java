@@ -1,0 +1,191 @@
+package barnabas.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.log.directory.LogWorld;
+import barnabas.log.file.Damage;
+import barnabas.log.file.LogFiles;
+import barnabas.record.RecordBatch;
+import barnabas.sim.ports.DiskFaults;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What a log does for its leader or its followers.
+final class ReplicatedLogTest {
+  private final LogWorld w = LogWorld.calm();
+  private final String firstSegment = LogFiles.segment(LogWorld.LOG, 0);
+  private int releases;
+
+  @BeforeEach
+  void replicate() {
+    w.replicated = true;
+  }
+
+  @Test
+  void followersHearOfARecordBeforeItIsSynced() {
+    w.appendSynced("a");
+
+    assertThat(w.heard).containsExactly("written 1, synced 0", "safe 1");
+  }
+
+  @Test
+  void copiedBatchesAreSplitOverSegmentsHoweverLargeTheyAre() {
+    w.onLoop(() -> w.log.settings(w.settings.withSegmentBytes(200)));
+
+    copy(batch(0, "a"), batch(1, "b"), batch(2, "c".repeat(500)), batch(3, "d"));
+    w.until(() -> releases == 1);
+    w.restart();
+
+    assertThat(w.log.segments().list()).extracting(Segment::baseOffset).containsExactly(0L, 2L, 3L);
+    assertThat(w.records(0, 1)).hasSize(4);
+  }
+
+  @Test
+  void whatDoesNotContinueTheLogIsRefusedAsAWhole() {
+    w.appendSynced("a");
+    RecordBatch flipped = batch(2, "c");
+    flipped.recordBytes().put(6, (byte) 'x');
+
+    List<AppendResult> results =
+        List.of(
+            copy(batch(1, "b"), flipped),
+            copy(batch(2, "c")),
+            copy(LogWorld.batch(1, 5, 0, "b"), batch(2, "c")),
+            copy(batch(0, "a", "b")));
+
+    assertThat(results)
+        .extracting(result -> ((AppendResult.Refused) result).refusal().code())
+        .containsExactly(
+            ErrorCode.CORRUPT_MESSAGE,
+            ErrorCode.CORRUPT_MESSAGE,
+            ErrorCode.CORRUPT_MESSAGE,
+            ErrorCode.OFFSET_OUT_OF_RANGE);
+    assertThat(releases).isEqualTo(4);
+    assertThat(w.log.endOffset()).isOne();
+  }
+
+  @Test
+  void closingReleasesTheBytesAndAnswersATruncation() {
+    List<Object> answers = new ArrayList<>();
+
+    w.onLoop(
+        () -> {
+          w.log.appendCopied(batch(0, "a").bytes(), () -> releases++);
+          w.log.truncate(0, Outcome.of(answers::add, answers::add));
+          w.shelf.delete(LogWorld.LOG, Outcome.of(_ -> {}, LogWorld::fail));
+        });
+    w.until(() -> releases == 1);
+
+    assertThat(answers).singleElement().isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void truncationsAreAnsweredInTheirOrder() {
+    copy(batch(0, "a"), batch(1, "b"), batch(2, "c"));
+
+    assertThat(truncate(2, 3, 1)).containsExactly(2L, 2L, 1L);
+    assertThat(w.records(0, 1)).containsExactly("0=a");
+  }
+
+  @Test
+  void aTruncationReadsLittleOfALongLog() {
+    for (int i = 0; i < 100; i++) {
+      w.appendSynced(LogWorld.value(i, 50_000));
+    }
+    w.checkpoint();
+    w.appendSynced("last");
+    long[] read = {0};
+    w.medium()
+        .faults(
+            operation -> {
+              read[0] += operation.kind() == DiskFaults.Kind.READ ? operation.length() : 0;
+              return DiskFaults.Fault.NONE;
+            });
+
+    truncate(99);
+
+    assertThat(read[0]).isBetween(1L, 500_000L);
+  }
+
+  @Test
+  void aTruncationKeepsDamagedOffsetsBeforeIt() throws IOException {
+    w.appendSynced("a");
+    w.appendSynced("b");
+    w.medium().flipBit(firstSegment, 65, 1);
+
+    assertThat(truncate(1)).containsExactly(1L);
+    w.appendSynced("c");
+
+    assertThat(w.records(1, 1)).containsExactly("1=c");
+  }
+
+  @Test
+  void aHighWatermarkOutlivesAStopButNoTruncationBeforeIt() {
+    w.appendSynced("a");
+    w.appendSynced("b");
+    w.appendSynced("c");
+    w.checkpoint();
+
+    w.onLoop(() -> w.log.noteCommitted(2));
+    w.stopAndStart();
+    assertThat(w.log.committedHint()).isEqualTo(2);
+
+    truncate(1);
+    w.appendSynced("d");
+    w.restart();
+    assertThat(w.log.committedHint()).isLessThan(2);
+  }
+
+  @Test
+  void aLogThatLostItsEndIsTold() throws IOException {
+    w.appendSynced("a");
+    w.appendSynced("b");
+    w.stop();
+    w.medium().cut(firstSegment, 100);
+
+    w.restart();
+    assertThat(w.directory.shortened()).containsExactly(LogWorld.LOG);
+  }
+
+  @Test
+  void aSuspectedBatchIsCheckedThoughThisProcessWroteIt() throws IOException {
+    w.appendSynced("a");
+    w.appendSynced("b");
+    w.medium().flipBit(firstSegment, 65, 1);
+
+    w.onLoop(() -> w.log.suspect(0));
+
+    assertThat(w.read(0, 1_000, 2, true)).isInstanceOf(ReadResult.Refused.class);
+    assertThat(w.log.damages()).extracting(Damage::toOffset).containsExactly(1L);
+    assertThat(w.records(1, 1)).containsExactly("1=b");
+  }
+
+  private List<Long> truncate(long... offsets) {
+    List<Long> ends = new ArrayList<>();
+    w.onLoop(
+        () ->
+            Arrays.stream(offsets)
+                .forEach(offset -> w.log.truncate(offset, Outcome.of(ends::add, LogWorld::fail))));
+    w.until(() -> ends.size() == offsets.length);
+    return ends;
+  }
+
+  private AppendResult copy(RecordBatch... batches) {
+    ByteBuffer all = ByteBuffer.allocate(4_096);
+    Arrays.stream(batches).forEach(batch -> all.put(batch.bytes()));
+    List<AppendResult> results = new ArrayList<>();
+    w.onLoop(() -> results.add(w.log.appendCopied(all.flip(), () -> releases++)));
+    return results.getFirst();
+  }
+
+  private static RecordBatch batch(long offset, String... values) {
+    return LogWorld.batch(offset, 0, 1_000, values);
+  }
+}
