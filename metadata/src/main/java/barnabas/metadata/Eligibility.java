@@ -32,6 +32,7 @@ final class Eligibility {
   private int leader;
   private boolean deposed;
   private boolean altered;
+  private boolean mayLose;
 
   /// Where a leader came from.
   enum Election {
@@ -165,6 +166,7 @@ final class Eligibility {
     Integer best = doubtful.stream().filter(active::test).findFirst().orElse(null);
     if (best != null && !awaitsCompleteReplica()) {
       lead(best);
+      mayLose = true;
       return Election.DOUBTFUL;
     }
     Integer any = best != null ? best : least(replicas, filledFirst().thenComparing(preference));
@@ -173,6 +175,7 @@ final class Eligibility {
     }
     forgetEligible();
     lead(any);
+    mayLose = true;
     return Election.UNCLEAN;
   }
 
@@ -236,16 +239,18 @@ final class Eligibility {
   }
 
   private PartitionState state(int partitionEpoch) {
+    int leaderEpoch = Math.addExact(before.leaderEpoch(), needsNewLeaderEpoch() ? 1 : 0);
     return new PartitionState(
         replicas,
         ordered(isr),
         leader,
-        Math.addExact(before.leaderEpoch(), needsNewLeaderEpoch() ? 1 : 0),
+        leaderEpoch,
         partitionEpoch,
         ordered(elr),
         List.copyOf(doubtful),
         ordered(adding),
-        ordered(lost));
+        ordered(lost),
+        mayLose ? leaderEpoch : before.uncleanEpoch());
   }
 
   private List<Integer> ordered(Set<Integer> some) {

@@ -190,7 +190,8 @@ final class ImageDraft {
             event.elr(),
             event.lastKnownElr(),
             event.adding(),
-            event.lost());
+            event.lost(),
+            event.uncleanEpoch());
     boolean added = event.index() == partitions.size();
     partitionCount += added ? 1 : 0;
     open =

@@ -126,6 +126,7 @@ record ImageEvents(ClusterImage image, long index) {
         partition.lastKnownElr(),
         partition.adding(),
         partition.lost(),
+        partition.uncleanEpoch(),
         List.of());
   }
 

@@ -13,6 +13,8 @@ import java.util.List;
 /// @param lastKnownElr replicas that would be eligible, but may lack their newest records
 /// @param adding replicas that were added, and have not been in sync yet
 /// @param lost replicas that lost their log, and have not been in sync since
+/// @param uncleanEpoch the last leader epoch whose leader was elected from outside ISR and ELR, or
+///   -1
 public record PartitionState(
     List<Integer> replicas,
     List<Integer> isr,
@@ -22,7 +24,8 @@ public record PartitionState(
     List<Integer> elr,
     List<Integer> lastKnownElr,
     List<Integer> adding,
-    List<Integer> lost) {
+    List<Integer> lost,
+    int uncleanEpoch) {
 
   /// Nobody leads.
   public static final int NO_LEADER = -1;
@@ -36,7 +39,7 @@ public record PartitionState(
     lost = List.copyOf(lost);
   }
 
-  /// A partition without added or lost replicas.
+  /// A partition without added or lost replicas, and without an unclean election.
   public PartitionState(
       List<Integer> replicas,
       List<Integer> isr,
@@ -54,7 +57,8 @@ public record PartitionState(
         elr,
         lastKnownElr,
         List.of(),
-        List.of());
+        List.of(),
+        -1);
   }
 
   /// The same, led by a broker of its ISR in the next epoch.
@@ -68,7 +72,13 @@ public record PartitionState(
         elr,
         lastKnownElr,
         adding,
-        lost);
+        lost,
+        uncleanEpoch);
+  }
+
+  /// Whether the leader was elected although it may lack committed records.
+  public boolean unclean() {
+    return uncleanEpoch == leaderEpoch;
   }
 
   /// Whether nobody leads.

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// It leaves the ISR and the lead of every replicated partition, and stays eligible where it has
 /// lost nothing. It keeps the lead of partitions that only it has; after an unclean stop their
 /// leader epoch grows, so that nobody takes what the last process had not yet synced for what this
-/// one serves. That is one event, however many partitions there are: a start on a full disk has to
-/// find room for it. Internal topics that have too few replicas get one on this broker.
+/// one serves. For the only broker that is one event, however many partitions there are: a start on
+/// a full disk has to find room for it. Internal topics that have too few replicas get one on this
+/// broker.
 ///
 /// @param directories the ids of the log directories that it has
 /// @param missed log directories of earlier processes that are gone, and whose logs it misses
@@ -79,12 +80,13 @@ public record RegisterBroker(
       return Decision.nothing(refused(refusal));
     }
     Broker broker = registered(situation, known);
-    List<Event> registration = List.of(ImageEvents.registration(broker, !cleanStart));
+
     Answer answer = new Answer(Verdict.NONE, broker.epoch());
     if (isAlone(image)) {
-      return new Decision<>(registration, answer);
+      return new Decision<>(List.of(ImageEvents.registration(broker, !cleanStart)), answer);
     }
-    Elections elections = new Elections(situation, registration);
+    Elections elections =
+        new Elections(situation, List.of(ImageEvents.registration(broker, false)));
     restartReplicas(situation, known, elections);
     joinInternalTopics(situation, elections);
     elections.settleAll();
@@ -194,7 +196,7 @@ public record RegisterBroker(
         elections.change(id, replicas -> replicas.doubtLog(brokerId));
       } else if (unsynced.contains(id.topicId())) {
         elections.change(id, replicas -> replicas.doubtTail(brokerId));
-      } else if (!leadsAlone(Objects.requireNonNull(elections.partition(id)))) {
+      } else if (!cleanStart || !leadsAlone(Objects.requireNonNull(elections.partition(id)))) {
         elections.change(id, replicas -> replicas.leave(brokerId));
       }
     }

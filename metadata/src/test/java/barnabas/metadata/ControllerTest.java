@@ -134,7 +134,7 @@ class ControllerTest {
   /// Of a full disk a start gets some hundred KiB for good.
   @Test
   void anUncleanRestartOfManyPartitionsIsOneSmallEvent() {
-    Rulings rulings = new Rulings().brokers(2);
+    Rulings rulings = new Rulings().brokers(1);
     rulings.created("many", 9_000, 1);
     rulings.created("few", 10, 1);
 
@@ -142,7 +142,7 @@ class ControllerTest {
 
     assertThat(Entries.encode(rulings.last).remaining()).isLessThan(500);
     for (Topic topic : rulings.image.topics().values()) {
-      assertThat(topic.partitions()).allMatch(p -> p.leaderEpoch() == (p.leader() == 1 ? 1 : 0));
+      assertThat(topic.partitions()).allMatch(p -> p.leaderEpoch() == 1);
     }
   }
 

@@ -27,6 +27,7 @@ class ElectionsTest {
     rulings.decide(House.broker(rulings.image, 2, false));
     assertThat(state().leader()).isEqualTo(2);
     assertThat(rulings.warnings).isEmpty();
+    assertThat(state().unclean()).isFalse();
   }
 
   @Test
@@ -50,6 +51,7 @@ class ElectionsTest {
 
     assertThat(state().leader()).isEqualTo(2);
     assertThat(rulings.warnings).singleElement().asString().contains("may lack", "t-0");
+    assertThat(state().unclean()).isTrue();
   }
 
   @Test
