@@ -22,7 +22,9 @@ final class PartitionConfigs {
     long flushMessages = topic.equals(TopicNames.TRANSACTION_STATE) ? 1 : settings.flushMessages();
     return new PartitionSettings(
         leader(settings),
-        log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")));
+        log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")),
+        configs.brokerNumber(image, "replica.lag.time.max.ms"),
+        (int) configs.brokerNumber(image, "replica.fetch.max.bytes"));
   }
 
   private static LeaderSettings leader(TopicSettings settings) {

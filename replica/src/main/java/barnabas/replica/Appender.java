@@ -10,11 +10,9 @@ import barnabas.record.CompressionChoice;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
-import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,42 +36,40 @@ final class Appender {
   /// How far a batch is decompressed on the loop. If it holds more, it is checked off the loop.
   private static final int INLINE_DECOMPRESSED_BYTES_MAX = 1 << 20;
 
-  private static final Refusal TOO_FEW_REPLICAS =
-      new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas are in sync");
+  /// Every client retries after this code, and knows that nothing was appended.
+  private static final Refusal SEND_AGAIN =
+      new Refusal(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "the producer's earlier batches are not known here; send them, or this one again");
 
-  private final Loop loop;
+  private final Surroundings surroundings;
   private final BatchWork work;
   private final PartitionLog log;
   private final Progress progress;
   private final Verifications verifications;
   private final RefusedProducers refused;
   private final PartitionCounts counts;
-  private final BiConsumer<String, RuntimeException> bugs;
   private final ArrayDeque<Candidate> queue = new ArrayDeque<>();
   private LeaderSettings settings;
 
   /// @param refused the partition's memory of whom it refused
   /// @param counts the partition's
-  /// @param bugs hears of bugs that cost no more than a batch
   Appender(
-      Loop loop,
-      BatchWork work,
+      Surroundings surroundings,
       PartitionLog log,
       Progress progress,
       Verifications verifications,
       LeaderSettings settings,
       RefusedProducers refused,
-      PartitionCounts counts,
-      BiConsumer<String, RuntimeException> bugs) {
-    this.loop = loop;
-    this.work = work;
+      PartitionCounts counts) {
+    this.surroundings = surroundings;
+    this.work = surroundings.work();
     this.log = log;
     this.progress = progress;
     this.verifications = verifications;
     this.settings = settings;
     this.refused = refused;
     this.counts = counts;
-    this.bugs = bugs;
   }
 
   /// Settings for batches that come from now on.
@@ -84,13 +80,14 @@ final class Appender {
   /// Puts a batch at the end of the log, or refuses it. It is answered once its end is as safe as
   /// its producer asked for.
   void append(AppendRequest request) {
-    if (request.acks() == AppendRequest.ACKS_ALL && !progress.hasQuorum()) {
-      refuse(request, TOO_FEW_REPLICAS);
+    Refusal refusal = progress.refusal(request.acks());
+    if (refusal != null) {
+      refuse(request, refusal);
       return;
     }
     boolean cheap = isCheap(request.records());
     long lookedAt = cheap ? INLINE_DECOMPRESSED_BYTES_MAX : BatchRules.DECOMPRESSED_BYTES_MAX;
-    BatchRules rules = settings.rules(loop.wallMs(), lookedAt);
+    BatchRules rules = settings.rules(surroundings.loop().wallMs(), lookedAt);
     boolean madeAnew = isMadeAnew(request.records());
     if (cheap && !madeAnew && queue.isEmpty()) {
       Judgement judgement = Judgement.of(request, rules, 0);
@@ -113,7 +110,8 @@ final class Appender {
 
   /// Appends a batch of the broker's own, whose bytes nobody else has, at once or not at all.
   AppendResult appendOwn(RecordBatch batch) {
-    return progress.hasQuorum() ? write(batch) : new AppendResult.Refused(TOO_FEW_REPLICAS);
+    Refusal refusal = progress.refusal(AppendRequest.ACKS_ALL);
+    return refusal == null ? write(batch) : new AppendResult.Refused(refusal);
   }
 
   /// Refuses appends from offset `from` on, which were undone.
@@ -174,7 +172,9 @@ final class Appender {
     switch (judgement) {
       case Judgement.Refused(BatchVerdict.Refused why) -> refuse(request, why);
       case Judgement.Failed(RuntimeException bug) -> {
-        bugs.accept("looking into a batch of " + request.records().remaining() + " bytes", bug);
+        surroundings
+            .bugs()
+            .accept("looking into a batch of " + request.records().remaining() + " bytes", bug);
         refuse(
             request,
             BatchVerdict.Refused.ofContents(
@@ -233,6 +233,7 @@ final class Appender {
       return;
     }
     switch (log.producers().decide(batch, refused.isBehind(batch) || hasOwnEpoch(request, batch))) {
+      case ProducerDecision.Accept _ when mayHaveOvertaken(batch) -> refuse(request, SEND_AGAIN);
       case ProducerDecision.Accept _ -> {
         switch (write(batch)) {
           case AppendResult.Appended(long baseOffset, long endOffset) -> {
@@ -257,7 +258,20 @@ final class Appender {
     }
   }
 
+  /// Whether an unknown producer's earlier batches may have gone to another broker. It may as well
+  /// have been forgotten here. One refusal tells which, since a producer retries in order.
+  private boolean mayHaveOvertaken(RecordBatch batch) {
+    return batch.hasProducerId()
+        && batch.baseSequence() > 0
+        && surroundings.clustered().getAsBoolean()
+        && log.producers().find(batch.producerId()) == null
+        && !refused.isFirst(batch);
+  }
+
   private AppendResult write(RecordBatch batch) {
+    if (progress.isStopped()) {
+      return new AppendResult.Refused(Role.Elsewhere.NOT_LEADER);
+    }
     batch.assign(log.endOffset(), progress.leadership().leaderEpoch());
     AppendResult result = log.append(batch.bytes());
     if (result instanceof AppendResult.Appended) {

@@ -28,6 +28,7 @@ final class Leader {
   private final Progress progress;
   private final Appender appender;
   private final Transactions transactions;
+  private final Runnable startMoved;
   private LeaderSettings settings;
 
   Leader(
@@ -35,12 +36,14 @@ final class Leader {
       Progress progress,
       Appender appender,
       Transactions transactions,
-      LeaderSettings settings) {
+      LeaderSettings settings,
+      Runnable startMoved) {
     this.log = log;
     this.progress = progress;
     this.appender = appender;
     this.transactions = transactions;
     this.settings = settings;
+    this.startMoved = startMoved;
   }
 
   PartitionLog log() {
@@ -143,6 +146,13 @@ final class Leader {
   }
 
   private ReadAnswer answerOf(ReadResult result, List<AbortedTransaction> aborted) {
+    if (progress.isStopped()) {
+      // The log may have been cut since the read began.
+      if (result instanceof ReadResult.Batches batches) {
+        batches.payload().release();
+      }
+      return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
     return switch (result) {
       case ReadResult.Batches batches -> empty(ErrorCode.NONE).with(batches, aborted);
       case ReadResult.OutOfRange _ -> outOfRange();
@@ -164,6 +174,8 @@ final class Leader {
     ErrorCode epoch = checkEpoch(leaderEpoch);
     if (epoch != ErrorCode.NONE) {
       answer.accept(ListedOffset.refused(epoch));
+    } else if (dependsOnEnd(timestampMs) && !progress.isEstablished()) {
+      answer.accept(ListedOffset.refused(ErrorCode.OFFSET_NOT_AVAILABLE));
     } else if (timestampMs == LATEST) {
       answer.accept(listed(readableEnd(readCommitted), leaderEpoch()));
     } else if (timestampMs == EARLIEST || timestampMs == EARLIEST_LOCAL) {
@@ -177,19 +189,32 @@ final class Leader {
     }
   }
 
+  private static boolean dependsOnEnd(long timestampMs) {
+    return timestampMs == LATEST || timestampMs == MAX_TIMESTAMP;
+  }
+
   private void search(long timestampMs, long end, Consumer<ListedOffset> answer) {
+    boolean established = progress.isEstablished();
     Outcome<PartitionLog.Found> outcome =
         Outcome.of(
-            found ->
-                answer.accept(
-                    new ListedOffset(
-                        ErrorCode.NONE, found.timestampMs(), found.offset(), found.leaderEpoch())),
+            found -> answer.accept(listed(found, established)),
             _ -> answer.accept(ListedOffset.refused(ErrorCode.KAFKA_STORAGE_ERROR)));
     if (timestampMs == MAX_TIMESTAMP) {
       log.findMaxTimestamp(end, outcome);
     } else {
       log.findTimestamp(timestampMs, end, outcome);
     }
+  }
+
+  /// @param complete whether all committed records were searched
+  private ListedOffset listed(PartitionLog.Found found, boolean complete) {
+    if (progress.isStopped()) {
+      return ListedOffset.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    return found.offset() < 0 && !complete
+        ? ListedOffset.refused(ErrorCode.OFFSET_NOT_AVAILABLE)
+        : new ListedOffset(
+            ErrorCode.NONE, found.timestampMs(), found.offset(), found.leaderEpoch());
   }
 
   private static ListedOffset listed(long offset, int leaderEpoch) {
@@ -234,6 +259,8 @@ final class Leader {
     long offset = beforeOffset == LATEST ? highWatermark() : beforeOffset;
     if (!settings.deletable()) {
       answer.accept(DeletedRecords.refused(ErrorCode.POLICY_VIOLATION));
+    } else if (!progress.isEstablished() && (beforeOffset == LATEST || offset > highWatermark())) {
+      answer.accept(DeletedRecords.refused(ErrorCode.LEADER_NOT_AVAILABLE));
     } else if (offset < 0 || offset > highWatermark()) {
       answer.accept(DeletedRecords.refused(ErrorCode.OFFSET_OUT_OF_RANGE));
     } else {
@@ -245,8 +272,13 @@ final class Leader {
                 // Kafka Streams asks again and again, mostly for what is gone already.
                 if (start > before) {
                   LOG.info("{}: starts at {}, as a client asked", log.name(), start);
+                  startMoved.run();
                 }
-                answer.accept(new DeletedRecords(ErrorCode.NONE, start));
+                progress.awaitDeletion(
+                    start,
+                    error ->
+                        answer.accept(
+                            new DeletedRecords(error, error == ErrorCode.NONE ? start : -1)));
               },
               _ -> answer.accept(DeletedRecords.refused(ErrorCode.KAFKA_STORAGE_ERROR))));
     }

@@ -1,15 +1,42 @@
 package barnabas.replica;
 
+import barnabas.metadata.PartitionState;
 import java.util.List;
 
 /// Who leads a partition and who follows, as the cluster's metadata say.
 ///
 /// @param leaderId the leading broker, -1 if none
 /// @param leaderEpoch how often the leader has changed
+/// @param partitionEpoch how often anything of this has changed
 /// @param replicas all brokers that hold it
 /// @param inSync those whose copy is complete
+/// @param eligible those outside the ISR that have all committed records (KIP-966)
 public record Leadership(
-    int leaderId, int leaderEpoch, List<Integer> replicas, List<Integer> inSync) {
+    int leaderId,
+    int leaderEpoch,
+    int partitionEpoch,
+    List<Integer> replicas,
+    List<Integer> inSync,
+    List<Integer> eligible) {
+
+  static Leadership of(PartitionState state) {
+    return new Leadership(
+        state.leader(),
+        state.leaderEpoch(),
+        state.partitionEpoch(),
+        state.replicas(),
+        state.isr(),
+        state.elr());
+  }
+
+  boolean isReplicated() {
+    return replicas.size() > 1;
+  }
+
+  /// Whether a replica has all committed records, so that it may be elected.
+  boolean isComplete(int brokerId) {
+    return inSync.contains(brokerId) || eligible.contains(brokerId);
+  }
 
   /// Whether enough replicas are in sync for appends that wait for all of them.
   boolean hasQuorum(int inSyncReplicasMin) {

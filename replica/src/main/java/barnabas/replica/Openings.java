@@ -1,12 +1,15 @@
 package barnabas.replica;
 
+import barnabas.log.file.LogId;
 import barnabas.world.Loop;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Logs on their way to their partitions. Owned by the partitions' loop.
@@ -18,9 +21,14 @@ final class Openings {
 
   private final Loop loop;
   private final Logs logs;
-  private final Set<Partition> underWay = new LinkedHashSet<>();
+
+  /// The newest partition that wants each log. One that was taken from this broker and given back
+  /// waits until the log of its predecessor is there, and deleted.
+  private final Map<LogId, Partition> underWay = new HashMap<>();
+
   private final Set<Partition> withoutRoom = new LinkedHashSet<>();
   private boolean tryingAgain;
+  private long endedCount;
 
   Openings(Loop loop, Logs logs) {
     this.loop = loop;
@@ -29,18 +37,22 @@ final class Openings {
 
   /// Opens a partition's log. If the partition is deleted meanwhile, so is the log.
   void open(Partition partition) {
-    underWay.add(partition);
+    Replica replica = partition.replica();
+    replica.watch();
+    if (underWay.put(partition.id(), partition) != null) {
+      return;
+    }
     logs.open(
         partition.id(),
-        partition.logSettings(),
-        partition.listener(),
+        replica.settings().log(),
+        new LogEvents(loop, replica),
         Outcome.of(
             log -> {
-              underWay.remove(partition);
-              partition.opened(log);
-              if (partition.isDeleted()) {
+              replica.opened(log);
+              if (replica.isDeleted()) {
                 logs.delete(partition.id());
               }
+              ended(partition);
               openAll();
             },
             cause -> failed(partition, cause)));
@@ -48,7 +60,7 @@ final class Openings {
 
   /// Deletes a partition's log, or sees to it that it goes once it is there.
   void delete(Partition partition) {
-    if (!underWay.contains(partition) && !withoutRoom.remove(partition)) {
+    if (!underWay.containsKey(partition.id()) && !withoutRoom.remove(partition)) {
       logs.delete(partition.id());
     }
   }
@@ -58,10 +70,23 @@ final class Openings {
     withoutRoom.clear();
   }
 
+  /// How many attempts have come to an end.
+  long endedCount() {
+    return endedCount;
+  }
+
+  private void ended(Partition partition) {
+    endedCount++;
+    Partition newest = underWay.remove(partition.id());
+    if (newest != null && newest != partition && newest.replica().isWanted()) {
+      open(newest);
+    }
+  }
+
   private void failed(Partition partition, IOException cause) {
-    underWay.remove(partition);
-    boolean again = OutOfRoom.causedBy(cause) && partition.isWanted();
-    partition.openFailed(cause, again);
+    ended(partition);
+    boolean again = OutOfRoom.causedBy(cause) && partition.replica().isWanted();
+    partition.replica().openFailed(cause, again);
     if (again) {
       withoutRoom.add(partition);
       tryAgainSoon();

@@ -6,7 +6,7 @@ import barnabas.wire.Refusal;
 /// the partition's loop.
 public interface PartitionListener {
 
-  /// This broker leads it now and its log is open.
+  /// This broker leads it now, and all that earlier leaders left in its log is committed.
   void leads();
 
   /// All before `end` is committed.
@@ -18,6 +18,6 @@ public interface PartitionListener {
   /// Some of what was appended is undone.
   void undone(Refusal refusal);
 
-  /// This broker does not lead it any more.
+  /// The leader epoch is over, or the log is gone. Also heard without [#leads] before it.
   void resigned(Refusal refusal);
 }

@@ -2,5 +2,9 @@ package barnabas.replica;
 
 import barnabas.log.LogSettings;
 
-/// What a topic's configuration says of its partitions: for the leader and for the log.
-public record PartitionSettings(LeaderSettings leader, LogSettings log) {}
+/// What the configuration says of a topic's partitions.
+///
+/// @param lagMsMax `replica.lag.time.max.ms`
+/// @param fetchBytesMax `replica.fetch.max.bytes`
+public record PartitionSettings(
+    LeaderSettings leader, LogSettings log, long lagMsMax, int fetchBytesMax) {}

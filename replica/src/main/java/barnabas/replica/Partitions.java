@@ -1,6 +1,8 @@
 package barnabas.replica;
 
+import barnabas.link.Service;
 import barnabas.log.file.LogId;
+import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.ConfigResource;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -31,12 +34,15 @@ public final class Partitions {
   private final int loopNumber;
   private final Loop loop;
   private final Placement placement;
-  private final BatchWork work;
+  private final Surroundings surroundings;
   private final Openings openings;
   private final BiFunction<ClusterImage, String, PartitionSettings> settings;
-  private final BiConsumer<String, RuntimeException> bugs;
   private final Map<PartitionId, Partition> partitions = new LinkedHashMap<>();
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();
+  private ClusterImage image = ClusterImage.EMPTY;
+  private long brokerEpoch = -1;
+  private @Nullable ClusterAccess cluster;
+  private @Nullable Replicator replicator;
   private boolean checkingOverdue;
   private boolean sweeping;
   private boolean stopped;
@@ -60,10 +66,23 @@ public final class Partitions {
     this.loopNumber = loopNumber;
     this.loop = loop;
     this.placement = placement;
-    this.work = new BatchWork(loop, work, batchBytesMax);
+    this.surroundings =
+        new Surroundings(
+            brokerId,
+            loop,
+            new BatchWork(loop, work, batchBytesMax),
+            this::watchOverdue,
+            bugs,
+            () -> image.brokers().size() > 1,
+            () -> cluster == null ? null : replicator());
     this.openings = new Openings(loop, logs);
     this.settings = settings;
-    this.bugs = bugs;
+  }
+
+  /// Lets them copy from other brokers, and be copied. To be called before the loop runs.
+  public void replicate(ClusterAccess access) {
+    cluster = access;
+    access.links().serve(Service.REPLICATION, () -> replicator().accept());
   }
 
   /// The partition, or null if this loop has none of that name.
@@ -89,6 +108,11 @@ public final class Partitions {
     if (stopped) {
       return;
     }
+    image = delta.after();
+    Broker self = image.brokers().get(brokerId);
+    if (brokerEpoch < 0 && self != null) {
+      brokerEpoch = self.epoch();
+    }
     for (Topic topic : delta.deletedTopics()) {
       for (int index = 0; index < topic.partitions().size(); index++) {
         delete(new PartitionId(topic.id(), index));
@@ -97,15 +121,18 @@ public final class Partitions {
     Map<Uuid, PartitionSettings> settingsOf = new HashMap<>();
     for (PartitionId id : delta.changedPartitions()) {
       if (placement.loopOf(id.topicId(), id.index()) == loopNumber) {
-        refresh(delta.after(), id, settingsOf);
+        refresh(id, settingsOf);
       }
     }
     for (ConfigResource resource : delta.changedConfigs()) {
       switch (resource.kind()) {
-        case TOPIC -> refreshTopic(delta.after(), resource.name());
-        case BROKER -> delta.after().topics().keySet().forEach(t -> refreshTopic(delta.after(), t));
+        case TOPIC -> refreshTopic(resource.name());
+        case BROKER -> image.topics().keySet().forEach(this::refreshTopic);
         case GROUP -> {}
       }
+    }
+    if (replicator != null && !delta.changedBrokers().isEmpty()) {
+      replicator.brokersChanged();
     }
   }
 
@@ -115,45 +142,77 @@ public final class Partitions {
     stopped = true;
     openings.stop();
     for (Partition partition : List.copyOf(partitions.values())) {
-      partition.stopped();
+      partition.replica().stopped();
+    }
+    if (replicator != null) {
+      replicator.stop();
     }
   }
 
-  private void refreshTopic(ClusterImage image, String name) {
+  /// Callable anywhere.
+  Loop loop() {
+    return loop;
+  }
+
+  ClusterImage image() {
+    return image;
+  }
+
+  /// The epoch of this process's registration, -1 before the first image.
+  long brokerEpoch() {
+    return brokerEpoch;
+  }
+
+  Openings openings() {
+    return openings;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  /// Made at its first use, which a broker on its own never comes to.
+  Replicator replicator() {
+    loop.requireCurrent();
+    if (replicator == null) {
+      replicator = new Replicator(this, Objects.requireNonNull(cluster));
+    }
+    return replicator;
+  }
+
+  private void refreshTopic(String name) {
     Topic topic = image.topic(name);
     Map<Uuid, PartitionSettings> settingsOf = new HashMap<>();
     for (int index = 0; topic != null && index < topic.partitions().size(); index++) {
       if (partitions.containsKey(new PartitionId(topic.id(), index))) {
-        refresh(image, new PartitionId(topic.id(), index), settingsOf);
+        refresh(new PartitionId(topic.id(), index), settingsOf);
       }
     }
   }
 
   /// @param settingsOf the topics' settings that were read already
-  private void refresh(
-      ClusterImage image, PartitionId id, Map<Uuid, PartitionSettings> settingsOf) {
+  private void refresh(PartitionId id, Map<Uuid, PartitionSettings> settingsOf) {
     Topic topic = image.topic(id.topicId());
     PartitionState state = image.partition(id);
     if (topic == null || state == null || !state.replicas().contains(brokerId)) {
+      delete(id);
       return;
     }
     PartitionSettings current =
         settingsOf.computeIfAbsent(topic.id(), _ -> settings.apply(image, topic.name()));
-    Leadership leadership =
-        new Leadership(state.leader(), state.leaderEpoch(), state.replicas(), state.isr());
+    Leadership leadership = Leadership.of(state);
     Partition partition = partitions.get(id);
     if (partition == null) {
       create(id, topic.name(), current, leadership);
     } else {
-      partition.changed(current, leadership);
+      partition.replica().changed(current, leadership);
     }
   }
 
   private void create(
       PartitionId id, String topic, PartitionSettings current, Leadership leadership) {
     LogId logId = new LogId(id.topicId(), id.index());
-    Partition partition =
-        new Partition(logId, topic, loop, work, current, leadership, this::watchOverdue, bugs);
+    Partition partition = new Partition(logId, topic, surroundings, current, leadership);
     partitions.put(id, partition);
     if (!sweeping) {
       sweeping = true;
@@ -168,7 +227,7 @@ public final class Partitions {
   /// Has each log do what it does from time to time: retention, forgetting of producers.
   private void sweep() {
     for (Partition partition : List.copyOf(partitions.values())) {
-      partition.sweep();
+      partition.replica().sweep();
     }
     if (!stopped) {
       loop.after(SWEEP_MS, this::sweep);
@@ -178,7 +237,7 @@ public final class Partitions {
   private void delete(PartitionId id) {
     Partition partition = partitions.remove(id);
     if (partition != null) {
-      partition.deleted();
+      partition.replica().deleted();
       openings.delete(partition);
     }
   }
@@ -194,7 +253,7 @@ public final class Partitions {
     boolean stillWaiting = false;
     long nowNanos = loop.nanos();
     for (Partition partition : List.copyOf(partitions.values())) {
-      stillWaiting |= partition.refuseOverdue(nowNanos);
+      stillWaiting |= partition.replica().refuseOverdue(nowNanos);
     }
     checkingOverdue = false;
     if (stillWaiting) {

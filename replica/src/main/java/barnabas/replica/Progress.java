@@ -2,40 +2,67 @@ package barnabas.replica;
 
 import barnabas.log.PartitionLog;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.Refusal;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// How far a partition that this broker leads has come, and who waits for it to come further. Owned
 /// by the partition's loop.
 ///
 /// The high watermark is the smallest safe end over the in-sync replicas: what consumers see, and
 /// what appends with acks=all and fetches wait for. Appends with acks=1 wait for the safe end of
-/// the leader's log.
+/// the leader's log. It stands still while the ISR is below `min.insync.replicas`, so that the
+/// replicas that left last keep all that is committed (KIP-966).
 final class Progress {
   private static final AppendAnswer TIMED_OUT =
       AppendAnswer.unsettled(ErrorCode.REQUEST_TIMED_OUT, "not committed in time");
+
+  private static final Refusal TOO_FEW_REPLICAS =
+      new Refusal(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas are in sync");
+  private static final Refusal ISOLATED =
+      new Refusal(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          "this broker reaches neither its followers nor the controller");
+
+  /// How long markers and deletions wait before their senders hear that they should try again.
+  private static final int WAIT_MS_MAX = 30_000;
 
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final Loop loop;
   private final PartitionLog log;
   private final Runnable waited;
+  private final Runnable committed;
   private final ParkedAppends untilCommitted = new ParkedAppends();
   private final ParkedAppends untilSafe = new ParkedAppends();
   private final Watches watches = new Watches();
   private Leadership leadership;
   private int inSyncReplicasMin;
   private long highWatermark;
+  private long epochStartOffset;
+  private @Nullable Followers followers;
+  private @Nullable ParkedAppends untilDeleted;
+  private @Nullable AppendAnswer stopped;
 
   /// @param waited called when an append begins to wait, so that somebody watches the time
+  /// @param committed called when the high watermark has moved
   Progress(
-      Loop loop, PartitionLog log, Leadership leadership, int inSyncReplicasMin, Runnable waited) {
+      Loop loop,
+      PartitionLog log,
+      Leadership leadership,
+      int inSyncReplicasMin,
+      Runnable waited,
+      Runnable committed) {
     this.loop = loop;
     this.log = log;
     this.leadership = leadership;
     this.inSyncReplicasMin = inSyncReplicasMin;
     this.waited = waited;
-    this.highWatermark = log.startOffset();
+    this.committed = committed;
+    this.epochStartOffset = log.endOffset();
+    this.highWatermark = log.committedHint();
     moveHighWatermark();
   }
 
@@ -47,18 +74,44 @@ final class Progress {
     return leadership;
   }
 
-  /// Whether enough replicas are in sync for appends that wait for all of them.
-  boolean hasQuorum() {
-    return leadership.hasQuorum(inSyncReplicasMin);
+  /// Null if there are no other replicas.
+  @Nullable Followers followers() {
+    return followers;
   }
 
+  void replicate(Followers others) {
+    followers = others;
+  }
+
+  /// Whether all that earlier leaders left is committed. Until then, one of them may have told of a
+  /// higher high watermark (KIP-207).
+  boolean isEstablished() {
+    return highWatermark >= epochStartOffset;
+  }
+
+  boolean isStopped() {
+    return stopped != null;
+  }
+
+  /// Why an append with these acks is not taken at the moment, null if it is.
+  @Nullable Refusal refusal(short acks) {
+    if (followers != null && followers.isr().isIsolated()) {
+      return ISOLATED;
+    }
+    return acks == AppendRequest.ACKS_ALL && !hasQuorum() ? TOO_FEW_REPLICAS : null;
+  }
+
+  /// Takes a change within the leader epoch.
   void changed(Leadership changedLeadership, int changedInSyncReplicasMin) {
-    if (changedLeadership.leaderEpoch() < leadership.leaderEpoch()) {
+    if (changedLeadership.leaderEpoch() != leadership.leaderEpoch()) {
       throw new IllegalStateException(
           log.id() + ": " + changedLeadership + " comes behind " + leadership);
     }
     leadership = changedLeadership;
     inSyncReplicasMin = changedInSyncReplicasMin;
+    if (followers != null) {
+      followers.changed();
+    }
     advance();
   }
 
@@ -69,9 +122,21 @@ final class Progress {
       request.answer(answer);
       return;
     }
-    long deadlineNanos = loop.nanos() + request.timeoutMs() * NANOS_PER_MS;
-    (all ? untilCommitted : untilSafe).park(request, end, answer, deadlineNanos);
-    waited.run();
+    park(all ? untilCommitted : untilSafe, request, end, answer);
+  }
+
+  /// Answers NONE once the high watermark has come to `end`, or says why it has not.
+  void awaitCommit(long end, Consumer<ErrorCode> answer) {
+    await(Waiter.request(answer), end, Waiter.DONE);
+  }
+
+  /// Answers NONE once no replica that may be elected begins before `startOffset`.
+  void awaitDeletion(long startOffset, Consumer<ErrorCode> answer) {
+    if (untilDeleted == null) {
+      untilDeleted = new ParkedAppends();
+    }
+    park(untilDeleted, Waiter.request(answer), startOffset, Waiter.DONE);
+    advance();
   }
 
   /// Has `moved` called once when the high watermark moves.
@@ -82,16 +147,28 @@ final class Progress {
   /// The log's safe end or what the high watermark depends on has changed: whoever waited for that
   /// hears of it.
   void advance() {
+    if (isStopped()) {
+      return;
+    }
     requireOrder();
     untilSafe.release(log.safeOffset());
     if (moveHighWatermark()) {
       untilCommitted.release(highWatermark);
       watches.tellAll();
+      committed.run();
+    }
+    if (untilDeleted != null) {
+      untilDeleted.release(lowWatermark());
+    }
+    if (followers != null) {
+      followers.spreadOffsets();
+      refuseHopeless();
     }
   }
 
   /// Gives the appends that wait for an end behind `keptEnd` to `refuse`.
   void refuseBehind(long keptEnd, Consumer<AppendRequest> refuse) {
+    epochStartOffset = Math.min(epochStartOffset, log.endOffset());
     untilCommitted.refuseBehind(keptEnd, refuse);
     untilSafe.refuseBehind(keptEnd, refuse);
   }
@@ -100,13 +177,56 @@ final class Progress {
   boolean refuseOverdue(long nowNanos) {
     untilCommitted.refuseOverdue(nowNanos, TIMED_OUT);
     untilSafe.refuseOverdue(nowNanos, TIMED_OUT);
-    return !untilCommitted.isEmpty() || !untilSafe.isEmpty();
+    if (untilDeleted != null) {
+      untilDeleted.refuseOverdue(nowNanos, TIMED_OUT);
+    }
+    return !untilCommitted.isEmpty()
+        || !untilSafe.isEmpty()
+        || (untilDeleted != null && !untilDeleted.isEmpty());
   }
 
   /// Nothing moves any more: gives all who wait their answer.
   void stop(AppendAnswer answer) {
+    stopped = answer;
+    if (followers != null) {
+      followers.stop();
+    }
+    if (untilDeleted != null) {
+      untilDeleted.refuseBehind(-1, answer);
+    }
     refuseBehind(-1, request -> request.answer(answer));
     watches.tellAll();
+  }
+
+  private void park(ParkedAppends among, AppendRequest request, long end, AppendAnswer answer) {
+    if (stopped != null) {
+      request.answer(stopped);
+      return;
+    }
+    among.park(request, end, answer, loop.nanos() + request.timeoutMs() * NANOS_PER_MS);
+    waited.run();
+    refuseHopeless();
+  }
+
+  /// Nobody is kept waiting for a high watermark that can't move. The records stay in the log.
+  private void refuseHopeless() {
+    Refusal refusal = refusal(AppendRequest.ACKS_ALL);
+    if (refusal != null && !untilCommitted.isEmpty()) {
+      ErrorCode code =
+          refusal.code() == ErrorCode.NOT_ENOUGH_REPLICAS
+              ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
+              : refusal.code();
+      untilCommitted.refuseBehind(highWatermark, AppendAnswer.unsettled(code, refusal.reason()));
+      untilCommitted.release(highWatermark);
+    }
+  }
+
+  private boolean hasQuorum() {
+    return leadership.hasQuorum(inSyncReplicasMin);
+  }
+
+  private long lowWatermark() {
+    return followers == null ? log.startOffset() : followers.lowWatermark();
   }
 
   private void requireOrder() {
@@ -118,14 +238,48 @@ final class Progress {
     }
   }
 
-  /// No followers report their ends yet, so that it stands still unless the leader is alone in
-  /// sync.
   private boolean moveHighWatermark() {
-    boolean alone = leadership.inSync().size() == 1;
-    if (!alone || !hasQuorum() || log.safeOffset() <= highWatermark) {
+    long reached = Math.min(log.safeOffset(), safeAtFollowers());
+    if (isStopped() || !hasQuorum() || reached <= highWatermark) {
       return false;
     }
-    highWatermark = log.safeOffset();
+    highWatermark = reached;
+    log.noteCommitted(reached);
     return true;
+  }
+
+  private long safeAtFollowers() {
+    if (followers != null) {
+      return followers.safeOffset();
+    }
+    return leadership.inSync().size() == 1 ? Long.MAX_VALUE : -1;
+  }
+
+  /// Waits like an append, without records.
+  private static final class Waiter implements AppendListener {
+    private static final AppendAnswer DONE = AppendAnswer.refused(ErrorCode.NONE, null);
+
+    private final Consumer<ErrorCode> hearing;
+    private boolean answered;
+
+    private Waiter(Consumer<ErrorCode> hearing) {
+      this.hearing = hearing;
+    }
+
+    static AppendRequest request(Consumer<ErrorCode> hearing) {
+      return new AppendRequest(
+          Reader.NO_BYTES, AppendRequest.ACKS_ALL, WAIT_MS_MAX, false, 0, new Waiter(hearing));
+    }
+
+    @Override
+    public void appended(int slot, AppendAnswer answer) {
+      answered = true;
+      hearing.accept(answer.error());
+    }
+
+    @Override
+    public boolean awaits(int slot) {
+      return !answered;
+    }
   }
 }

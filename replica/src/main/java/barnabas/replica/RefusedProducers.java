@@ -43,6 +43,16 @@ final class RefusedProducers {
         && isAfter(batch.baseSequence(), refused.sequence);
   }
 
+  /// Whether a batch comes again that is the first of its producer's refused ones. One of an older
+  /// epoch counts too: its refusal can't be remembered.
+  boolean isFirst(RecordBatch batch) {
+    First refused = firsts.get(batch.producerId());
+    return refused != null
+        && (refused.epoch > batch.producerEpoch()
+            || (refused.epoch == batch.producerEpoch()
+                && refused.sequence == batch.baseSequence()));
+  }
+
   /// Forgets a producer, since a batch of it was taken.
   void forget(long producerId) {
     if (!firsts.isEmpty()) {

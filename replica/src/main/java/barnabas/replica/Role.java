@@ -23,9 +23,8 @@ sealed interface Role {
     }
   }
 
-  /// Its log is being made or opened. What is asked of it meanwhile waits, in order, so that a
-  /// producer that starts the moment its topic was made meets no refusal in the middle of its
-  /// batches.
+  /// It is elected, but its log is being made, opened or truncated. What is asked of it meanwhile
+  /// waits, in order, so that a producer meets no refusal in the middle of its batches.
   final class Opening implements NotLeading {
     private static final int WAITING_MAX = 10_000;
     private static final Refusal CROWDED =
@@ -58,10 +57,18 @@ sealed interface Role {
     }
   }
 
-  /// Another broker leads.
+  /// It copies the log of another broker.
+  record Following(Follower follower) implements NotLeading {
+    @Override
+    public Refusal refusal() {
+      return Elsewhere.NOT_LEADER;
+    }
+  }
+
+  /// Nobody leads, or another broker that it can't follow yet.
   record Elsewhere() implements NotLeading {
-    private static final Refusal NOT_LEADER =
-        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "another broker leads");
+    static final Refusal NOT_LEADER =
+        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker does not lead");
 
     @Override
     public Refusal refusal() {

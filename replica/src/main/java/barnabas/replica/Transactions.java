@@ -6,7 +6,6 @@ import barnabas.log.producer.ProducerEntry;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Reader;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;
 import java.util.ArrayList;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Markers may come late and more than once. A repeated one is written again and ends nothing; one
 /// that would end a later transaction than its own is refused.
 final class Transactions {
-  /// After so long without a commit the sender of a marker hears that it should try again.
-  private static final int MARKER_TIMEOUT_MS = 30_000;
 
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -141,39 +138,6 @@ final class Transactions {
 
   /// Answers once the high watermark has come to `end`, or says why it has not.
   private void answerAt(long end, ErrorCode error, Consumer<ErrorCode> answer) {
-    if (!partition.isLeading()) {
-      answer.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-      return;
-    }
-    AppendRequest request =
-        new AppendRequest(
-            Reader.NO_BYTES,
-            AppendRequest.ACKS_ALL,
-            MARKER_TIMEOUT_MS,
-            false,
-            0,
-            new Sender(answer));
-    progress.await(request, end, AppendAnswer.refused(error, null));
-  }
-
-  /// Who waits for a marker.
-  private static final class Sender implements AppendListener {
-    private final Consumer<ErrorCode> hearing;
-    private boolean answered;
-
-    Sender(Consumer<ErrorCode> hearing) {
-      this.hearing = hearing;
-    }
-
-    @Override
-    public void appended(int slot, AppendAnswer answer) {
-      answered = true;
-      hearing.accept(answer.error());
-    }
-
-    @Override
-    public boolean awaits(int slot) {
-      return !answered;
-    }
+    progress.awaitCommit(end, waited -> answer.accept(waited == ErrorCode.NONE ? error : waited));
   }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 /// needs, and lets go of what has lain there unused from one [#trim] to the next. What it has let
 /// go of and needed again, it keeps for ten minutes after its last use: else each burst would leave
 /// more garbage behind.
-final class BufferShelf {
+public final class BufferShelf {
   private static final long ALWAYS_KEPT_BYTES = 256 << 10;
 
   /// For how many trims a reserve may lie unused. They are 5 s apart.
@@ -38,7 +38,7 @@ final class BufferShelf {
   /// @param shift each size is the one before it, shifted by so many bits
   /// @param count how many sizes; what is larger is not kept
   /// @param keptBytesMax what may lie here
-  BufferShelf(int smallestBytes, int shift, int count, long keptBytesMax) {
+  public BufferShelf(int smallestBytes, int shift, int count, long keptBytesMax) {
     this.smallestBytes = smallestBytes;
     this.shift = shift;
     this.keptBytesMax = keptBytesMax;
@@ -48,7 +48,7 @@ final class BufferShelf {
   }
 
   /// Memory of at least `bytesMin` bytes, cleared.
-  ByteBuffer take(int bytesMin) {
+  public ByteBuffer take(int bytesMin) {
     int size = sizeOf(bytesMin);
     if (size == sizes.size()) {
       return ByteBuffer.allocateDirect(bytesMin);
@@ -66,7 +66,7 @@ final class BufferShelf {
   }
 
   /// Takes memory back that nobody looks at any more.
-  void put(ByteBuffer bytes) {
+  public void put(ByteBuffer bytes) {
     int size = sizeOf(bytes.capacity());
     boolean fits = size < sizes.size() && bytes.capacity() == bytes(size);
     if (fits && keptBytes + bytes.capacity() <= keptBytesMax) {
@@ -78,7 +78,7 @@ final class BufferShelf {
   /// Lets go of what was not needed since the last call but for a little, the largest first.
   ///
   /// @return whether there may be more to let go of the next time
-  boolean trim() {
+  public boolean trim() {
     ageReserve();
     long left = unusedBytes - reserveBytes;
     for (int size = sizes.size() - 1; size >= 0; size--) {

@@ -1,0 +1,33 @@
+package barnabas.replica;
+
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.metadata.Command;
+import barnabas.metadata.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the replication of one loop needs from its broker. Used on that loop.
+public interface ClusterAccess {
+  /// This loop's links to other brokers.
+  Links links();
+
+  /// Where a broker takes links, null if that is not known.
+  @Nullable Peer peer(int brokerId);
+
+  /// The partitions of the loop on which a partition is placed.
+  Partitions owner(PartitionId id);
+
+  /// Hands a command to the controller. The answer comes later, on this loop.
+  <A> void submit(Command<A> command, int timeoutMs, Consumer<A> answer);
+
+  /// How much memory the records may take that wait for this loop's disks.
+  long memoryBytesMax();
+
+  /// Cleared direct memory of at least so many bytes.
+  ByteBuffer takeMemory(int bytesMin);
+
+  /// Takes back memory that nobody reads any more.
+  void returnMemory(ByteBuffer memory);
+}

@@ -1,0 +1,211 @@
+package barnabas.replica;
+
+import barnabas.metadata.PartitionId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+
+/// Sends one loop's partitions to a follower, as far as its window goes. Owned by that loop.
+///
+/// Streams take turns, a part each. Those that hold a high watermark back get every second turn, so
+/// that producers don't wait for a thousand others that catch up.
+final class Feed {
+  /// A delivery is sent once it has so many bytes.
+  private static final int DELIVERY_BYTES = 768 << 10;
+
+  /// What a delivery and a part take of the window beside their records.
+  private static final int DELIVERY_OVERHEAD_BYTES = 1 << 10;
+
+  private static final int PART_OVERHEAD_BYTES = 64;
+
+  /// How long a new high watermark waits for records to travel with.
+  private static final long LINGER_MS = 100;
+
+  private final Partitions partitions;
+  private final int brokerId;
+  private final long brokerEpoch;
+  private final Consumer<Delivery> out;
+  private final Map<Long, FeedStream> streams = new LinkedHashMap<>();
+
+  /// Streams for which this broker's metadata or log are not ready, or the follower's are too old.
+  private final Map<PartitionId, FeedStream> held = new LinkedHashMap<>();
+
+  private final SequencedSet<FeedStream> inSync = new LinkedHashSet<>();
+  private final SequencedSet<FeedStream> catchingUp = new LinkedHashSet<>();
+  private final SequencedSet<FeedStream> lingering = new LinkedHashSet<>();
+  private final List<Delivery.Part> parts = new ArrayList<>();
+  private final List<Delivery.Correction> corrections = new ArrayList<>();
+
+  /// The bytes of each delivery that is not confirmed.
+  private final ArrayDeque<Long> underWay = new ArrayDeque<>();
+
+  private int windowBytes;
+
+  /// Of the window: being read, gathered or under way.
+  private long usedBytes;
+
+  private long gatheredBytes;
+  private boolean inSyncsTurn;
+  private boolean sendDue;
+  private boolean lingerDue;
+
+  /// Callable anywhere.
+  Feed(Partitions partitions, int brokerId, long brokerEpoch, Consumer<Delivery> out) {
+    this.partitions = partitions;
+    this.brokerId = brokerId;
+    this.brokerEpoch = brokerEpoch;
+    this.out = out;
+  }
+
+  int brokerId() {
+    return brokerId;
+  }
+
+  long brokerEpoch() {
+    return brokerEpoch;
+  }
+
+  void take(Poll poll) {
+    windowBytes = poll.windowBytes();
+    for (int i = 0; i < poll.received(); i++) {
+      usedBytes -= underWay.removeFirst();
+    }
+    for (Long number : poll.closes()) {
+      FeedStream stream = Objects.requireNonNull(streams.remove(number));
+      held.remove(stream.partition(), stream);
+      stream.end();
+    }
+    poll.opens().forEach(this::open);
+    for (Poll.Report report : poll.reports()) {
+      Objects.requireNonNull(streams.get(report.stream())).take(report);
+    }
+    if (hasReady()) {
+      sendSoon();
+    }
+  }
+
+  /// The link is gone, after so many ticks of silence.
+  void close(int silentTicks) {
+    partitions.replicator().feeds().remove(this);
+    streams.values().forEach(stream -> stream.lost(silentTicks));
+  }
+
+  /// Serves the stream that is held for a partition, if that can be done now.
+  void offer(PartitionId id) {
+    FeedStream stream = held.get(id);
+    Partition partition = partitions.find(id.topicId(), id.index());
+    Followers followers = partition == null ? null : partition.replica().followers();
+    if (stream != null && followers != null && followers.admits(stream)) {
+      held.remove(id);
+      followers.serve(stream);
+    }
+  }
+
+  void offerAll() {
+    List.copyOf(held.keySet()).forEach(this::offer);
+  }
+
+  /// Gives a stream a turn.
+  void ready(FeedStream stream, boolean awaited) {
+    (awaited ? inSync : catchingUp).add(stream);
+    sendSoon();
+  }
+
+  /// Gives a stream a turn in a while, unless it has one before.
+  void linger(FeedStream stream) {
+    lingering.add(stream);
+    if (!lingerDue) {
+      lingerDue = true;
+      partitions.loop().after(LINGER_MS, this::endLinger);
+    }
+  }
+
+  /// Takes an ended stream's turns away.
+  void forget(FeedStream stream) {
+    inSync.remove(stream);
+    catchingUp.remove(stream);
+    lingering.remove(stream);
+  }
+
+  void deliver(Delivery.Part part) {
+    long bytes =
+        (long) part.records().size()
+            + PART_OVERHEAD_BYTES
+            + (parts.isEmpty() ? DELIVERY_OVERHEAD_BYTES : 0);
+    parts.add(part);
+    usedBytes += bytes;
+    gatheredBytes += bytes;
+    if (gatheredBytes >= DELIVERY_BYTES) {
+      flush();
+    }
+  }
+
+  void deliver(Delivery.Correction correction) {
+    corrections.add(correction);
+    sendSoon();
+  }
+
+  private void open(Poll.Open open) {
+    partitions.replicator().feeds().add(this);
+    FeedStream stream = new FeedStream(this, open);
+    streams.put(open.stream(), stream);
+    held.put(stream.partition(), stream);
+    offer(stream.partition());
+  }
+
+  private void endLinger() {
+    lingerDue = false;
+    while (!lingering.isEmpty()) {
+      lingering.removeFirst().wake();
+    }
+  }
+
+  private boolean hasReady() {
+    return !inSync.isEmpty() || !catchingUp.isEmpty();
+  }
+
+  private void sendSoon() {
+    if (!sendDue) {
+      sendDue = true;
+      partitions.loop().atTurnEnd(this::send);
+    }
+  }
+
+  private void send() {
+    while (usedBytes < windowBytes && hasReady()) {
+      inSyncsTurn = catchingUp.isEmpty() || (!inSyncsTurn && !inSync.isEmpty());
+      FeedStream stream = (inSyncsTurn ? inSync : catchingUp).removeFirst();
+      lingering.remove(stream);
+      int bytesMax = Math.clamp(stream.position().partBytesMax(), 1, windowBytes);
+      usedBytes += bytesMax;
+      stream.read(
+          bytesMax,
+          () -> {
+            usedBytes -= bytesMax;
+            sendSoon();
+          });
+    }
+    sendDue = false;
+    flush();
+  }
+
+  private void flush() {
+    if (parts.isEmpty() && corrections.isEmpty()) {
+      return;
+    }
+    if (!parts.isEmpty()) {
+      underWay.addLast(gatheredBytes);
+    }
+    Delivery delivery = new Delivery(List.copyOf(parts), List.copyOf(corrections), List.of());
+    parts.clear();
+    corrections.clear();
+    gatheredBytes = 0;
+    out.accept(delivery);
+  }
+}

@@ -1,0 +1,247 @@
+package barnabas.replica;
+
+import barnabas.link.Dialer;
+import barnabas.link.Link;
+import barnabas.link.LinkHandler;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Reader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The link from one loop to one leader, for all partitions that follow it there. Owned by that
+/// loop.
+///
+/// What the followers have to say in a turn leaves as one [Poll].
+final class Fetcher implements LinkHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
+
+  /// How long a link is kept that no partition needs.
+  private static final int UNUSED_TICKS_MAX = 10;
+
+  private final Replicator replicator;
+  private final int leaderId;
+  private final Silence silence = new Silence();
+  private final Set<Follower> followers = new LinkedHashSet<>();
+  private final Map<Long, Follower> streams = new HashMap<>();
+  private final Map<Long, Poll.Open> opens = new LinkedHashMap<>();
+  private final Set<Follower> reporting = new LinkedHashSet<>();
+  private final List<Long> closes = new ArrayList<>();
+  private @Nullable Dialer dialer;
+  private @Nullable Link link;
+  private ReceiveMemory.@Nullable Lease arriving;
+
+  /// What has come since the last poll.
+  private int receivedCount;
+
+  private long receivedBytes;
+  private int offeredBytes;
+  private int unusedTicks;
+  private boolean pollDue;
+
+  Fetcher(Replicator replicator, int leaderId) {
+    this.replicator = replicator;
+    this.leaderId = leaderId;
+  }
+
+  void add(Follower follower) {
+    followers.add(follower);
+    dial();
+  }
+
+  void remove(Follower follower) {
+    followers.remove(follower);
+  }
+
+  boolean isConnected() {
+    return link != null;
+  }
+
+  /// Begins a stream, and gives its number.
+  long open(Follower follower, Poll.Open position) {
+    long stream = replicator.nextStream();
+    streams.put(stream, follower);
+    opens.put(stream, position.withStream(stream));
+    pollSoon();
+    return stream;
+  }
+
+  /// Ends a stream. What is still under way for it is dropped.
+  void close(long stream) {
+    reporting.remove(streams.remove(stream));
+    if (opens.remove(stream) == null && isConnected()) {
+      closes.add(stream);
+      pollSoon();
+    }
+  }
+
+  /// Tells the leader how far the log of an open stream has come.
+  void report(Follower follower) {
+    reporting.add(follower);
+    pollSoon();
+  }
+
+  void memoryFreed() {
+    if (replicator.windowBytes() > 2 * offeredBytes) {
+      pollSoon();
+    }
+  }
+
+  /// Dials the leader's present address now, unless there is a link to it.
+  void dial() {
+    Peer peer = replicator.cluster().peer(leaderId);
+    if (dialer != null && dialer.peer().equals(peer)) {
+      dialer.hurry();
+      return;
+    }
+    hangUp();
+    if (peer != null) {
+      dialer = new Dialer(replicator.cluster().links(), peer, Service.REPLICATION, this);
+    }
+  }
+
+  void hangUp() {
+    if (dialer != null) {
+      dialer.close();
+      dialer = null;
+      disconnected();
+    }
+  }
+
+  /// Whether it is still needed is the result.
+  boolean tick() {
+    unusedTicks = followers.isEmpty() ? unusedTicks + 1 : 0;
+    if (unusedTicks > (isConnected() ? UNUSED_TICKS_MAX : 0)) {
+      hangUp();
+      return false;
+    }
+    if (dialer != null) {
+      silence.tick(dialer.link());
+    }
+    poll(true);
+    return true;
+  }
+
+  @Override
+  public void opened(Link opened) {
+    link = opened;
+    followers.forEach(Follower::resume);
+  }
+
+  @Override
+  public ByteBuffer memory(int bytes) {
+    arriving = replicator.memory().take(bytes);
+    return arriving.bytes();
+  }
+
+  @Override
+  public void received(Link from, ByteBuffer message) {
+    ReceiveMemory.Lease lease = Objects.requireNonNull(arriving);
+    arriving = null;
+    receivedBytes += message.remaining();
+    try {
+      if (!(ReplicationMessage.read(new Reader(message)) instanceof Delivery delivery)) {
+        throw new MalformedMessageException("a leader sends only deliveries");
+      }
+      distribute(delivery, lease);
+    } finally {
+      lease.release();
+    }
+    // Small deliveries are confirmed with the report of their sync.
+    if (receivedBytes >= ReceiveMemory.WINDOW_BYTES_MIN) {
+      pollSoon();
+    }
+  }
+
+  @Override
+  public void closed(Link gone, String reason) {
+    if (isConnected()) {
+      if (!followers.isEmpty()) {
+        LOG.info(
+            "the link to broker {}, the leader of {} partitions, is lost: {}",
+            leaderId,
+            followers.size(),
+            reason);
+      }
+      disconnected();
+    }
+  }
+
+  private void distribute(Delivery delivery, ReceiveMemory.Lease lease) {
+    receivedCount += delivery.parts().isEmpty() ? 0 : 1;
+    for (Delivery.Part part : delivery.parts()) {
+      Follower follower = streams.get(part.stream());
+      if (follower == null) {
+        pollSoon();
+      } else {
+        follower.take(part, lease);
+      }
+    }
+    for (Delivery.Correction correction : delivery.corrections()) {
+      Follower follower = streams.get(correction.stream());
+      if (follower != null) {
+        follower.correct(correction);
+      }
+    }
+  }
+
+  private void disconnected() {
+    link = null;
+    followers.forEach(Follower::suspend);
+    closes.clear();
+    receivedCount = 0;
+    if (arriving != null) {
+      arriving.release();
+      arriving = null;
+    }
+  }
+
+  private void pollSoon() {
+    if (!pollDue) {
+      pollDue = true;
+      replicator
+          .loop()
+          .atTurnEnd(
+              () -> {
+                pollDue = false;
+                poll(false);
+              });
+    }
+  }
+
+  private void poll(boolean ping) {
+    if (link == null) {
+      return;
+    }
+    List<Poll.Report> reports = new ArrayList<>(reporting.size());
+    reporting.forEach(follower -> reports.add(follower.report()));
+    offeredBytes = replicator.windowBytes();
+    Poll poll =
+        new Poll(
+            replicator.partitions().brokerEpoch(),
+            receivedCount,
+            offeredBytes,
+            ping,
+            List.copyOf(closes),
+            List.copyOf(opens.values()),
+            reports,
+            List.of());
+    receivedCount = 0;
+    receivedBytes = 0;
+    closes.clear();
+    opens.clear();
+    reporting.clear();
+    link.send(poll::write);
+  }
+}

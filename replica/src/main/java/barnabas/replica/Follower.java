@@ -1,0 +1,285 @@
+package barnabas.replica;
+
+import barnabas.log.AppendResult;
+import barnabas.log.PartitionLog;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Payload;
+import barnabas.wire.Refusal;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The following role of a partition, for one leader epoch: makes its log a copy of the leader's.
+/// Owned by the partition's loop.
+///
+/// Whatever goes wrong, the remedy is the same: it ends its stream, and opens another from where
+/// its log ends by then.
+final class Follower {
+  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final long NO_STREAM = -1;
+
+  private final Replica replica;
+  private final PartitionLog log;
+  private final Fetcher fetcher;
+  private final Leadership leadership;
+  private long stream = NO_STREAM;
+
+  /// What the leader said last on this stream; null until it has found that the logs agree.
+  private @Nullable LeaderOffsets leader;
+
+  private long leaderEndOffset;
+  private boolean served;
+  private boolean damaged;
+  private boolean movingStart;
+  private boolean stopped;
+
+  Follower(Replica replica, PartitionLog log, Fetcher fetcher) {
+    this.replica = replica;
+    this.log = log;
+    this.fetcher = fetcher;
+    this.leadership = replica.leadership();
+  }
+
+  void start() {
+    fetcher.add(this);
+    resume();
+  }
+
+  void stop() {
+    stopped = true;
+    suspend();
+    fetcher.remove(this);
+  }
+
+  long lag() {
+    return Math.max(0, leaderEndOffset - log.endOffset());
+  }
+
+  /// Up to where all replicas are known to have the log.
+  long everywhereOffset() {
+    return leader == null ? 0 : leader.everywhere;
+  }
+
+  /// Opens a stream, if there is none and link and log are ready.
+  void resume() {
+    ReplicaHealth health = Objects.requireNonNull(replica.health());
+    if (stream != NO_STREAM
+        || stopped
+        || !fetcher.isConnected()
+        || !log.takesAppends()
+        || health.isTroubled()) {
+      return;
+    }
+    stream =
+        fetcher.open(
+            this,
+            new Poll.Open(
+                NO_STREAM,
+                log.id().topicId(),
+                log.id().partition(),
+                leadership.leaderEpoch(),
+                log.startOffset(),
+                safeOffset(),
+                log.endOffset(),
+                log.epochs().latest(),
+                replica.settings().fetchBytesMax(),
+                served,
+                damaged,
+                List.of()));
+  }
+
+  /// Ends the stream, if there is one.
+  void suspend() {
+    if (stream != NO_STREAM) {
+      fetcher.close(stream);
+      stream = NO_STREAM;
+      leader = null;
+    }
+  }
+
+  Poll.Report report() {
+    return new Poll.Report(stream, log.startOffset(), safeOffset(), List.of());
+  }
+
+  /// The log's start or safe end has moved.
+  void advance() {
+    if (stream != NO_STREAM) {
+      fetcher.report(this);
+      adoptOffsets();
+    }
+  }
+
+  /// Takes the next part of the stream, whose records lie in `memory`.
+  void take(Delivery.Part part, ReceiveMemory.Lease memory) {
+    served = true;
+    leader = new LeaderOffsets(part.startOffset(), part.highWatermark(), part.everywhereOffset());
+    leaderEndOffset = part.endOffset();
+    log.notePurged(part.purgedOffset());
+    if (part.records() instanceof Payload.Memory records && records.size() > 0) {
+      if (areOfEpoch(records.bytes(), part.batchEpoch())) {
+        append(records.bytes(), memory);
+      } else {
+        refuse("a batch is not of leader epoch " + part.batchEpoch());
+      }
+    }
+    adoptOffsets();
+  }
+
+  /// The leader has ended the stream.
+  void correct(Delivery.Correction correction) {
+    suspend();
+    if (correction.restartOffset() >= 0) {
+      LOG.info(
+          "{}: begins anew at offset {}, since broker {} can't continue its log of offsets {} to {}",
+          log.name(),
+          correction.restartOffset(),
+          leadership.leaderId(),
+          log.startOffset(),
+          log.endOffset());
+      log.restartAt(correction.restartOffset(), afterCut(() -> {}));
+    } else if (correction.divergingEpoch() >= 0) {
+      truncate(LogComparison.commonEnd(log.epochs(), log.endOffset(), correction));
+    } else {
+      resume();
+    }
+  }
+
+  /// What the leader may count on.
+  private long safeOffset() {
+    return log.safeOffset();
+  }
+
+  /// A file slice shows other bytes if the sender's log is cut before it has left.
+  private static boolean areOfEpoch(ByteBuffer batches, int epoch) {
+    for (RecordBatch batch : RecordBatches.in(batches)) {
+      if (batch.partitionLeaderEpoch() != epoch) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void append(ByteBuffer batches, ReceiveMemory.Lease memory) {
+    replica.watch();
+    if (!(log.appendCopied(batches, memory.hold())
+        instanceof AppendResult.Refused(Refusal refusal))) {
+      damaged = false;
+      replica.partition().counts().copied(batches.remaining());
+    } else if (!log.takesAppends()) {
+      suspend();
+    } else if (refusal.code() == ErrorCode.OFFSET_OUT_OF_RANGE && isEmptyAtLeadersStart()) {
+      beginWith(batches, memory);
+    } else {
+      refuse(refusal.reason());
+    }
+  }
+
+  private boolean isEmptyAtLeadersStart() {
+    return leader != null
+        && log.startOffset() == log.endOffset()
+        && log.endOffset() <= leader.start;
+  }
+
+  /// The leader's log starts inside a batch. This one takes all of it, and moves its start later.
+  private void beginWith(ByteBuffer batches, ReceiveMemory.Lease memory) {
+    suspend();
+    long baseOffset = RecordBatches.in(batches).iterator().next().baseOffset();
+    if (baseOffset < 0) {
+      refuse("a batch begins at " + baseOffset);
+      return;
+    }
+    Runnable release = memory.hold();
+    log.restartAt(
+        baseOffset,
+        afterCut(
+            () -> {
+              if (!stopped) {
+                append(batches, memory);
+              }
+              release.run();
+            }));
+  }
+
+  /// Asks again at once; if that is no better, after a pause.
+  private void refuse(String reason) {
+    suspend();
+    if (damaged) {
+      replica.troubled("its leader sends damaged records");
+      return;
+    }
+    LOG.warn(
+        "{}: what broker {} sent from offset {} on is refused: {}",
+        log.name(),
+        leadership.leaderId(),
+        log.endOffset(),
+        reason);
+    damaged = true;
+    resume();
+  }
+
+  private void truncate(long offset) {
+    if (offset < log.committedHint()) {
+      LOG.error(
+          "{}: committed records are lost, offsets {} to {}: broker {} leads in epoch {} without them",
+          log.name(),
+          offset,
+          log.committedHint() - 1,
+          leadership.leaderId(),
+          leadership.leaderEpoch());
+    }
+    LOG.info(
+        "{}: truncated from offset {} to {}, where it diverges from broker {}, the leader in epoch {}",
+        log.name(),
+        log.endOffset(),
+        offset,
+        leadership.leaderId(),
+        leadership.leaderEpoch());
+    replica.partition().counts().truncated(log.endOffset() - offset);
+    log.truncate(offset, afterCut(() -> {}));
+  }
+
+  /// Goes on in whatever role the replica has by then. A cut fails only with its log, which says so
+  /// itself.
+  private Outcome<Long> afterCut(Runnable first) {
+    replica.watch();
+    return Outcome.of(
+        _ -> {
+          first.run();
+          replica.proceed();
+        },
+        _ -> first.run());
+  }
+
+  private void adoptOffsets() {
+    if (leader != null) {
+      log.noteCommitted(leader.highWatermark);
+      moveStart(leader.start);
+    }
+  }
+
+  private void moveStart(long offset) {
+    if (movingStart || offset <= log.startOffset() || offset > log.committedHint()) {
+      return;
+    }
+    movingStart = true;
+    log.deleteRecordsBefore(
+        offset,
+        Outcome.of(
+            _ -> {
+              movingStart = false;
+              replica.startMoved();
+            },
+            cause -> {
+              movingStart = false;
+              replica.troubled("records can't be deleted: " + cause.getMessage());
+            }));
+  }
+
+  private record LeaderOffsets(long start, long highWatermark, long everywhere) {}
+}

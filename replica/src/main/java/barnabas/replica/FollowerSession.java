@@ -1,0 +1,180 @@
+package barnabas.replica;
+
+import barnabas.link.Link;
+import barnabas.link.LinkHandler;
+import barnabas.metadata.PartitionId;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Reader;
+import barnabas.world.Loop;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's end of a link from a follower. Owned by the loop that accepted the link.
+///
+/// It divides each [Poll] among the [Feed]s on the partitions' loops, and sends what they deliver.
+final class FollowerSession implements LinkHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerSession.class);
+  private static final int STREAMS_MAX = 100_000;
+
+  private final Loop loop;
+  private final ClusterAccess cluster;
+  private final Consumer<FollowerSession> ended;
+  private final Silence silence = new Silence();
+  private final Map<Partitions, Branch> branches = new LinkedHashMap<>();
+  private final Map<Long, Branch> streams = new HashMap<>();
+
+  /// Who made each delivery that the follower has not confirmed, the oldest first.
+  private final ArrayDeque<Branch> underWay = new ArrayDeque<>();
+
+  private @Nullable Link link;
+
+  FollowerSession(Loop loop, ClusterAccess cluster, Consumer<FollowerSession> ended) {
+    this.loop = loop;
+    this.cluster = cluster;
+    this.ended = ended;
+  }
+
+  void tick() {
+    if (link != null) {
+      silence.tick(link);
+    }
+  }
+
+  @Override
+  public void opened(Link opened) {
+    link = opened;
+  }
+
+  @Override
+  public void received(Link from, ByteBuffer message) {
+    if (!(ReplicationMessage.read(new Reader(message)) instanceof Poll poll)) {
+      throw new MalformedMessageException("a follower sends only polls");
+    }
+    require(poll.received() <= underWay.size(), "more deliveries are confirmed than were sent");
+    for (int i = 0; i < poll.received(); i++) {
+      underWay.removeFirst().received++;
+    }
+    for (Long stream : poll.closes()) {
+      branchOf(stream).closes.add(stream);
+      streams.remove(stream);
+    }
+    poll.opens().forEach(open -> open(from, poll.brokerEpoch(), open));
+    poll.reports().forEach(report -> branchOf(report.stream()).reports.add(report));
+    int windowBytes = Math.clamp(poll.windowBytes(), 0, ReceiveMemory.WINDOW_BYTES_MAX);
+    for (Branch branch : branches.values()) {
+      branch.forward(poll.brokerEpoch(), windowBytes / branches.size());
+    }
+    if (poll.ping()) {
+      from.send(Delivery.DEFAULT::write);
+    }
+  }
+
+  @Override
+  public void closed(Link gone, String reason) {
+    if (!streams.isEmpty()) {
+      LOG.info(
+          "the link from broker {}, a follower of {} partitions, is lost: {}",
+          gone.peerId(),
+          streams.size(),
+          reason);
+    }
+    int silentTicks = silence.ticks();
+    for (Branch branch : branches.values()) {
+      branch.owner.post(() -> branch.feed.close(silentTicks));
+    }
+    ended.accept(this);
+  }
+
+  private void open(Link from, long brokerEpoch, Poll.Open open) {
+    require(streams.size() < STREAMS_MAX, "too many streams");
+    Partitions owner = cluster.owner(new PartitionId(open.topicId(), open.partition()));
+    Branch branch = branches.computeIfAbsent(owner, _ -> new Branch(from, brokerEpoch, owner));
+    require(streams.put(open.stream(), branch) == null, "a stream is opened twice");
+    branch.opens.add(open);
+  }
+
+  private Branch branchOf(long stream) {
+    Branch branch = streams.get(stream);
+    if (branch == null) {
+      throw new MalformedMessageException("stream " + stream + " is not open");
+    }
+    return branch;
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new MalformedMessageException(otherwise);
+    }
+  }
+
+  private static void runOn(Loop target, Runnable task) {
+    if (target.current()) {
+      task.run();
+    } else {
+      target.post(task);
+    }
+  }
+
+  /// The way to one loop's feed, and its share of the poll that is being read.
+  private final class Branch {
+    private final Loop owner;
+    private final Feed feed;
+    private final List<Long> closes = new ArrayList<>();
+    private final List<Poll.Open> opens = new ArrayList<>();
+    private final List<Poll.Report> reports = new ArrayList<>();
+    private int received;
+    private int windowBytes;
+
+    Branch(Link to, long brokerEpoch, Partitions partitions) {
+      owner = partitions.loop();
+      feed =
+          new Feed(
+              partitions,
+              to.peerId(),
+              brokerEpoch,
+              delivery -> runOn(loop, () -> send(to, delivery)));
+    }
+
+    void forward(long brokerEpoch, int shareBytes) {
+      if (received == 0
+          && shareBytes == windowBytes
+          && closes.isEmpty()
+          && opens.isEmpty()
+          && reports.isEmpty()) {
+        return;
+      }
+      Poll share =
+          new Poll(
+              brokerEpoch,
+              received,
+              shareBytes,
+              false,
+              List.copyOf(closes),
+              List.copyOf(opens),
+              List.copyOf(reports),
+              List.of());
+      received = 0;
+      windowBytes = shareBytes;
+      closes.clear();
+      opens.clear();
+      reports.clear();
+      runOn(owner, () -> feed.take(share));
+    }
+
+    private void send(Link to, Delivery delivery) {
+      if (!delivery.parts().isEmpty()) {
+        underWay.addLast(this);
+      }
+      to.send(delivery::write);
+    }
+  }
+}

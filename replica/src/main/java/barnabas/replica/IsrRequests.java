@@ -1,0 +1,108 @@
+package barnabas.replica;
+
+import barnabas.metadata.AlterIsr;
+import barnabas.metadata.Command;
+import barnabas.metadata.StepAside;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gathers what one loop's replicas ask of the controller into commands, one under way at a time.
+/// Owned by that loop.
+///
+/// A wish is read when its command is made, so none is stale. Nothing is repeated here: a replica
+/// asks again for as long as the metadata don't show what it wants.
+final class IsrRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(IsrRequests.class);
+  private static final int TIMEOUT_MS = 2_000;
+  private static final int PARTITIONS_MAX = 1_000;
+  private static final int REASONS_MAX = 3;
+
+  private final Partitions partitions;
+  private final ClusterAccess cluster;
+  private final SequencedSet<IsrPolicy> altering = new LinkedHashSet<>();
+  private final SequencedSet<ReplicaHealth> leaving = new LinkedHashSet<>();
+  private boolean busy;
+
+  IsrRequests(Partitions partitions, ClusterAccess cluster) {
+    this.partitions = partitions;
+    this.cluster = cluster;
+  }
+
+  void alter(IsrPolicy isr) {
+    altering.add(isr);
+    sendSoon();
+  }
+
+  void stepAside(ReplicaHealth replica) {
+    leaving.add(replica);
+    sendSoon();
+  }
+
+  /// Stepping aside comes first: the successor then inherits an ISR that has not shrunk.
+  private void sendSoon() {
+    if (!busy && !(altering.isEmpty() && leaving.isEmpty())) {
+      busy = true;
+      partitions
+          .loop()
+          .atTurnEnd(() -> submit(nextStepAside(), () -> submit(nextAlterIsr(), this::sent)));
+    }
+  }
+
+  private void sent() {
+    busy = false;
+    sendSoon();
+  }
+
+  private void submit(@Nullable Command<?> command, Runnable then) {
+    if (command == null || partitions.isStopped()) {
+      then.run();
+      return;
+    }
+    cluster.submit(
+        command,
+        TIMEOUT_MS,
+        answer -> {
+          LOG.debug("{} is answered with {}", command, answer);
+          then.run();
+        });
+  }
+
+  private @Nullable StepAside nextStepAside() {
+    List<StepAside.Replica> replicas = new ArrayList<>();
+    Set<String> reasons = new LinkedHashSet<>();
+    while (!leaving.isEmpty() && replicas.size() < PARTITIONS_MAX) {
+      ReplicaHealth health = leaving.removeFirst();
+      String reason = health.reasonToStepAside();
+      if (reason != null) {
+        reasons.add(reason);
+        replicas.add(health.stepAside(reason));
+      }
+    }
+    return replicas.isEmpty()
+        ? null
+        : new StepAside(
+            cluster.links().nodeId(),
+            partitions.brokerEpoch(),
+            replicas,
+            String.join("; ", reasons.stream().limit(REASONS_MAX).toList()));
+  }
+
+  private @Nullable AlterIsr nextAlterIsr() {
+    List<AlterIsr.Change> changes = new ArrayList<>();
+    while (!altering.isEmpty() && changes.size() < PARTITIONS_MAX) {
+      AlterIsr.Change change = altering.removeFirst().change();
+      if (change != null) {
+        changes.add(change);
+      }
+    }
+    return changes.isEmpty()
+        ? null
+        : new AlterIsr(cluster.links().nodeId(), partitions.brokerEpoch(), changes);
+  }
+}

@@ -1,0 +1,69 @@
+package barnabas.replica;
+
+import barnabas.log.file.EpochHistory;
+import org.jspecify.annotations.Nullable;
+
+/// A leader's log, as far as it decides whether a follower's log is a prefix of it (KIP-101,
+/// KIP-279). Two logs that have a record of the same epoch at the same offset agree up to there.
+///
+/// @param purgedOffset before it, compaction may have removed tombstones and markers
+record LogComparison(EpochHistory epochs, long startOffset, long endOffset, long purgedOffset) {
+
+  /// What a follower must do before it can copy from its end on; null if nothing.
+  ///
+  /// @param complete whether it has all committed records. It may be elected at any moment, so its
+  ///   end must not go back before them
+  Delivery.@Nullable Correction correction(Poll.Open follower, boolean complete) {
+    long end = follower.endOffset();
+    boolean empty = follower.startOffset() == end;
+    if (end < startOffset) {
+      return restart();
+    }
+    if (follower.lastEpoch() == EpochHistory.NONE || (empty && complete)) {
+      return (complete ? end <= endOffset : end == startOffset) ? null : restart();
+    }
+    EpochHistory.EpochEnd common = endOf(follower.lastEpoch());
+    if (diverges(follower, common)) {
+      return empty
+          ? restart()
+          : Delivery.Correction.DEFAULT
+              .withDivergingEpoch(common.epoch())
+              .withDivergingEndOffset(common.endOffset());
+    }
+    // Records that can't be compared may have left producers and transactions that never were.
+    return !complete && (!reachesBackTo(follower.lastEpoch()) || missesTombstones(follower))
+        ? restart()
+        : null;
+  }
+
+  /// Where a follower cuts its log: where the diverging epoch ends first. If it does not have that
+  /// epoch, the next comparison may cut more.
+  static long commonEnd(EpochHistory own, long ownEndOffset, Delivery.Correction correction) {
+    EpochHistory.EpochEnd end = own.endOf(correction.divergingEpoch(), ownEndOffset);
+    return Math.min(correction.divergingEndOffset(), end == null ? ownEndOffset : end.endOffset());
+  }
+
+  private static boolean diverges(Poll.Open follower, EpochHistory.EpochEnd common) {
+    return common.epoch() != follower.lastEpoch() || common.endOffset() < follower.endOffset();
+  }
+
+  /// The leader keeps tombstones for a follower only from when it knows where that is.
+  private boolean missesTombstones(Poll.Open follower) {
+    return !follower.resumes()
+        && follower.endOffset() > startOffset
+        && follower.endOffset() < purgedOffset;
+  }
+
+  private boolean reachesBackTo(int epoch) {
+    return epochs.latest() != EpochHistory.NONE && epochs.entries().getFirst().epoch() <= epoch;
+  }
+
+  private EpochHistory.EpochEnd endOf(int epoch) {
+    EpochHistory.EpochEnd end = epochs.endOf(Math.min(epoch, epochs.latest()), endOffset);
+    return end == null ? new EpochHistory.EpochEnd(epoch, endOffset) : end;
+  }
+
+  private Delivery.Correction restart() {
+    return Delivery.Correction.DEFAULT.withRestartOffset(startOffset);
+  }
+}

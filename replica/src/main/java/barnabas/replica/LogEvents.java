@@ -1,0 +1,98 @@
+package barnabas.replica;
+
+import barnabas.log.LogListener;
+import barnabas.log.LogRemoval;
+import barnabas.log.file.LogId;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Passes what a log tells on to the role that its replica has at the time. Owned by the
+/// partition's loop.
+final class LogEvents implements LogListener {
+  private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+  private final Loop loop;
+  private final Replica replica;
+
+  /// Whether appends were undone since the last one that was kept: a full disk does so again and
+  /// again.
+  private boolean undoing;
+
+  LogEvents(Loop loop, Replica replica) {
+    this.loop = loop;
+    this.replica = replica;
+  }
+
+  @Override
+  public String name(LogId log) {
+    return replica.name();
+  }
+
+  @Override
+  public boolean isReplicated() {
+    return replica.leadership().isReplicated();
+  }
+
+  @Override
+  public boolean hasFollowers() {
+    return replica.followers() != null;
+  }
+
+  @Override
+  public void written(long end) {
+    Followers followers = replica.followers();
+    if (followers != null) {
+      followers.logMoved();
+    }
+    if (replica.role() instanceof Role.Opening) {
+      loop.post(replica::proceed);
+    }
+  }
+
+  @Override
+  public void safe(long end) {
+    undoing = false;
+    if (replica.role() instanceof Role.Leading(Leader leader)) {
+      leader.progress().advance();
+    } else if (replica.role() instanceof Role.Following(Follower follower)) {
+      follower.advance();
+    }
+  }
+
+  @Override
+  public void undone(long from, Refusal refusal) {
+    LOG.atLevel(undoing ? Level.DEBUG : Level.WARN)
+        .log("{}: appends from {} on undone: {}", replica.name(), from, refusal.reason());
+    undoing = true;
+    replica.troubled(refusal.reason());
+    if (replica.role() instanceof Role.Leading(Leader leader)) {
+      leader.appender().undone(from, refusal);
+      replica.listeners().forEach(listener -> listener.undone(refusal));
+    } else {
+      replica.proceed();
+    }
+  }
+
+  @Override
+  public void removed(LogRemoval removal) {
+    LOG.info(
+        "{}: {} deletes {}{} records, offsets {} to {}, the newest of {}",
+        replica.name(),
+        removal.reason(),
+        replica.settings().log().compaction().enabled() ? "at most " : "",
+        removal.toOffset() - removal.fromOffset(),
+        removal.fromOffset(),
+        removal.toOffset() - 1,
+        Instant.ofEpochMilli(removal.newestMs()));
+    replica.startMoved();
+  }
+
+  @Override
+  public void failed(Refusal refusal) {
+    replica.goOffline(refusal);
+  }
+}

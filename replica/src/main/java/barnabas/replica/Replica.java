@@ -1,0 +1,368 @@
+package barnabas.replica;
+
+import barnabas.log.PartitionLog;
+import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This broker's copy of a partition: its log, and the [Role] that the metadata give it. Owned by
+/// the partition's loop.
+///
+/// A [Leader] or [Follower] lives for one leader epoch. It is stopped before the next one is made,
+/// and changes nothing afterwards.
+final class Replica {
+  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+  private static final Refusal DELETED =
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the partition is deleted");
+  private static final Refusal STOPPED =
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the broker stops");
+
+  private final Partition partition;
+  private final Surroundings surroundings;
+  private final List<PartitionListener> listeners = new ArrayList<>(0);
+  private PartitionSettings settings;
+  private Leadership leadership;
+  private Role role;
+  private @Nullable PartitionLog log;
+  private @Nullable ReplicaHealth health;
+  private boolean deleted;
+
+  /// Whether the listeners know of the present leader.
+  private boolean announced;
+
+  /// Whether it did not have all committed records when the leader epoch began.
+  private boolean incomplete;
+
+  Replica(
+      Partition partition,
+      Surroundings surroundings,
+      PartitionSettings settings,
+      Leadership leadership) {
+    this.partition = partition;
+    this.surroundings = surroundings;
+    this.settings = settings;
+    this.leadership = leadership;
+    this.role = firstRole();
+  }
+
+  Partition partition() {
+    return partition;
+  }
+
+  PartitionId id() {
+    return new PartitionId(partition.id().topicId(), partition.id().partition());
+  }
+
+  String name() {
+    return partition.topic() + "-" + partition.id().partition();
+  }
+
+  PartitionSettings settings() {
+    return settings;
+  }
+
+  Leadership leadership() {
+    return leadership;
+  }
+
+  List<PartitionListener> listeners() {
+    return listeners;
+  }
+
+  @Nullable PartitionLog log() {
+    return log;
+  }
+
+  /// Everything that depends on the role comes through here, so that nobody can use the partition
+  /// from another loop.
+  Role role() {
+    surroundings.loop().requireCurrent();
+    return role;
+  }
+
+  /// Null unless it leads other replicas.
+  @Nullable Followers followers() {
+    return role() instanceof Role.Leading(Leader leader) ? leader.progress().followers() : null;
+  }
+
+  /// Null if no other replica could stand in for it.
+  @Nullable ReplicaHealth health() {
+    Replicator replicator = health == null ? replicator() : null;
+    if (replicator != null) {
+      health = new ReplicaHealth(this, replicator);
+    }
+    return health;
+  }
+
+  /// Something has begun that must not take for ever.
+  void watch() {
+    ReplicaHealth watched = health();
+    if (watched != null) {
+      watched.watch();
+    }
+  }
+
+  boolean isDeleted() {
+    return deleted;
+  }
+
+  /// Whether its log is still to be opened.
+  boolean isWanted() {
+    return role() instanceof Role.Offline offline ? offline.awaited() : log == null;
+  }
+
+  void opened(PartitionLog opened) {
+    if (log != null) {
+      throw new IllegalStateException(name() + " is opened twice");
+    }
+    if (!isWanted()) {
+      return;
+    }
+    if (role instanceof Role.Offline) {
+      LOG.info("{}: its log could be opened at last", name());
+      role = firstRole();
+    }
+    log = opened;
+    configureLog();
+    proceed();
+  }
+
+  /// @param again whether it is tried again, so that [#opened] may still come
+  void openFailed(IOException cause, boolean again) {
+    if (isWanted() && !(again && role instanceof Role.Offline)) {
+      String words = "the log could not be opened: " + cause.getMessage();
+      goOffline(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, words), again);
+    }
+  }
+
+  void changed(PartitionSettings changedSettings, Leadership next) {
+    Leadership before = leadership;
+    if (next.leaderEpoch() < before.leaderEpoch()) {
+      throw new IllegalStateException(name() + ": " + next + " comes behind " + before);
+    }
+    settings = changedSettings;
+    leadership = next;
+    if (next.leaderEpoch() > before.leaderEpoch() && !(role() instanceof Role.Offline)) {
+      incomplete =
+          next.partitionEpoch() == before.partitionEpoch() + 1
+              && !before.isComplete(surroundings.brokerId());
+      resign(firstRole(), Role.Elsewhere.NOT_LEADER);
+    } else if (role() instanceof Role.Leading(Leader leader)) {
+      partition.counts().isrChanged(before.inSync(), next.inSync());
+      leader.changed(settings.leader(), next);
+      serveFollowers(leader);
+    }
+    configureLog();
+    proceed();
+  }
+
+  /// Takes up the work of this leader epoch, as far as the log is ready for it.
+  void proceed() {
+    watch();
+    PartitionLog open = log;
+    if (open == null) {
+      return;
+    }
+    if (role() instanceof Role.Opening opening) {
+      if (!leadership.isReplicated() || isAtRest(open)) {
+        lead(open, opening);
+      }
+    } else if (role instanceof Role.Elsewhere) {
+      follow(open);
+    } else if (role instanceof Role.Following(Follower follower)) {
+      follower.resume();
+    }
+  }
+
+  /// The log's start has moved, perhaps at the wish of an earlier role.
+  void startMoved() {
+    Followers followers = followers();
+    if (followers != null) {
+      followers.logMoved();
+    } else if (role instanceof Role.Following(Follower follower)) {
+      follower.advance();
+    }
+  }
+
+  void deleted() {
+    LOG.info("{}: deleted", name());
+    deleted = true;
+    goOffline(DELETED);
+  }
+
+  void stopped() {
+    goOffline(STOPPED);
+  }
+
+  void goOffline(Refusal refusal) {
+    goOffline(refusal, false);
+  }
+
+  /// @param awaited whether its log may still come
+  private void goOffline(Refusal refusal, boolean awaited) {
+    log = null;
+    resign(new Role.Offline(refusal, awaited), refusal);
+    if (refusal.code() == ErrorCode.KAFKA_STORAGE_ERROR) {
+      LOG.error("{}: offline: {}", name(), refusal.reason());
+      troubled("the log is offline");
+    }
+  }
+
+  /// Its log has failed at something that another replica may be able to do.
+  void troubled(String reason) {
+    ReplicaHealth troubled = health();
+    if (troubled != null) {
+      troubled.failed(reason);
+    }
+  }
+
+  void sweep() {
+    if (log != null) {
+      log.sweep(log.committedHint(), everywhereOffset());
+    }
+  }
+
+  /// Refuses what has waited too long; whether anything still waits is the result.
+  boolean refuseOverdue(long nowNanos) {
+    return role() instanceof Role.Leading(Leader leader)
+        && leader.progress().refuseOverdue(nowNanos);
+  }
+
+  private long everywhereOffset() {
+    if (!leadership.isReplicated()) {
+      return Long.MAX_VALUE;
+    }
+    if (role() instanceof Role.Following(Follower follower)) {
+      return follower.everywhereOffset();
+    }
+    Followers followers = followers();
+    return followers == null ? 0 : followers.everywhereOffset();
+  }
+
+  private @Nullable Replicator replicator() {
+    return leadership.isReplicated() ? surroundings.replicator().get() : null;
+  }
+
+  private Role firstRole() {
+    return leadership.leaderId() == surroundings.brokerId()
+        ? new Role.Opening()
+        : new Role.Elsewhere();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The first use of a record's equals slows the start.
+  private void configureLog() {
+    if (log != null && log.settings() != settings.log()) {
+      log.settings(settings.log());
+    }
+  }
+
+  /// Whether the log's end can't go back any more, by a truncation or for lack of space. Followers
+  /// compare their logs with it.
+  private static boolean isAtRest(PartitionLog log) {
+    return log.takesAppends() && log.writtenOffset() == log.endOffset();
+  }
+
+  private void lead(PartitionLog open, Role.Opening opening) {
+    Loop loop = surroundings.loop();
+    LeaderSettings rules = settings.leader();
+    var progress =
+        new Progress(
+            loop, open, leadership, rules.inSyncReplicasMin(), this::parked, this::committed);
+    var verifications = new Verifications(partition, open);
+    var transactions = new Transactions(loop, open, progress, partition, verifications, listeners);
+    var appender =
+        new Appender(
+            surroundings,
+            open,
+            progress,
+            verifications,
+            rules,
+            partition.refusedProducers(),
+            partition.counts());
+    var leader = new Leader(open, progress, appender, transactions, rules, this::startMoved);
+    role = new Role.Leading(leader);
+    LOG.debug(
+        "{}: leads log {} in epoch {} from offset {} to {}",
+        name(),
+        open.id(),
+        leadership.leaderEpoch(),
+        open.startOffset(),
+        open.endOffset());
+    if (incomplete) {
+      LOG.warn(
+          "{}: leads in epoch {} without having been in sync: committed records from offset {} on may be lost; its log ends at {}",
+          name(),
+          leadership.leaderEpoch(),
+          open.committedHint(),
+          open.endOffset());
+    }
+    serveFollowers(leader);
+    committed();
+    opening.end();
+  }
+
+  private void serveFollowers(Leader leader) {
+    Replicator replicator = replicator();
+    if (replicator == null) {
+      return;
+    }
+    Progress progress = leader.progress();
+    if (progress.followers() == null) {
+      progress.replicate(new Followers(this, leader.log(), progress, replicator));
+      replicator.news().add("elected to lead", this);
+    }
+    replicator.feeds().offer(id());
+  }
+
+  private void follow(PartitionLog open) {
+    Replicator replicator = replicator();
+    if (replicator != null && leadership.leaderId() != PartitionState.NO_LEADER) {
+      Follower follower = new Follower(this, open, replicator.fetcher(leadership.leaderId()));
+      role = new Role.Following(follower);
+      replicator.news().add("following broker " + leadership.leaderId(), this);
+      follower.start();
+    }
+  }
+
+  /// The next role is in place first, since those who are refused may ask again at once.
+  private void resign(Role next, Refusal refusal) {
+    Role before = role();
+    role = next;
+    announced = false;
+    switch (before) {
+      case Role.Leading(Leader leader) -> {
+        LOG.debug("{}: leads no more: {}", name(), refusal.reason());
+        leader.stop(refusal);
+      }
+      case Role.Opening opening -> opening.end();
+      case Role.Following(Follower follower) -> follower.stop();
+      case Role.Elsewhere _, Role.Offline _ -> {}
+    }
+    listeners.forEach(listener -> listener.resigned(refusal));
+  }
+
+  private void parked() {
+    surroundings.parked().run();
+    watch();
+  }
+
+  private void committed() {
+    if (role() instanceof Role.Leading(Leader leader) && leader.progress().isEstablished()) {
+      if (!announced) {
+        announced = true;
+        listeners.forEach(PartitionListener::leads);
+      }
+      for (PartitionListener listener : listeners) {
+        listener.committed(leader.highWatermark());
+      }
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package barnabas.replica;
+
+import barnabas.log.PartitionLog;
+import barnabas.metadata.StepAside;
+import org.jspecify.annotations.Nullable;
+
+/// Watches whether a replica can do its work, and has it step aside while it can't. Owned by the
+/// partition's loop.
+///
+/// A troubled follower copies nothing, so its leader does not take it back. A replica that has
+/// given up the lead waits longer each time before it does so again: the others may be no better
+/// off.
+final class ReplicaHealth {
+  /// After so many ticks without progress the disk counts as hung.
+  private static final int STALLED_TICKS_MAX = 5;
+
+  /// For how many ticks a failure counts, before the replica tries again.
+  private static final int FAILURE_TICKS = 3;
+
+  private static final long PAUSE_NANOS_MIN = 15_000_000_000L;
+  private static final long PAUSE_NANOS_MAX = 8 * PAUSE_NANOS_MIN;
+
+  private final Replica replica;
+  private final Replicator replicator;
+  private boolean watched;
+  private String failure = "";
+  private int failureTicks;
+  private long diskProgress = -1;
+  private int stalledTicks;
+  private int loggedPartitionEpoch = -1;
+
+  /// The last leader epoch that it offered to give up, and when.
+  private int yieldedEpoch = -1;
+
+  private long yieldedNanos;
+  private long pauseNanos;
+
+  ReplicaHealth(Replica replica, Replicator replicator) {
+    this.replica = replica;
+    this.replicator = replicator;
+  }
+
+  /// Asks for the next tick.
+  void watch() {
+    if (!watched) {
+      watched = true;
+      replicator.watch(this);
+    }
+  }
+
+  void failed(String reason) {
+    failure = reason;
+    failureTicks = FAILURE_TICKS;
+    act();
+  }
+
+  boolean isTroubled() {
+    return trouble() != null;
+  }
+
+  void tick() {
+    watched = false;
+    failureTicks = Math.max(0, failureTicks - 1);
+    countStall();
+    Followers followers = replica.followers();
+    if (followers != null) {
+      followers.tick();
+    }
+    act();
+  }
+
+  /// Why it should leave the ISR and the lead now; null if it should not, or nobody could take
+  /// over.
+  @Nullable String reasonToStepAside() {
+    Followers followers = replica.followers();
+    String reason =
+        followers != null && followers.isr().isCutOff()
+            ? "its followers don't reach it"
+            : trouble();
+    return reason != null && isInSync() && (!isElected() || (hasSuccessor() && !yieldedLately()))
+        ? reason
+        : null;
+  }
+
+  /// Notes that the controller is being asked, and gives its entry for that.
+  StepAside.Replica stepAside(String reason) {
+    Leadership leadership = replica.leadership();
+    if (isElected() && yieldedEpoch != leadership.leaderEpoch()) {
+      long nowNanos = replicator.loop().nanos();
+      boolean again = nowNanos - yieldedNanos < 2 * PAUSE_NANOS_MAX;
+      pauseNanos = Math.clamp(again ? 2 * pauseNanos : 0, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+      yieldedNanos = nowNanos;
+      yieldedEpoch = leadership.leaderEpoch();
+    }
+    if (loggedPartitionEpoch != leadership.partitionEpoch()) {
+      loggedPartitionEpoch = leadership.partitionEpoch();
+      replicator.news().add("stepping aside (" + reason + ")", replica);
+    }
+    return new StepAside.Replica(replica.id(), leadership.leaderEpoch());
+  }
+
+  private void act() {
+    if (replica.role() instanceof Role.Following(Follower follower)) {
+      if (isTroubled()) {
+        follower.suspend();
+      } else {
+        follower.resume();
+      }
+    }
+    if (reasonToStepAside() != null) {
+      replicator.requests().stepAside(this);
+    }
+    if (failureTicks > 0 || awaitsDisk() || (isTroubled() && isInSync())) {
+      watch();
+    }
+  }
+
+  private @Nullable String trouble() {
+    if (failureTicks > 0 || replica.role() instanceof Role.Offline) {
+      return failure;
+    }
+    return stalledTicks >= STALLED_TICKS_MAX ? "the disk makes no progress" : null;
+  }
+
+  /// A log that is not open yet may be behind thousands of others, whose progress counts for it.
+  private void countStall() {
+    PartitionLog log = replica.log();
+    long reached = log == null ? replicator.partitions().openings().endedCount() : log.safeOffset();
+    stalledTicks = awaitsDisk() && reached == diskProgress ? stalledTicks + 1 : 0;
+    diskProgress = awaitsDisk() ? reached : -1;
+  }
+
+  private boolean awaitsDisk() {
+    PartitionLog log = replica.log();
+    return log == null
+        ? replica.isWanted()
+        : log.safeOffset() < log.endOffset() || !log.takesAppends();
+  }
+
+  private boolean isInSync() {
+    return !replica.isDeleted() && replica.leadership().inSync().contains(replicator.brokerId());
+  }
+
+  private boolean isElected() {
+    return replica.leadership().leaderId() == replicator.brokerId();
+  }
+
+  private boolean hasSuccessor() {
+    Leadership leadership = replica.leadership();
+    return leadership.replicas().stream()
+        .anyMatch(
+            other ->
+                other != replicator.brokerId()
+                    && leadership.isComplete(other)
+                    && replicator.partitions().image().isActive(other));
+  }
+
+  private boolean yieldedLately() {
+    return yieldedEpoch >= 0
+        && yieldedEpoch != replica.leadership().leaderEpoch()
+        && replicator.loop().nanos() - yieldedNanos < pauseNanos;
+  }
+}
