@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param changes records that are written in any case
 /// @param lastIndex the last entry that the file has
 /// @param keptBytes room that proposed entries must leave
-/// @param replacement tried first, if there is one
+/// @param replacement takes the place of `entries` if the disk has room for it
 record LogWrite(
     LogFile log,
     List<ByteBuffer> changes,
@@ -38,15 +38,20 @@ record LogWrite(
 
   @Override
   public Result run(Folder folder) throws IOException {
-    Result replaced = replacement == null ? null : replace(folder, replacement);
-    return replaced == null ? append() : replaced;
+    if (replacement == null) {
+      return append(log, changes);
+    }
+    // A snapshot must not outlive the term in which it was known to be committed.
+    LogFile old = changes.isEmpty() ? log : log.append(changes);
+    Result replaced = replace(folder, replacement);
+    return replaced == null ? append(old, List.of()) : replaced;
   }
 
-  private Result append() throws IOException {
+  private Result append(LogFile to, List<ByteBuffer> first) throws IOException {
     long neededBytes = neededBytes();
-    LogFile file = log.withRoom(neededBytes);
+    LogFile file = to.withRoom(neededBytes);
     boolean fits = file.room() >= neededBytes;
-    List<ByteBuffer> group = new ArrayList<>(changes);
+    List<ByteBuffer> group = new ArrayList<>(first);
     long newLastIndex = lastIndex;
     if (fits && !entries.isEmpty()) {
       Records form = new Records(log.codec());

@@ -129,7 +129,7 @@ final class SnapshotFile {
       ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
       file.read(0, header);
       int version = header.getInt(8);
-      if (header.hasRemaining() || version >= FIRST_VERSION && version <= VERSION) {
+      if (header.hasRemaining() || (version >= FIRST_VERSION && version <= VERSION)) {
         return;
       }
       ByteBuffer bytes = StoredFiles.readAll(file);

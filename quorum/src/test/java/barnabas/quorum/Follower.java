@@ -2,6 +2,7 @@ package barnabas.quorum;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.link.Links;
 import barnabas.quorum.Consensus.Entry;
 import barnabas.quorum.Consensus.Leadership;
 import barnabas.quorum.Consensus.Proposal;
@@ -9,9 +10,14 @@ import barnabas.quorum.Consensus.Rejection;
 import barnabas.quorum.Consensus.Snapshot;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
+import barnabas.wire.Uuid;
+import barnabas.world.Network;
+import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A voter on a simulated node and a state machine that follows it: its state is the list of all
 /// entries, as text.
@@ -22,10 +28,12 @@ final class Follower implements Consensus.Listener {
   final List<String> acknowledged = new ArrayList<>();
   final List<Rejection> refusals = new ArrayList<>();
   final List<String> failures = new ArrayList<>();
+  final List<Long> reads = new ArrayList<>();
   final int id;
   final SimLoop loop;
-  final RaftVoter voter;
+  final Quorum voter;
   Leadership leadership = new Leadership(0, Leadership.NOBODY);
+  boolean started;
   long lastIndex;
   int snapshots;
   int restored;
@@ -35,20 +43,60 @@ final class Follower implements Consensus.Listener {
   }
 
   Follower(SimNode node, QuorumSettings settings, Identity.Wanted wanted) {
-    this(node, settings, wanted, Beginning.ALONE, Peers.NONE);
+    this(node, settings, wanted, Discovery.ALONE, null);
   }
 
   Follower(
       SimNode node,
       QuorumSettings settings,
       Identity.Wanted wanted,
-      Beginning beginning,
-      Peers peers) {
+      Discovery discovery,
+      Network.@Nullable Address listener) {
     id = wanted.nodeId();
-    loop = node.blockingLoop("quorum");
-    voter =
-        new RaftVoter(loop, node.disk(DISK), node.randomness(), settings, wanted, beginning, peers);
-    loop.post(() -> voter.start(this));
+    loop = node.loop("quorum");
+    Links links = new Links(loop, node.network(), id);
+    voter = new Quorum(links, node.disk(DISK), node.randomness(), settings, wanted, discovery);
+    loop.post(listener == null ? this::start : () -> listen(node, links, listener));
+  }
+
+  private void listen(SimNode node, Links links, Network.Address address) {
+    voter.advertise("CONTROLLER", address);
+    node.network()
+        .listen(
+            loop,
+            address,
+            List.of(loop),
+            _ ->
+                links.accept(
+                    () -> {
+                      throw new AssertionError("a client");
+                    }),
+            Outcome.of(_ -> start(), cause -> failed(cause.toString())));
+  }
+
+  private void start() {
+    started = true;
+    voter.start(this);
+  }
+
+  Uuid directoryId() {
+    return voter.identity().directoryId();
+  }
+
+  /// Whether that node, with its present disk, is among the voters that this one knows.
+  boolean countsAsVoter(Follower node) {
+    return voter.status().voters().stream()
+        .anyMatch(each -> each.directoryId().equals(node.directoryId()));
+  }
+
+  void read() {
+    loop.post(() -> voter.read(outcome(reads::add)));
+  }
+
+  void proposeUrgent(String entry) {
+    loop.post(
+        () ->
+            voter.proposeUrgent(UTF_8.encode(entry), outcome(index -> acknowledge(entry, index))));
   }
 
   void propose(String... entries) {
@@ -56,22 +104,28 @@ final class Follower implements Consensus.Listener {
   }
 
   void proposeNow(String entry) {
-    voter.propose(
-        ByteBuffer.wrap(entry.getBytes(UTF_8)),
-        new Proposal() {
-          @Override
-          public void committed(long index) {
-            if (!state.getLast().equals(entry) || index != lastIndex) {
-              throw new AssertionError("answered " + entry + " before the listener heard it");
-            }
-            acknowledged.add(entry);
-          }
+    voter.propose(UTF_8.encode(entry), outcome(index -> acknowledge(entry, index)));
+  }
 
-          @Override
-          public void refused(Rejection refusal) {
-            refusals.add(refusal);
-          }
-        });
+  private void acknowledge(String entry, long index) {
+    if (!state.getLast().equals(entry) || index != lastIndex) {
+      throw new AssertionError("answered " + entry + " before the listener heard it");
+    }
+    acknowledged.add(entry);
+  }
+
+  private Proposal outcome(Consumer<Long> done) {
+    return new Proposal() {
+      @Override
+      public void committed(long index) {
+        done.accept(index);
+      }
+
+      @Override
+      public void refused(Rejection refusal) {
+        refusals.add(refusal);
+      }
+    };
   }
 
   boolean leads() {

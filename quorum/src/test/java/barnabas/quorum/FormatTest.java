@@ -3,7 +3,9 @@ package barnabas.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.quorum.raft.EntryCodec;
+import barnabas.quorum.raft.NodeKey;
 import barnabas.quorum.raft.Voter;
+import barnabas.quorum.raft.VoterSet;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
@@ -12,6 +14,7 @@ import barnabas.wire.UnknownTag;
 import barnabas.wire.Uuid;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,28 +26,25 @@ import org.junit.jupiter.api.Test;
 /// Proves that what a later release says of voters and directories survives this one.
 class FormatTest {
   private static final List<UnknownTag> TAGS =
-      List.of(new UnknownTag(1, ByteBuffer.wrap("a:9093".getBytes(StandardCharsets.US_ASCII))));
-  private static final Voter VOTER = new Voter(1, new Uuid(1, 2), TAGS);
+      List.of(new UnknownTag(7, ByteBuffer.wrap("a:9093".getBytes(StandardCharsets.US_ASCII))));
+  private static final Voter VOTER =
+      new Voter(
+          new NodeKey(1, new Uuid(1, 2)),
+          "C",
+          new Network.Address("a", 1),
+          Voter.Seat.VOTING,
+          TAGS);
 
   @Test
   void whatALaterReleaseSaysOfAVoterGoesIntoTheNextLogFile() {
-    VoterState state = new VoterState();
-    ByteBuffer self =
-        state.become(
-            EntryCodec.NEWEST,
-            EntryCodec.MODELS
-                .createRaftEndpointPersistentStateBuilder()
-                .setLocalEndpoint(VOTER)
-                .setVoting(true)
-                .build());
-
     VoterState read = new VoterState();
-    read.replay(EntryCodec.NEWEST, self);
-    VoterState again = new VoterState();
-    read.records().forEach(record -> again.replay(EntryCodec.NEWEST, record));
+    read.replay(
+        EntryCodec.NEWEST, List.of(Records.NEWEST.founders(new VoterSet(0, List.of(VOTER)))));
 
-    assertThat(again.self()).isNotNull();
-    assertThat(((Voter) again.self().getLocalEndpoint()).tags()).isEqualTo(TAGS);
+    VoterState again = new VoterState();
+    again.replay(EntryCodec.NEWEST, read.records());
+
+    assertThat(again.founders().voting()).containsExactly(VOTER);
   }
 
   @Test

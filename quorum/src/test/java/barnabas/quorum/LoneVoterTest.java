@@ -26,7 +26,7 @@ class LoneVoterTest {
 
   private Follower started(QuorumSettings settings) {
     Follower follower = new Follower(node, settings);
-    world.run(10_000);
+    world.runFor(100);
     return follower;
   }
 
@@ -38,13 +38,15 @@ class LoneVoterTest {
   private Follower with(String... entries) {
     Follower follower = started(SMALL);
     follower.propose(entries);
-    world.run(10_000);
+    world.runFor(100);
     return follower;
   }
 
   @Test
-  void aLoneVoterLeadsFromItsStart() {
-    Follower follower = started(SMALL);
+  void aLoneVoterLeadsFromItsStartAndHasNoTimers() {
+    Follower follower = new Follower(node, SMALL);
+
+    world.run(100);
 
     assertThat(follower.leads()).isTrue();
     assertThat(follower.leadership.term()).isEqualTo(1);
@@ -75,7 +77,7 @@ class LoneVoterTest {
             });
 
     follower.propose("a", "b", "c", "d");
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(follower.acknowledged).hasSize(4);
     assertThat(syncs[0]).isEqualTo(1);
@@ -86,7 +88,7 @@ class LoneVoterTest {
     Follower follower = started(SMALL);
     for (int i = 0; i < 50; i++) {
       follower.propose("entry number " + i);
-      world.run(10_000);
+      world.runFor(100);
     }
     assertThat(follower.snapshots).isPositive();
     assertThat(node.medium(Follower.DISK).list("metadata")).hasSize(2);
@@ -102,7 +104,7 @@ class LoneVoterTest {
     Follower follower = started(new QuorumSettings(4000, 1000, 100, 150));
 
     follower.propose("x".repeat(101), "y".repeat(100), "z".repeat(51), "w".repeat(50));
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(follower.refusals).containsExactly(Rejection.TOO_LARGE, Rejection.BUSY);
     assertThat(follower.acknowledged).containsExactly("y".repeat(100), "w".repeat(50));
@@ -114,9 +116,9 @@ class LoneVoterTest {
     failOnce(Kind.SYNC, Fault.broken());
 
     follower.propose("b");
-    world.run(10_000);
+    world.runFor(100);
     follower.propose("c");
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(follower.acknowledged).containsExactly("a");
     assertThat(follower.refusals).containsExactly(Rejection.UNCERTAIN, Rejection.NOT_LEADER);
@@ -129,7 +131,7 @@ class LoneVoterTest {
     failOnce(Kind.WRITE, Fault.full());
 
     follower.propose("b");
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(follower.failures).singleElement().asString().contains("No space left");
     assertThat(restarted(SMALL).state).startsWith("a");
@@ -140,15 +142,15 @@ class LoneVoterTest {
     for (boolean power : new boolean[] {false, true}) {
       Follower before = restarted(LARGE);
       before.propose("a");
-      world.run(10_000);
+      world.runFor(100);
       node.medium(Follower.DISK).capacity(node.medium(Follower.DISK).usedBytes());
       for (int start = 0; start < 100; start++) {
         if (power) {
           node.cutPower();
         }
         Follower full = restarted(LARGE);
-        full.propose("start " + start);
-        world.run(10_000);
+        full.proposeUrgent("start " + start);
+        world.runFor(100);
         assertThat(full.failures).isEmpty();
         assertThat(full.acknowledged).containsExactly("start " + start);
       }
@@ -156,7 +158,7 @@ class LoneVoterTest {
       List<String> kept = List.copyOf(full.state);
       for (int i = 0; i < 500; i++) {
         full.propose("x".repeat(1000));
-        world.run(10_000);
+        world.runFor(100);
       }
       assertThat(full.refusals).isNotEmpty().containsOnly(Rejection.FULL);
       assertThat(full.acknowledged.size() + full.refusals.size()).isEqualTo(500);
@@ -166,8 +168,9 @@ class LoneVoterTest {
       assertThat(again.leads()).isTrue();
       assertThat(again.state).startsWith(kept.toArray(String[]::new)).isEqualTo(full.state);
       node.medium(Follower.DISK).capacity(SimMedium.ROOMY_BYTES);
+      world.runFor(1_000);
       again.propose("room", "again");
-      world.run(10_000);
+      world.runFor(100);
       assertThat(again.acknowledged).containsExactly("room", "again");
     }
   }
@@ -194,6 +197,25 @@ class LoneVoterTest {
     }
     assertThat(node.medium(Follower.DISK).list("metadata")).hasSize(2);
     assertThat(restarted(SMALL).state).isEqualTo(again.state).hasSize(121);
+  }
+
+  @Test
+  void anEntryForWhichTheDiskHasNoRoomAfterAllHoldsUpNoOther() {
+    Follower follower = started(QuorumSettings.DEFAULT);
+    node.medium(Follower.DISK)
+        .faults(
+            operation ->
+                operation.kind() == Kind.WRITE && operation.position() > 300_000
+                    ? Fault.full()
+                    : Fault.NONE);
+
+    follower.propose("x".repeat(250_000));
+    world.runFor(100);
+    follower.propose("small");
+    world.runFor(100);
+
+    assertThat(follower.refusals).containsExactly(Rejection.UNCERTAIN);
+    assertThat(restarted(SMALL).state).containsExactly("small");
   }
 
   @Test
@@ -225,7 +247,7 @@ class LoneVoterTest {
             throw new AssertionError(cause);
           }
         });
-    world.run(10_000);
+    world.runFor(100);
     return end[0];
   }
 
@@ -246,7 +268,7 @@ class LoneVoterTest {
   void damageInTheMiddleIsRefusedWithTheFileAndTheBytes() throws IOException {
     with("a");
     restarted(SMALL).propose("b");
-    world.run(10_000);
+    world.runFor(100);
     node.medium(Follower.DISK).flipBit(LOG, LogFile.HEADER_BYTES + Group.HEADER_BYTES + 20, 3);
 
     Follower damaged = restarted(SMALL);
@@ -269,7 +291,7 @@ class LoneVoterTest {
 
     Follower again = restarted(SMALL);
     again.propose("c");
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(restarted(SMALL).state).containsExactly("a", "c");
   }
@@ -316,7 +338,7 @@ class LoneVoterTest {
 
     assertThat(again.state).isEqualTo(follower.state);
     again.propose("c");
-    world.run(10_000);
+    world.runFor(100);
     assertThat(restarted(SMALL).state).containsExactly("a", "b", "c");
   }
 
@@ -325,7 +347,7 @@ class LoneVoterTest {
     Follower follower = with("a");
     boolean[] closed = {false};
     follower.loop.post(() -> follower.voter.close(() -> closed[0] = true));
-    world.run(10_000);
+    world.runFor(100);
     assertThat(closed[0]).isTrue();
     node.medium(Follower.DISK).flipBit(LOG, groupsEnd() - Group.HEADER_BYTES - 1, 0);
 
@@ -337,7 +359,7 @@ class LoneVoterTest {
     Follower follower = started(SMALL);
     for (int i = 0; i < 12; i++) {
       follower.propose("entry number " + i);
-      world.run(10_000);
+      world.runFor(100);
     }
     String path =
         "metadata/"
@@ -364,7 +386,7 @@ class LoneVoterTest {
     node.kill();
 
     Follower other = new Follower(node, SMALL, new Identity.Wanted(null, 2));
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(other.failures)
         .containsExactly(
@@ -376,12 +398,12 @@ class LoneVoterTest {
   @Test
   void anotherClustersDirectoryIsRefused() {
     Follower first = new Follower(node, SMALL, new Identity.Wanted("cluster-one", 1));
-    world.run(10_000);
+    world.runFor(100);
     assertThat(first.voter.identity().clusterId()).isEqualTo("cluster-one");
     node.kill();
 
     Follower other = new Follower(node, SMALL, new Identity.Wanted("cluster-two", 1));
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(other.failures)
         .singleElement()
@@ -392,11 +414,11 @@ class LoneVoterTest {
   @Test
   void theIdThatAnEarlierReleaseRewroteStillNamesItsCluster() {
     new Follower(node, SMALL, new Identity.Wanted("MkU3OEVBNTcwNTJENDM2Qg", 1));
-    world.run(10_000);
+    world.runFor(100);
     node.kill();
 
     Follower later = new Follower(node, SMALL, new Identity.Wanted("MkU3OEVBNTcwNTJENDM2Qk", 1));
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(later.failures).isEmpty();
     assertThat(later.voter.identity().clusterId()).isEqualTo("MkU3OEVBNTcwNTJENDM2Qg");
@@ -414,7 +436,7 @@ class LoneVoterTest {
               return true;
             },
             barnabas.world.Outcome.of(done -> {}, cause -> {}));
-    world.run(10_000);
+    world.runFor(100);
 
     Follower again = restarted(SMALL);
 
@@ -438,7 +460,7 @@ class LoneVoterTest {
     Follower follower = new Follower(node, SMALL);
 
     follower.proposeNow("early");
-    world.run(10_000);
+    world.runFor(100);
 
     assertThat(follower.refusals).containsExactly(Rejection.NOT_LEADER);
   }

@@ -3,6 +3,7 @@ package barnabas.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.quorum.Consensus.Leadership;
+import barnabas.sim.ports.SimNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -50,7 +51,7 @@ class StormTest {
 
   /// One run. What any voter hears is compared with what the others have heard before.
   private static final class Storm {
-    private final Trio trio;
+    private final Cluster trio;
     private final List<String> agreed = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>();
     private final TreeMap<Long, Integer> leaders = new TreeMap<>();
@@ -59,7 +60,7 @@ class StormTest {
     private int restored;
 
     Storm(long seed) {
-      trio = new Trio(seed, TINY);
+      trio = new Cluster(seed, 3, TINY);
     }
 
     void run() {
@@ -76,23 +77,31 @@ class StormTest {
     }
 
     private void harm() {
-      int id = 1 + trio.world.chance().nextInt(Trio.SIZE);
+      int id = 1 + trio.world.chance().nextInt(trio.voters.size());
       switch (trio.world.chance().nextInt(12)) {
         case 0 -> {
           if (trio.alive.containsKey(id)) {
             trio.kill(id);
           }
         }
-        case 1 -> trio.nodes.get(id - 1).cutPowerAfter(1 + trio.world.chance().upTo(40));
+        case 1 -> trio.node(id).cutPowerAfter(1 + trio.world.chance().upTo(40));
         case 2, 3, 4 -> {
           if (!trio.alive.containsKey(id)) {
             trio.start(id);
           }
         }
-        case 5 -> trio.cutOff.add(id);
-        case 6, 7 -> trio.cutOff.clear();
-        case 8 -> trio.lossPercent = trio.world.chance().nextInt(30);
+        case 5 -> trio.cutOff(id);
+        case 6, 7 -> trio.heal();
+        case 8 -> disturb(trio.node(id));
         default -> {}
+      }
+    }
+
+    private void disturb(SimNode node) {
+      switch (trio.world.chance().nextInt(3)) {
+        case 0 -> node.resetConnections();
+        case 1 -> node.forgetConnections(30);
+        default -> node.delayConnections(50, 300);
       }
     }
 
@@ -106,6 +115,7 @@ class StormTest {
     /// Also of one that has just died: what it told counts.
     private void compare(Follower follower) {
       assertThat(follower.failures).isEmpty();
+      assertThat(follower.voter.wasOutdated()).isFalse();
       for (int i = 0; i < Math.min(agreed.size(), follower.state.size()); i++) {
         assertThat(follower.state.get(i))
             .as("entry %d of voter %d", i, follower.id)
@@ -134,8 +144,7 @@ class StormTest {
     }
 
     /// Proposes an end at whoever leads, until one of them is known to all. It may take many: the
-    /// leader may still be busy with what it had before, and a voter that was receiving a snapshot
-    /// from an earlier leader waits for a younger one from this.
+    /// leader may still be busy with what it had before.
     private boolean endedEverywhere() {
       trio.world.runFor(100);
       trio.leader().ifPresent(leader -> leader.propose("end " + next++));
@@ -143,9 +152,9 @@ class StormTest {
     }
 
     private void calm() {
-      trio.lossPercent = 0;
-      trio.cutOff.clear();
-      trio.nodes.forEach(node -> node.cutPowerAfter(Long.MAX_VALUE));
+
+      trio.heal();
+      trio.voters.forEach(voter -> trio.node(voter.nodeId()).cutPowerAfter(Long.MAX_VALUE));
       trio.startAll();
       trio.until(this::endedEverywhere);
       trio.world.runFor(2_000);

@@ -32,7 +32,7 @@ public sealed interface Effect {
   /// that was committed before its term.
   record Announce(int term, @Nullable NodeKey leader, String reason) implements Effect {}
 
-  /// Answer the reads for which [Raft#read] gave this round or an earlier one.
+  /// Answer the reads for which [Raft#read] gave this round.
   record Confirm(long round) implements Effect {}
 
   /// Stop for good: the leader contradicts a committed entry, so a majority has lost data.

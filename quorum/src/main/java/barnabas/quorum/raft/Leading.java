@@ -4,8 +4,8 @@ import barnabas.wire.MalformedMessageException;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Leads for one term: appends, commits (sections 5.3 and 5.4.2) and confirms reads (section 8).
@@ -28,8 +28,8 @@ final class Leading {
   /// The round that the next messages carry.
   private long round = 1;
 
-  private long readRound;
-  private long confirmedRound;
+  /// The rounds that reads wait for.
+  private final TreeSet<Long> readRounds = new TreeSet<>();
 
   Leading(RaftState state) {
     this.state = state;
@@ -70,8 +70,8 @@ final class Leading {
 
   /// Only answers to messages that are sent from now on confirm a read.
   long read() {
-    readRound = round;
-    return readRound;
+    readRounds.add(round);
+    return round;
   }
 
   void tick() {
@@ -111,7 +111,7 @@ final class Leading {
   /// Commits what a quorum has synced, and confirms the reads that a quorum has answered.
   void advance() {
     if (log.commitIndex() < log.lastIndex()) {
-      long synced = reached(log.storedIndex(), Progress::storedIndex);
+      long synced = log.voters().reached(this::storedIndex, this::isOutdated);
       if (isOfThisTerm(synced)) {
         state.commitUpTo(synced);
       }
@@ -120,16 +120,14 @@ final class Leading {
       state.readmit(state.self);
       state.announce(state.self, "a quorum has elected it");
     }
-    long answered = confirmedRound < readRound ? reached(readRound, Progress::answeredRound) : 0;
-    if (answered > confirmedRound) {
-      confirmedRound = answered;
-      state.emit(new Effect.Confirm(answered));
+    while (!readRounds.isEmpty() && isConfirmed(readRounds.first())) {
+      state.emit(new Effect.Confirm(readRounds.removeFirst()));
     }
   }
 
   void flush() {
     for (NodeKey peer : state.peers.keySet()) {
-      long neededRound = Math.max(1, log.voters().votes(peer) ? readRound : 0);
+      long neededRound = !readRounds.isEmpty() && log.voters().votes(peer) ? readRounds.last() : 1;
       Objects.requireNonNull(followers.get(peer)).flush(round, neededRound);
     }
     round++;
@@ -144,17 +142,16 @@ final class Leading {
     return append(new Operation.Barrier(state.self.nodeId()));
   }
 
-  private long reached(long own, ToLongFunction<Progress> value) {
-    return log.voters()
-        .reached(
-            voter -> {
-              Progress progress = followers.get(voter);
-              if (progress == null) {
-                return voter.equals(state.self) ? own : 0;
-              }
-              return value.applyAsLong(progress);
-            },
-            this::isOutdated);
+  private boolean isConfirmed(long readRound) {
+    return isQuorum(log.voters(), progress -> progress.answeredRound() >= readRound);
+  }
+
+  private long storedIndex(NodeKey voter) {
+    if (voter.equals(state.self)) {
+      return log.storedIndex();
+    }
+    Progress progress = followers.get(voter);
+    return progress == null ? 0 : progress.storedIndex();
   }
 
   private boolean isOutdated(NodeKey voter) {

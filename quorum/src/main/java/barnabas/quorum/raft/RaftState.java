@@ -32,10 +32,6 @@ final class RaftState {
     this.log = new RaftLog(recovered.snapshot(), recovered.entries());
     this.ballot = recovered.ballot();
     this.writes = new Writes(log, ballot);
-    if (log.lastTerm() > term()) {
-      // A crash came between a leader's snapshot and the log file behind it.
-      enter(log.lastTerm());
-    }
   }
 
   Ballot ballot() {
