@@ -55,14 +55,12 @@
                 <includes>
                   <include>dev.barnabas:*</include>
                   <include>org.pcollections:pcollections</include>
-                  <include>io.microraft:microraft</include>
                   <include>com.google.re2j:re2j</include>
                 </includes>
               </artifactSet>
               <relocations>
                 <relocation><pattern>org.pcollections</pattern><shadedPattern>barnabas.shaded.pcollections</shadedPattern></relocation>
                 <relocation><pattern>com.google.re2j</pattern><shadedPattern>barnabas.shaded.re2j</shadedPattern></relocation>
-                <relocation><pattern>io.microraft</pattern><shadedPattern>barnabas.shaded.microraft</shadedPattern></relocation>
               </relocations>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

@@ -40,9 +40,6 @@ public final class Loggers implements ILoggerFactory, LogLevels {
           OWN + ".quorum",
           OWN + ".replica");
 
-  /// What tells of every step at info.
-  private static final String TALKATIVE = "io.microraft";
-
   private final PrintStream out;
   private final ConcurrentMap<String, ProcessLogger> loggers = new ConcurrentHashMap<>();
   private final SortedMap<String, Level> own = new TreeMap<>();
@@ -51,9 +48,6 @@ public final class Loggers implements ILoggerFactory, LogLevels {
   Loggers(PrintStream out, Level root) {
     this.out = out;
     own.put(ROOT, root);
-    if (root.compareTo(Level.WARN) < 0) {
-      own.put(TALKATIVE, Level.WARN);
-    }
   }
 
   private static Level firstLevel() {

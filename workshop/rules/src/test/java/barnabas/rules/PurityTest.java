@@ -49,16 +49,6 @@ class PurityTest {
           "java.util.Collections.shuffle",
           "java.util.Collection.parallelStream");
 
-  /// The Raft library asks for its clock, its chance, its executor and its futures as types of the
-  /// JDK. These carry our ports into it; they call nothing impure, which the other tests still see
-  /// to.
-  private static final Set<String> RAFT_ADAPTERS =
-      Set.of(
-          "barnabas.quorum.RaftClock",
-          "barnabas.quorum.RaftChance",
-          "barnabas.quorum.RaftExecutor",
-          "barnabas.quorum.RaftCalls");
-
   private static boolean isImpure(String name) {
     return name.startsWith("java.util.concurrent.")
         || name.startsWith("java.nio.channels.")
@@ -88,7 +78,6 @@ class PurityTest {
     noClasses()
         .that()
         .resideInAnyPackage(CORE)
-        .and(describe("are no adapter", type -> !RAFT_ADAPTERS.contains(type.getName())))
         .should()
         .dependOnClassesThat(IMPURE)
         .check(Rooms.classes());

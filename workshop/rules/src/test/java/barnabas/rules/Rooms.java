@@ -25,6 +25,7 @@ final class Rooms {
           "barnabas.log.repair",
           "barnabas.log.directory",
           "barnabas.link",
+          "barnabas.quorum.raft",
           "barnabas.quorum",
           "barnabas.metadata",
           "barnabas.replica",
