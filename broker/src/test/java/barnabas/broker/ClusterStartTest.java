@@ -74,6 +74,7 @@ class ClusterStartTest {
 
     assertThat(nodes.image().topic("orders").partitions())
         .allMatch(each -> !each.leaderless() && !each.isr().contains(controller));
+    world.runFor(20);
     assertThat(nodes.controller()).isNotIn(-1, controller);
   }
 
