@@ -193,6 +193,17 @@ public final class Quorum implements Consensus {
     return store != null && store.state().counts().isOlderCopy();
   }
 
+  /// Says that the node has registered with what it may have lost. Until then, [#wasOutdated] holds
+  /// for later starts too.
+  public void registered() {
+    if (store != null && driver != null) {
+      store.state().counts().markReported();
+      if (wasOutdated()) {
+        driver.input().storeAgain();
+      }
+    }
+  }
+
   @Override
   public void close(Runnable closed) {
     switch (phase) {

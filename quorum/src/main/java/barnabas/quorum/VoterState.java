@@ -18,6 +18,7 @@ final class VoterState {
   private final List<LogEntry> entries = new ArrayList<>();
   private final WriteCounts counts = new WriteCounts();
   private Ballot ballot = Ballot.FIRST;
+  private boolean olderCopy;
   private @Nullable Voter self;
   private VoterSet founders = VoterSet.NONE;
 
@@ -74,11 +75,13 @@ final class VoterState {
   List<ByteBuffer> advance(Records form, Ballot next, boolean withEntries) {
     List<ByteBuffer> records = new ArrayList<>();
     boolean newBallot = !next.equals(ballot);
+    boolean wasOlderCopy = olderCopy;
     ballot = next;
+    olderCopy = counts.staysOlderCopy(next.outdated());
     if (newBallot) {
       records.add(form.term(next));
     }
-    if ((newBallot || withEntries) && counts.countWrite()) {
+    if ((newBallot || withEntries || olderCopy != wasOlderCopy) && counts.countWrite()) {
       records.add(standing(form));
     }
     return records;
@@ -134,7 +137,8 @@ final class VoterState {
       case Records.STANDING -> {
         long writeCount = in.int64();
         ballot = new Ballot(ballot.term(), ballot.vote(), in.bool());
-        counts.recover(writeCount, ballot.outdated(), in.bool());
+        olderCopy = in.bool();
+        counts.recover(writeCount, ballot.outdated(), olderCopy);
       }
       case Records.SEEN ->
           counts.recover(new WriteCounts.Seen(codec.readVoter(in).key(), in.int64(), in.int64()));
@@ -143,8 +147,7 @@ final class VoterState {
   }
 
   private ByteBuffer standing(Records form) {
-    return form.standing(
-        counts.own(), ballot.outdated(), ballot.outdated() && counts.isOlderCopy());
+    return form.standing(counts.own(), ballot.outdated(), olderCopy);
   }
 
   private void add(LogEntry entry) {

@@ -25,6 +25,7 @@ final class WriteCounts {
   private long synced;
   private boolean lossIsKnown;
   private boolean olderCopy;
+  private boolean reported;
 
   /// The highest count that was heard of a peer's disk.
   ///
@@ -71,6 +72,16 @@ final class WriteCounts {
 
   boolean isOlderCopy() {
     return olderCopy;
+  }
+
+  /// The controller knows what the node may have lost.
+  void markReported() {
+    reported = true;
+  }
+
+  /// Whether the next start has to know too that the disk is an older copy.
+  boolean staysOlderCopy(boolean outdated) {
+    return olderCopy && (outdated || !reported);
   }
 
   /// Takes what a peer has heard from an earlier process on this disk.

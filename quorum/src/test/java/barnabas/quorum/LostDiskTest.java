@@ -42,6 +42,8 @@ class LostDiskTest {
 
     assertThatSecondCountsOnlyAfterFirstWasBack();
     assertThat(older.voter.wasOutdated()).isTrue();
+    older.loop.post(older.voter::registered);
+    cluster.world.runFor(50);
     cluster.killAll();
     cluster.startAll();
     cluster.commitEverywhere("c");
@@ -97,14 +99,17 @@ class LostDiskTest {
   }
 
   @Test
-  void anObserverLearnsThatItsDiskIsAnOlderCopy() {
+  void anObserverLearnsThatItsDiskIsAnOlderCopyAndRemembersItUntilItHasRegistered() {
     cluster.start(4);
     cluster.commitEverywhere("b");
     SimMedium.Image copy = cluster.medium(4).image();
     cluster.commitEverywhere("c");
     cluster.world.runFor(50);
 
-    Follower older = cluster.restartOn(4, copy);
+    cluster.restartOn(4, copy);
+    cluster.world.runFor(1_000);
+    cluster.kill(4);
+    Follower older = cluster.start(4);
     cluster.settled();
 
     assertThat(older.voter.wasOutdated()).isTrue();
