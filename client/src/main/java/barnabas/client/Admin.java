@@ -8,11 +8,9 @@ import barnabas.wire.DeleteTopicsRequest;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
-import barnabas.wire.Uuid;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.ArrayList;
@@ -87,17 +85,7 @@ public final class Admin {
   ///
   /// @param topics their names, or null for all
   public void describe(@Nullable List<String> topics, Reply<Topology> outcome) {
-    List<MetadataRequest.MetadataRequestTopic> asked = null;
-    if (topics != null) {
-      asked = new ArrayList<>();
-      for (String name : topics) {
-        asked.add(
-            MetadataRequest.MetadataRequestTopic.DEFAULT.withName(name).withTopicId(Uuid.ZERO));
-      }
-    }
-    MetadataRequest request =
-        MetadataRequest.DEFAULT.withTopics(asked).withAllowAutoTopicCreation(false);
-    Call<MetadataResponse> call = call(request, MetadataResponse.class).from(1);
+    Call<MetadataResponse> call = cluster.question(topics, false);
     Retrying.<MetadataResponse>until(
         loop,
         settings,
@@ -221,7 +209,7 @@ public final class Admin {
 
   /// Asks whichever broker answers: each passes on what is the controller's to do.
   <R extends ResponseMessage, P> void anywhere(Call<R> call, Part<R, P> part, Reply<P> outcome) {
-    until(reply -> cluster.sendAny(call, reply), part, outcome);
+    until(cluster.attempts(call), part, outcome);
   }
 
   /// Asks one broker, if there is such a one.

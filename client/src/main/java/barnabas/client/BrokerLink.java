@@ -102,6 +102,13 @@ final class BrokerLink {
     enqueue(call, reply, sent);
   }
 
+  /// Connects without a request, unless it has a connection or rests.
+  void open() {
+    if (state == State.IDLE) {
+      connect();
+    }
+  }
+
   /// Gives up: everything that waits fails, and so does all that is sent later.
   void close(String reason) {
     state = State.CLOSED;

@@ -296,7 +296,7 @@ final class ClassicMember implements Membership {
         listener.failed(code, words);
       }
       default -> {
-        if (code.retriable() || code == ErrorCode.BROKER_NOT_AVAILABLE) {
+        if (Retrying.mayPass(code)) {
           retry();
         } else {
           lose();

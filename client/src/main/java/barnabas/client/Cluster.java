@@ -9,10 +9,12 @@ import barnabas.wire.Uuid;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What one client knows of its cluster, and its links to the brokers. Owned by the client's loop.
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// whenever somebody finds it wrong; never more than one question at a time, with a pause between
 /// questions that brought nothing.
 public final class Cluster {
+
+  /// With so many brokers to ask in turn, one of them is in touch with the controller.
+  private static final int ASKED_BROKERS_MAX = 4;
 
   private final Loop loop;
   private final Network network;
@@ -38,6 +43,7 @@ public final class Cluster {
   private @Nullable String trouble;
   private int failures;
   private int turn;
+  private int widened;
   private Loop.@Nullable Timer timer;
 
   public Cluster(Loop loop, Network network, ClientSettings settings) {
@@ -160,6 +166,32 @@ public final class Cluster {
     likeliest().send(call, reply);
   }
 
+  /// The attempts of a request that any broker may answer. Each repetition brings in another
+  /// broker.
+  <R extends ResponseMessage> Consumer<Reply<R>> attempts(Call<R> call) {
+    boolean[] repeated = {false};
+    return reply -> {
+      if (repeated[0]) {
+        widen();
+      }
+      repeated[0] = true;
+      sendAny(call, reply);
+    };
+  }
+
+  /// Connects to one more broker, which then gets its share of [#sendAny]. A broker that is cut off
+  /// from its cluster gives the same old answers for ever.
+  void widen() {
+    List<BrokerLink> known =
+        topology.brokers().isEmpty()
+            ? bootstrap
+            : topology.brokers().keySet().stream().map(links::get).toList();
+    List<BrokerLink> unused = known.stream().filter(link -> !link.ready()).toList();
+    if (known.size() > 1 && !unused.isEmpty() && known.size() - unused.size() < ASKED_BROKERS_MAX) {
+      unused.get(Math.floorMod(widened++, unused.size())).open();
+    }
+  }
+
   /// Learns of a broker from elsewhere, such as from FindCoordinator.
   void meet(int brokerId, Network.Address address) {
     BrokerLink known = links.get(brokerId);
@@ -186,18 +218,23 @@ public final class Cluster {
     cancelTimer();
     asking = true;
     askAgain = false;
+    sendAny(
+        question(allTopics ? null : wanted, createTopics),
+        Reply.of(this::learn, (_, words) -> learnedNothing(words)));
+  }
+
+  /// Asks what a broker knows of some topics, or with null of all.
+  Call<MetadataResponse> question(@Nullable Collection<String> names, boolean create) {
     List<MetadataRequest.MetadataRequestTopic> topics = new ArrayList<>();
-    for (String name : wanted) {
+    for (String name : names == null ? List.<String>of() : names) {
       topics.add(
           MetadataRequest.MetadataRequestTopic.DEFAULT.withName(name).withTopicId(Uuid.ZERO));
     }
     MetadataRequest request =
         MetadataRequest.DEFAULT
-            .withTopics(allTopics ? null : topics)
-            .withAllowAutoTopicCreation(createTopics);
-    Call<MetadataResponse> call =
-        Call.of(request, MetadataResponse.class, settings.requestTimeoutMs()).from(1);
-    sendAny(call, Reply.of(this::learn, (_, words) -> learnedNothing(words)));
+            .withTopics(names == null ? null : topics)
+            .withAllowAutoTopicCreation(create);
+    return Call.of(request, MetadataResponse.class, settings.requestTimeoutMs()).from(1);
   }
 
   private void learn(MetadataResponse response) {
@@ -206,8 +243,12 @@ public final class Cluster {
     }
     asking = false;
     trouble = null;
+    Topology before = topology;
     topology = topology.updated(response);
     topology.brokers().forEach((id, broker) -> meet(id, broker.address()));
+    if (topology.equals(before)) {
+      widen();
+    }
     boolean fruitless = topology.incomplete() || topology.brokers().isEmpty();
     failures = fruitless ? failures + 1 : 0;
     if (askAgain && !fruitless) {
@@ -243,6 +284,7 @@ public final class Cluster {
   private BrokerLink likeliest() {
     List<BrokerLink> candidates = new ArrayList<>(links.values());
     candidates.addAll(bootstrap);
+    candidates.removeIf(this::leadsToFailingBroker);
     turn = (turn + 1) % candidates.size();
     BrokerLink best = candidates.get(turn);
     for (int i = 0; i < candidates.size() && !best.ready(); i++) {
@@ -252,5 +294,13 @@ public final class Cluster {
       }
     }
     return best;
+  }
+
+  /// An idle connection to a machine that has lost its power still looks ready.
+  private boolean leadsToFailingBroker(BrokerLink link) {
+    return links.size() > 1
+        && bootstrap.contains(link)
+        && links.values().stream()
+            .anyMatch(other -> other.failing() && other.address().equals(link.address()));
   }
 }

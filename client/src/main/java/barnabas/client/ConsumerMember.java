@@ -237,7 +237,7 @@ final class ConsumerMember implements Membership {
       }
       case UNRELEASED_INSTANCE_ID -> waitForRelease(words);
       default -> {
-        if (code.retriable() || code == ErrorCode.BROKER_NOT_AVAILABLE) {
+        if (Retrying.mayPass(code)) {
           beatIn(settings.client().retryBackoffMs(failures));
         } else {
           fail(code, words);

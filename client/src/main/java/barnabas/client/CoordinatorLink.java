@@ -7,6 +7,7 @@ import barnabas.wire.ResponseMessage;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The way to the broker that coordinates a group or a transactional id, which is looked up when it
@@ -21,6 +22,7 @@ final class CoordinatorLink {
   private final byte keyType;
   private final String key;
   private final List<Reply<Integer>> waiting = new ArrayList<>();
+  private final Consumer<Reply<FindCoordinatorResponse>> lookups;
   private int brokerId = UNKNOWN;
 
   CoordinatorLink(Cluster cluster, String groupId) {
@@ -31,6 +33,7 @@ final class CoordinatorLink {
     this.cluster = cluster;
     this.keyType = keyType;
     this.key = key;
+    this.lookups = cluster.attempts(question());
   }
 
   static CoordinatorLink ofTransactions(Cluster cluster, String transactionalId) {
@@ -90,16 +93,17 @@ final class CoordinatorLink {
     }
   }
 
-  private void ask() {
+  private Call<FindCoordinatorResponse> question() {
     FindCoordinatorRequest request =
         FindCoordinatorRequest.DEFAULT
             .withKeyType(keyType)
             .withKey(key)
             .withCoordinatorKeys(List.of(key));
-    Call<FindCoordinatorResponse> call =
-        Call.of(request, FindCoordinatorResponse.class, cluster.settings().requestTimeoutMs());
-    cluster.sendAny(
-        call,
+    return Call.of(request, FindCoordinatorResponse.class, cluster.settings().requestTimeoutMs());
+  }
+
+  private void ask() {
+    lookups.accept(
         Reply.of(
             response -> {
               FindCoordinatorResponse.Coordinator found = found(response);
@@ -126,7 +130,7 @@ final class CoordinatorLink {
         : response.coordinators().getFirst();
   }
 
-  private void tell(java.util.function.Consumer<Reply<Integer>> outcome) {
+  private void tell(Consumer<Reply<Integer>> outcome) {
     List<Reply<Integer>> told = List.copyOf(waiting);
     waiting.clear();
     told.forEach(outcome);

@@ -26,17 +26,15 @@ final class FetchCall {
       SortedMap<TopicPartition, Long> offsets, Topology topology, ConsumerSettings settings) {
     TreeMap<String, List<FetchRequest.FetchPartition>> topics = new TreeMap<>();
     offsets.forEach(
-        (name, offset) -> {
-          Topology.Partition known = topology.partition(name);
-          topics
-              .computeIfAbsent(name.topic(), t -> new ArrayList<>())
-              .add(
-                  FetchRequest.FetchPartition.DEFAULT
-                      .withPartition(name.partition())
-                      .withCurrentLeaderEpoch(known == null ? -1 : known.leaderEpoch())
-                      .withFetchOffset(offset)
-                      .withPartitionMaxBytes(settings.partitionMaxBytes()));
-        });
+        (name, offset) ->
+            topics
+                .computeIfAbsent(name.topic(), t -> new ArrayList<>())
+                .add(
+                    FetchRequest.FetchPartition.DEFAULT
+                        .withPartition(name.partition())
+                        .withCurrentLeaderEpoch(topology.leaderEpoch(name))
+                        .withFetchOffset(offset)
+                        .withPartitionMaxBytes(settings.partitionMaxBytes())));
     List<FetchRequest.FetchTopic> all = new ArrayList<>();
     topics.forEach(
         (topic, partitions) ->

@@ -25,6 +25,10 @@ final class Fetcher {
   private final SortedMap<TopicPartition, FetchPosition> positions;
   private final Listener listener;
   private final TreeSet<Integer> asked = new TreeSet<>();
+
+  /// Partitions that wait for a [LeaderCheck].
+  private final TreeSet<TopicPartition> doubted = new TreeSet<>();
+
   private boolean pumpDue;
   private boolean closed;
   private Loop.@Nullable Timer timer;
@@ -66,7 +70,7 @@ final class Fetcher {
     TreeMap<Integer, SortedMap<TopicPartition, Long>> leaders = new TreeMap<>();
     List<FetchPosition> resumed = new ArrayList<>();
     for (FetchPosition position : positions.values()) {
-      if (!position.fetchable()) {
+      if (!position.fetchable() || doubted.contains(position.partition)) {
         continue;
       }
       if (position.held() != null) {
@@ -99,14 +103,14 @@ final class Fetcher {
   private void fetch(int leader, SortedMap<TopicPartition, Long> offsets) {
     asked.add(leader);
     Topology known = cluster.topology();
-    SortedMap<Uuid, String> names = FetchCall.names(offsets, known);
+
     cluster.send(
         leader,
         FetchCall.of(offsets, known, settings),
         Reply.of(
             response -> {
               asked.remove(leader);
-              take(response, offsets, names);
+              take(response, offsets, known);
               pumpSoon();
             },
             (code, words) -> {
@@ -118,9 +122,8 @@ final class Fetcher {
   }
 
   private void take(
-      FetchResponse response,
-      SortedMap<TopicPartition, Long> offsets,
-      SortedMap<Uuid, String> names) {
+      FetchResponse response, SortedMap<TopicPartition, Long> offsets, Topology known) {
+    SortedMap<Uuid, String> names = FetchCall.names(offsets, known);
     ErrorCode code = ErrorCode.of(response.errorCode());
     if (code != ErrorCode.NONE) {
       offsets.keySet().forEach(name -> rest(positions.get(name)));
@@ -136,20 +139,20 @@ final class Fetcher {
         Long asked = offsets.get(name);
         boolean current = position != null && asked != null && position.offset() == asked;
         if (position != null && current && !position.paused()) {
-          take(position, data);
+          take(position, data, known);
         }
       }
     }
   }
 
-  private void take(FetchPosition position, FetchResponse.PartitionData data) {
+  private void take(FetchPosition position, FetchResponse.PartitionData data, Topology known) {
     ErrorCode code = ErrorCode.of(data.errorCode());
     if (code == ErrorCode.NONE) {
       boolean stable = settings.readCommitted() && data.lastStableOffset() >= 0;
       position.fetched(stable ? data.lastStableOffset() : data.highWatermark());
       read(position, data);
     } else if (code == ErrorCode.OFFSET_OUT_OF_RANGE) {
-      listener.outOfRange(position);
+      confirmOutOfRange(position, known);
     } else {
       rest(position);
       cluster.refresh();
@@ -160,6 +163,26 @@ final class Fetcher {
         listener.failed(code, position.partition + " is damaged at " + position.offset());
       }
     }
+  }
+
+  private void confirmOutOfRange(FetchPosition position, Topology known) {
+    long offset = position.offset();
+    doubted.add(position.partition);
+    new LeaderCheck(cluster, known, position.partition)
+        .run(
+            () -> {
+              doubted.remove(position.partition);
+              if (positions.get(position.partition) == position && position.offset() == offset) {
+                listener.outOfRange(position);
+              }
+              pumpSoon();
+            },
+            () -> {
+              doubted.remove(position.partition);
+              rest(position);
+              cluster.refresh();
+              pumpSoon();
+            });
   }
 
   private void read(FetchPosition position, FetchResponse.PartitionData data) {

@@ -59,6 +59,7 @@ final class OffsetLookup {
           .add(
               ListOffsetsRequest.ListOffsetsPartition.DEFAULT
                   .withPartitionIndex(partition.partition())
+                  .withCurrentLeaderEpoch(cluster.topology().leaderEpoch(partition))
                   .withTimestamp(times.getOrDefault(partition, LATEST)));
     }
     List<ListOffsetsRequest.ListOffsetsTopic> all = new ArrayList<>();

@@ -353,7 +353,7 @@ public final class Producer {
       partition.settle(batch);
     } else if (fate.code() == ErrorCode.MESSAGE_TOO_LARGE && batch.count() > 1) {
       partition.takeBack(batch, batch.halves(settings));
-    } else if (fate.code().retriable() || (gap && mendable)) {
+    } else if (Retrying.mayPass(fate.code()) || (gap && mendable)) {
       retry(partition, batch, fate, gap);
     } else {
       partition.settle(batch);

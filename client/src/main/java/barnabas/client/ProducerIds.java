@@ -54,10 +54,11 @@ final class ProducerIds {
     ClientSettings settings = cluster.settings();
     Call<InitProducerIdResponse> call =
         Call.of(request, InitProducerIdResponse.class, settings.requestTimeoutMs());
+    var attempts = cluster.attempts(call);
     Retrying.until(
         cluster.loop(),
         settings,
-        reply -> cluster.sendAny(call, reply.after(r -> judge(r, reply))),
+        reply -> attempts.accept(reply.after(r -> judge(r, reply))),
         Reply.of(this::got, this::gotNone));
   }
 

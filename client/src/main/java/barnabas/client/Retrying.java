@@ -51,6 +51,12 @@ final class Retrying<R> {
     new Retrying<>(loop, settings, timeoutMs, attempt, outcome).attempt();
   }
 
+  /// Whether another attempt may succeed. A broker that is not known may be after the next look at
+  /// the cluster.
+  static boolean mayPass(ErrorCode code) {
+    return code.retriable() || code == ErrorCode.BROKER_NOT_AVAILABLE;
+  }
+
   private void attempt() {
     attempt.accept(Reply.of(outcome::answered, this::failed));
   }
@@ -59,8 +65,7 @@ final class Retrying<R> {
     failures++;
     long pauseMs = settings.retryBackoffMs(failures);
     boolean late = loop.nanos() + pauseMs * NANOS_PER_MS - deadlineNanos > 0;
-    boolean hopeless = !code.retriable() && code != ErrorCode.BROKER_NOT_AVAILABLE;
-    if (late || hopeless) {
+    if (late || !mayPass(code)) {
       outcome.failed(code, words);
     } else {
       loop.after(pauseMs, this::attempt);

@@ -64,6 +64,12 @@ public record Topology(
     return known == null ? NO_LEADER : known.leaderId();
   }
 
+  /// The epoch of its leader, -1 if that is not known.
+  int leaderEpoch(TopicPartition partition) {
+    Partition known = partition(partition);
+    return known == null ? -1 : known.leaderEpoch();
+  }
+
   /// Whether it is known that the topic is there, but has no such partition.
   boolean lacks(TopicPartition partition) {
     Topic topic = topics.get(partition.topic());
@@ -116,6 +122,10 @@ public record Topology(
       Partition known = same ? partition(new TopicPartition(name, p.partitionIndex())) : null;
       boolean older = known != null && known.leaderEpoch() > now.leaderEpoch();
       partitions.set(p.partitionIndex(), older && known != null ? known : now);
+    }
+    if (before != null && same && !told.topicId().isZero()) {
+      // A topic never loses partitions: this broker has not heard of the newer ones yet.
+      before.partitions().stream().skip(partitions.size()).forEach(partitions::add);
     }
     return new Topic(
         name,
