@@ -22,14 +22,22 @@ public sealed interface Act {
       return getClass().getSimpleName();
     }
 
-    /// The labels of the kinds that only stories with transactions have, or of all the others.
-    static List<String> labels(boolean transactional) {
+    /// The labels of the kinds that a range of seeds adds to those before it.
+    static List<String> labels(Seeds range) {
       return kinds(Fault.class)
-          .filter(kind -> OfTransactions.class.isAssignableFrom(kind) == transactional)
+          .filter(kind -> firstRange(kind) == range)
           .map(Class::getSimpleName)
+          .distinct()
           .sorted()
           .toList();
     }
+  }
+
+  private static Seeds firstRange(Class<?> kind) {
+    if (OfCluster.class.isAssignableFrom(kind)) {
+      return Seeds.CLUSTERS;
+    }
+    return OfTransactions.class.isAssignableFrom(kind) ? Seeds.TRANSACTIONS : Seeds.PLAIN;
   }
 
   private static Stream<Class<?>> kinds(Class<?> of) {
@@ -58,6 +66,18 @@ public sealed interface Act {
 
   /// Bits flip.
   sealed interface Rot extends AtRest {}
+
+  /// What only the nodes of a cluster suffer.
+  sealed interface OfCluster extends Fault {}
+
+  /// What lies between nodes goes wrong. `peers` has a bit for each node, the lowest for the first.
+  sealed interface OfPeers extends OfCluster {}
+
+  /// A node loses what only other nodes can give back.
+  sealed interface Loss extends OfCluster {}
+
+  /// An operator changes who leads or votes.
+  sealed interface OfOperator extends OfCluster {}
 
   /// A client does something.
   sealed interface Deed extends Act {}
@@ -179,6 +199,45 @@ public sealed interface Act {
   /// The process ends when so many markers and answers to them have set out.
   record EndAtMarker(int broker, int steps, Ending ending, long downMs) implements OfTransactions {}
 
+  /// A fault waits for a moment, and then befalls whoever has a role, in the place of its own
+  /// broker.
+  ///
+  /// @param choice picks one of several nodes or partitions
+  record Aimed(Moment moment, Aim aim, int choice, Fault fault) implements Act {}
+
+  /// Nothing of a kind passes between a node and some others. Clients still reach all.
+  record CutPeers(int broker, int peers, Traffic traffic, Direction direction, long ms)
+      implements OfPeers {}
+
+  /// The same again and again.
+  record FlapPeers(int broker, CutPeers cut, long pauseMs, int times) implements OfPeers {}
+
+  /// The network has two parts, each with some clients. The node and these peers are in one.
+  record Split(int broker, int peers, long ms) implements OfPeers {}
+
+  /// Everything between a node and some others takes longer.
+  record SlowPeers(int broker, int peers, long nanos, long ms) implements OfPeers {}
+
+  /// What a node sends on some of its connections is late, behind what it sends on newer ones.
+  record DelayConnections(int broker, int percent, long msMax) implements OfPeers {}
+
+  /// The disks begin no work for a while. What waits is lost if the process ends meanwhile.
+  record FreezeDisk(int broker, long ms) implements OfDisk, OfCluster {}
+
+  /// Disks are replaced for good, by empty ones or by copies from before the last start.
+  ///
+  /// @param directories a bit for each
+  record DestroyDisk(int broker, int directories, boolean older, long downMs) implements Loss {}
+
+  /// The process stops, and bits flip in records that other replicas have too.
+  record RotReplica(int broker, int bits, long downMs) implements Loss {}
+
+  /// A controller is removed from the voters if it is one, and added if not.
+  record ChangeVoter(int broker) implements OfOperator {}
+
+  /// All partitions are to be led by their preferred replicas.
+  record ElectPreferred(int broker) implements OfOperator {}
+
   /// A transactor writes a record to each of these partitions, perhaps commits an offset, waits,
   /// and ends the transaction.
   record Transact(
@@ -222,6 +281,9 @@ public sealed interface Act {
   /// A topic is removed.
   record DeleteTopic(int broker, String topic) implements Deed {}
 
+  /// A topic is removed if it is there, and another is made under its name.
+  record RemakeTopic(int broker, String topic, int partitions) implements Deed {}
+
   /// A topic gets more partitions.
   record Grow(int broker, String topic, int partitions) implements Deed {}
 
@@ -239,6 +301,45 @@ public sealed interface Act {
     BOTH,
     TO_BROKER,
     FROM_BROKER
+  }
+
+  /// Which connections between nodes are cut.
+  enum Traffic {
+    ALL,
+    BETWEEN_BROKERS,
+    TO_CONTROLLERS
+  }
+
+  /// Whom a fault befalls.
+  enum Aim {
+    ANY_NODE,
+    EVERY_NODE,
+    CONTROLLER,
+    /// A voter that is not the active controller.
+    VOTER,
+    /// Of a partition of the first topic.
+    LEADER,
+    /// A running follower of such a partition.
+    FOLLOWER,
+    GROUP_COORDINATOR,
+    TRANSACTION_COORDINATOR,
+    /// The node that the moment is about; without a moment, the last fault's node.
+    SAME
+  }
+
+  /// When a fault comes, and which node that is about.
+  enum Moment {
+    NOW,
+    /// The new controller.
+    CONTROLLER_ELECTED,
+    /// The new leader.
+    LEADER_ELECTED,
+    /// The node that cuts a segment.
+    TRUNCATING,
+    /// The partition's leader.
+    ISR_AT_MINIMUM,
+    /// The new member.
+    ISR_GROWN
   }
 
   /// How a transaction ends.

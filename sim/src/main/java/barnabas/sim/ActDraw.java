@@ -6,7 +6,13 @@ import java.util.stream.IntStream;
 
 /// Draws acts into a story. Used once.
 abstract sealed class ActDraw
-    permits DeedDraw, FaultDraw, CoincidenceDraw, PlotDraw, SequenceDraw, TransactionDraw {
+    permits ClusterActDraw,
+        DeedDraw,
+        FaultDraw,
+        CoincidenceDraw,
+        PlotDraw,
+        SequenceDraw,
+        TransactionDraw {
   protected final SimRandomness chance;
   protected final StoryDraw story;
   protected final long safetyMs;

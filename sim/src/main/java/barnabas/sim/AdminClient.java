@@ -14,6 +14,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.ListOffsetsResponse;
 import barnabas.wire.ResponseMessage;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,12 +26,17 @@ import org.jspecify.annotations.Nullable;
 final class AdminClient extends Client {
   private static final short LIST_OFFSETS_VERSION = 7;
   private static final short DELETE_RECORDS_VERSION = 2;
-  private static final short ONE_REPLICA = 1;
+  private static final short DEFAULT_REPLICAS = -1;
 
   private final Admin admin;
+  private final Tap tap = network();
   private final RawClient raw;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private final Set<String> unsure = new TreeSet<>();
+
+  /// Changes that took several attempts, of which one may still be on its way to another broker.
+  private final List<Change> repeated = new ArrayList<>();
+
   private boolean busy;
 
   AdminClient(Stage stage, int broker) {
@@ -38,8 +44,8 @@ final class AdminClient extends Client {
     TreeMap<String, String> own = new TreeMap<>();
     own.put("default.api.timeout.ms", "30000");
     own.put("request.timeout.ms", "8000");
-    this.admin = new Admin(loop(), network(), ClientSettings.of(settings(own)));
-    this.raw = new RawClient(node, network(), broker());
+    this.admin = new Admin(loop(), tap, ClientSettings.of(settings(own)));
+    this.raw = rawClient();
   }
 
   /// Whether nothing is under way.
@@ -58,7 +64,7 @@ final class AdminClient extends Client {
           admin.createTopic(
               topic.name(),
               topic.partitions(),
-              ONE_REPLICA,
+              DEFAULT_REPLICAS,
               topic.configs(),
               reply(
                   new Change.Created(topic.name(), topic.partitions()),
@@ -73,6 +79,14 @@ final class AdminClient extends Client {
           admin.deleteTopic(
               topic, reply(new Change.Deleted(topic), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
         });
+  }
+
+  /// Checkers know topics by name, so clients are promised nothing of this one. Its replicas must
+  /// still agree.
+  void remake(String topic, int partitions) {
+    stage.history().topics().add(topic, false, true).askDeletion();
+    enqueue(() -> admin.deleteTopic(topic, whatever()));
+    enqueue(() -> admin.createTopic(topic, partitions, DEFAULT_REPLICAS, Map.of(), whatever()));
   }
 
   void grow(String topic, int partitions) {
@@ -102,7 +116,7 @@ final class AdminClient extends Client {
                 .commit(
                     group,
                     Map.of(new TopicPartition(topic, 0), CommittedOffset.of(offset)),
-                    Reply.of(_ -> done(), (_, _) -> done())));
+                    whatever()));
   }
 
   /// Deletes records up to a share of what a partition holds.
@@ -156,23 +170,48 @@ final class AdminClient extends Client {
         });
   }
 
+  private <R> Reply<R> whatever() {
+    return Reply.of(_ -> done(), (_, _) -> done());
+  }
+
   private <R> Reply<R> reply(Change change, ErrorCode doneBefore) {
+    int before = tap.requests();
     return Reply.of(
-        _ -> succeeded(change),
+        _ -> succeeded(change, tap.requests() - before),
         (code, words) -> {
           if (code == doneBefore && code != ErrorCode.NONE) {
-            succeeded(change);
+            succeeded(change, tap.requests() - before);
           } else {
             stage.chronicle().say(() -> change + " fails: " + code + " " + words);
             stage.world().count("change of metadata failed");
-            unsure.add(change.topic());
-            stage.history().changed(new Change.Open(change.topic()));
+            leaveOpen(change.topic());
             done();
           }
         });
   }
 
-  private void succeeded(Change change) {
+  private void leaveOpen(String topic) {
+    unsure.add(topic);
+    stage.history().changed(new Change.Open(topic));
+  }
+
+  private static boolean undoes(Change late, Change change) {
+    return late.topic().equals(change.topic())
+        && switch (change) {
+          case Change.Deleted _ -> late instanceof Change.Created;
+          case Change.Configured set ->
+              late instanceof Change.Configured other && other.key().equals(set.key());
+          default -> false;
+        };
+  }
+
+  private void succeeded(Change change, int attempts) {
+    if (repeated.stream().anyMatch(late -> undoes(late, change))) {
+      leaveOpen(change.topic());
+    }
+    if (attempts > 1 && stage.history().topics().replicated()) {
+      repeated.add(change);
+    }
     stage.chronicle().say(() -> "done: " + change);
     told(change);
     done();

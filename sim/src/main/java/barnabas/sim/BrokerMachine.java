@@ -1,8 +1,10 @@
 package barnabas.sim;
 
 import barnabas.broker.Node;
+import barnabas.metadata.Configs;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.Violation;
+import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMeter;
 import barnabas.sim.ports.SimNode;
@@ -12,6 +14,7 @@ import barnabas.world.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A machine with a broker on it, through all the broker's lives: whatever ends one, the next
@@ -42,7 +45,7 @@ final class BrokerMachine {
   private @Nullable SimMeter meter;
   private boolean serves;
   private boolean stopping;
-  private boolean stoppedCleanly;
+  private Consumer<Node> onStart = _ -> {};
   private boolean stopped;
   private long servesSinceNanos;
   private long downMs;
@@ -81,6 +84,39 @@ final class BrokerMachine {
     return machine;
   }
 
+  /// Its `node.id`.
+  int id() {
+    return outfit.id();
+  }
+
+  Configs configs() {
+    return outfit.settings().configs();
+  }
+
+  Story.Broker shape() {
+    return shape;
+  }
+
+  /// The node of this life, null while there is no process.
+  @Nullable Node node() {
+    return node;
+  }
+
+  /// Only while there is a process.
+  SimLoop quorumLoop() {
+    return outfit.quorumLoop();
+  }
+
+  /// Shows each life's node to an observer, before it starts.
+  void onStart(Consumer<Node> observer) {
+    onStart = observer;
+  }
+
+  /// Calls an observer in the midst of each disk operation that cuts a segment while it serves.
+  void onCut(Runnable observer) {
+    sightings.forEach(seen -> seen.onCut(observer));
+  }
+
   DiskWeather weather() {
     return weather;
   }
@@ -116,7 +152,7 @@ final class BrokerMachine {
   void start() {
     int life = machine.lives();
     startsTried = life;
-    stoppedCleanly = false;
+
     stampsAreWrong(machine);
     weather.restarted();
     sightings.forEach(seen -> seen.starts(stopped));
@@ -135,6 +171,7 @@ final class BrokerMachine {
             build.ports().apply(outfit.ports()), outfit.settings(), reason -> failed(life, reason));
     node = made;
     made.interceptTransactions(transactions::around);
+    onStart.accept(made);
     made.start(
         Outcome.of(
             _ -> {
@@ -185,7 +222,7 @@ final class BrokerMachine {
 
   /// Whether the last life ended with everything in its place.
   boolean stoppedCleanly() {
-    return stoppedCleanly;
+    return stopped && !weather.wasFilled() && !weather.hasFailed();
   }
 
   /// How long it takes at most until a checkpoint speaks of what was acknowledged, unless its disk
@@ -197,6 +234,11 @@ final class BrokerMachine {
   /// No start may succeed from now on.
   void mustRefuse(String why) {
     mustRefuse = why;
+  }
+
+  /// Whether damage waits to be put right.
+  boolean refusesToStart() {
+    return mustRefuse != null;
   }
 
   /// Starts may succeed again.

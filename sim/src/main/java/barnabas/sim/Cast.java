@@ -18,9 +18,13 @@ final class Cast {
 
   Cast(Stage stage, Story story) {
     this.stage = stage;
-    for (int i = 0; i < story.brokers().size(); i++) {
+    for (int i = 0; i < story.clusters(); i++) {
       admins.add(new AdminClient(stage, i));
     }
+  }
+
+  /// Makes the first topics.
+  void prepare(Story story) {
     story.topics().forEach(this::create);
   }
 
@@ -71,6 +75,8 @@ final class Cast {
       case Act.StallTransformer stall -> pipelines.get(stall.pipeline()).stall(stall);
       case Act.CreateTopic(Story.Topic topic) -> create(topic);
       case Act.DeleteTopic(int broker, String topic) -> admins.get(broker).delete(topic);
+      case Act.RemakeTopic(int broker, String topic, int partitions) ->
+          admins.get(broker).remake(topic, partitions);
       case Act.Grow(int broker, String topic, int partitions) ->
           admins.get(broker).grow(topic, partitions);
       case Act.Trim(int broker, String topic, int partition, int percent) ->

@@ -5,21 +5,21 @@ import barnabas.client.TopicPartition;
 import barnabas.record.Record;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
-import barnabas.world.Network;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// A machine with one client process on it, through all of the process's lives. Owned by the run.
 abstract class Client {
   protected final Stage stage;
   protected final SimNode node;
-  private final Network.Address broker;
+  private final Routes routes;
 
   Client(Stage stage, String name, int broker) {
     this.stage = stage;
     this.node = stage.world().node(name);
-    this.broker = stage.cluster().broker(broker).address();
+    this.routes = stage.cluster().routes(broker);
   }
 
   SimLoop loop() {
@@ -32,12 +32,13 @@ abstract class Client {
   }
 
   /// The network of this life, with an ear on it.
-  Network network() {
+  Tap network() {
     return new Tap(node, stage.lines());
   }
 
-  Network.Address broker() {
-    return broker;
+  /// A client of this life that sends single requests.
+  RawClient rawClient() {
+    return new RawClient(node, network(), routes);
   }
 
   /// The process's name with the number of its life.
@@ -72,7 +73,9 @@ abstract class Client {
   /// Settings with where the cluster is found.
   SortedMap<String, String> settings(SortedMap<String, String> own) {
     SortedMap<String, String> all = new TreeMap<>(own);
-    all.put("bootstrap.servers", broker.toString());
+    all.put(
+        "bootstrap.servers",
+        routes.brokers().stream().map(Object::toString).collect(Collectors.joining(",")));
     all.put("client.id", node.name());
     return all;
   }

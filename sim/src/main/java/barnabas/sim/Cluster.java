@@ -17,6 +17,12 @@ final class Cluster {
   private final LinkTrouble links;
   private final Swapping swaps;
   private final Rotting rot;
+  private final PeerTrouble peers;
+  private final Insight insight;
+  private final Aiming aiming;
+  private final Operator operator;
+  private final Losses losses;
+  private final boolean shared;
   private boolean healed;
 
   Cluster(SimWorld world, Story story, Build build, Chronicle chronicle, History history) {
@@ -33,6 +39,32 @@ final class Cluster {
       brokers.add(
           new BrokerMachine(world, shape, brokers.size(), build, chronicle, history.topics()));
     }
+    this.shared = story.clustered();
+    this.peers = new PeerTrouble(world, brokers, machines);
+    this.insight = new Insight(world, chronicle, brokers);
+    this.aiming = new Aiming(world, insight, story.topics().getFirst().name(), this::strike);
+    this.operator = new Operator(world, chronicle, insight);
+    this.losses = new Losses(world, chronicle, history, insight);
+    if (shared) {
+      history.topics().replicate();
+      insight.begin(aiming::happened);
+    }
+  }
+
+  /// Sees nothing unless the nodes share a cluster.
+  Insight insight() {
+    return insight;
+  }
+
+  Aiming aiming() {
+    return aiming;
+  }
+
+  /// The ways to the cluster that a node belongs to.
+  Routes routes(int broker) {
+    return shared
+        ? new ClusterRoutes(insight, world.chance())
+        : Routes.to(broker(broker).address());
   }
 
   BrokerMachine broker(int number) {
@@ -51,20 +83,37 @@ final class Cluster {
     return brokers.stream().allMatch(BrokerMachine::serves);
   }
 
-  /// Whether no machine is held up.
+  /// The machines that don't serve.
+  List<String> absent() {
+    return brokers.stream()
+        .filter(each -> !each.serves())
+        .map(each -> each.machine().name())
+        .toList();
+  }
+
+  /// Whether no machine and no connection is held up.
   boolean everybodyRuns() {
-    return machines.stream().noneMatch(name -> world.node(name).isPaused());
+    return peers.areOnTime() && machines.stream().noneMatch(name -> world.node(name).isPaused());
   }
 
   /// Lets a fault happen.
   void befall(Act.Fault fault) {
-    if (healed) {
-      return;
+    if (!healed) {
+      strike(fault, brokers.get(fault.broker()));
     }
-    chronicle.say(() -> "FAULT " + fault);
+  }
+
+  /// Lets a fault befall a node, also after all others have ended.
+  void strike(Act.Fault fault, BrokerMachine broker) {
+    chronicle.say(() -> "FAULT of %s: %s".formatted(broker.machine().name(), fault));
     world.count("fault " + fault.label());
-    BrokerMachine broker = brokers.get(fault.broker());
+    if (!(fault instanceof Act.OfClock)) {
+      insight.expectCalm(false);
+    }
     switch (fault) {
+      case Act.OfPeers of -> peers.befall(of, broker);
+      case Act.Loss of -> losses.befall(of, broker);
+      case Act.OfOperator of -> operator.act(of, broker);
       case Act.OfProcess of -> processes.befall(of, broker);
       case Act.OfDisk of -> disks.befall(of, broker);
       case Act.OfLink of -> links.befall(of, broker);
@@ -124,6 +173,9 @@ final class Cluster {
   void heal() {
     healed = true;
     chronicle.say(() -> "all faults end");
+    aiming.disarm();
+    peers.heal();
+    losses.heal();
     processes.heal();
     swaps.heal();
     links.heal();

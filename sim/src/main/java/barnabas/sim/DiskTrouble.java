@@ -51,6 +51,8 @@ final class DiskTrouble {
       }
       case Act.StallDisk(int _, long ms) ->
           weather.stall(world.nanos() + ms * NANOS_PER_MS, world::nanos);
+      case Act.FreezeDisk(int _, long ms) ->
+          broker.media().forEach(medium -> medium.freezeUntil(world.nanos() + ms * NANOS_PER_MS));
       case Act.HangDisk(int _, long ms) -> {
         weather.hang();
         int life = broker.machine().lives();

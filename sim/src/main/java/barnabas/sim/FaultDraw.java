@@ -42,7 +42,7 @@ final class FaultDraw extends ActDraw {
   }
 
   /// One entry for each kind; what hurts most has two.
-  private List<IntFunction<Act.Fault>> kinds() {
+  List<IntFunction<Act.Fault>> kinds() {
     return List.of(
         b -> new Act.Kill(b, downMs()),
         b -> new Act.CutPower(b, downMs()),

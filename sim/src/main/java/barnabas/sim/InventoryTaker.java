@@ -36,9 +36,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Takes down all that a broker shows of itself, by asking it. Owned by the run, which lets nothing
-/// else happen meanwhile.
+/// Takes down all that a cluster shows of itself, by asking it. Owned by the run, which lets
+/// nothing else happen meanwhile.
 final class InventoryTaker {
   private static final String PROMISE = "a healed cluster answers";
   private static final byte READ_COMMITTED = 1;
@@ -56,6 +57,7 @@ final class InventoryTaker {
   private final SimWorld world;
   private final Topics topics;
   private final RawClient client;
+  private final Routes routes;
   private final SimNode node;
   private final int fetchBytes;
   private final RecordIds ids;
@@ -68,19 +70,19 @@ final class InventoryTaker {
 
   /// @param topics what of them may be refused as damaged
   /// @param fetchBytes how much is read at once
-  InventoryTaker(SimWorld world, Network.Address broker, Topics topics, int fetchBytes) {
-    this(world, broker, topics, fetchBytes, Values::id);
+  InventoryTaker(SimWorld world, Routes routes, Topics topics, int fetchBytes) {
+    this(world, routes, topics, fetchBytes, Values::id);
   }
 
   /// The same where not all records are the simulator's.
-  InventoryTaker(
-      SimWorld world, Network.Address broker, Topics topics, int fetchBytes, RecordIds ids) {
+  InventoryTaker(SimWorld world, Routes routes, Topics topics, int fetchBytes, RecordIds ids) {
     this.ids = ids;
     this.world = world;
     this.topics = topics;
     this.fetchBytes = fetchBytes;
     this.node = world.node("inventory");
-    this.client = new RawClient(node, node.network(), broker);
+    this.client = new RawClient(node, node.network(), routes);
+    this.routes = routes;
   }
 
   /// Where each partition ends.
@@ -111,9 +113,11 @@ final class InventoryTaker {
     ListTransactionsRequest request =
         ListTransactionsRequest.DEFAULT.withStateFilters(
             List.of("Ongoing", "PrepareCommit", "PrepareAbort"));
-    ListTransactionsResponse listed = ask(request, 0, ListTransactionsResponse.class);
-    if (listed.errorCode() != 0 || !listed.transactionStates().isEmpty()) {
-      return List.of(listed);
+    for (Network.Address broker : routes.brokers()) {
+      ListTransactionsResponse listed = ask(broker, request, 0, ListTransactionsResponse.class);
+      if (listed.errorCode() != 0 || !listed.transactionStates().isEmpty()) {
+        return List.of(listed);
+      }
     }
     List<String> open = new ArrayList<>();
     ends()
@@ -144,14 +148,26 @@ final class InventoryTaker {
       }
     }
     SortedMap<String, SortedMap<TopicPartition, Long>> groups = new TreeMap<>();
-    ListGroupsResponse listed = ask(ListGroupsRequest.DEFAULT, 4, ListGroupsResponse.class);
-    for (ListGroupsResponse.ListedGroup group : listed.groups()) {
+    for (ListGroupsResponse.ListedGroup group :
+        routes.brokers().stream().flatMap(this::groups).toList()) {
       SortedMap<TopicPartition, Long> offsets = offsets(group.groupId());
       if (!offsets.isEmpty()) {
         groups.put(group.groupId(), offsets);
       }
     }
     return new Inventory(topics, groups);
+  }
+
+  private Stream<ListGroupsResponse.ListedGroup> groups(Network.Address broker) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      ListGroupsResponse listed =
+          ask(broker, ListGroupsRequest.DEFAULT, 4, ListGroupsResponse.class);
+      if (listed.errorCode() == 0) {
+        return listed.groups().stream();
+      }
+      rest(broker.host(), 0, listed.errorCode());
+    }
+    throw new Violation(PROMISE, broker + " tells no groups");
   }
 
   private Inventory.Topic topic(String name, MetadataResponse.MetadataResponseTopic topic) {
@@ -322,6 +338,11 @@ final class InventoryTaker {
   }
 
   private <R extends ResponseMessage> R ask(RequestMessage request, int version, Class<R> kind) {
+    return ask(routes.of(request), request, version, kind);
+  }
+
+  private <R extends ResponseMessage> R ask(
+      Network.Address broker, RequestMessage request, int version, Class<R> kind) {
     List<ResponseMessage> answers = new ArrayList<>();
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       boolean[] over = {false};
@@ -329,6 +350,7 @@ final class InventoryTaker {
           .post(
               () ->
                   client.call(
+                      broker,
                       request,
                       (short) version,
                       answer -> {

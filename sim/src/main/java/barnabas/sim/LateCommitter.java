@@ -14,7 +14,7 @@ final class LateCommitter extends Client {
   LateCommitter(Stage stage, String name, Story.Group shape) {
     super(stage, name, shape.broker());
     this.group = shape.name();
-    this.raw = new RawClient(node, network(), broker());
+    this.raw = rawClient();
   }
 
   void commit() {

@@ -3,6 +3,7 @@ package barnabas.sim;
 import barnabas.sim.broken.KillTable;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 
 /// The simulator's command line.
@@ -26,7 +27,12 @@ public final class Main {
              barnabas sim --transactions COUNT [SEED]
                                           the same with seeds that have transactions:
                                           those from 1000000000 on
-             barnabas sim --told SEED     play a seed and tell all that happens
+             barnabas sim --clusters COUNT [SEED]
+                                          the same with clusters: from 2000000000 on
+             barnabas sim --hours COUNT [SEED]
+                                          the same with clusters that run for hours, mostly
+                                          idle: from 3000000000 on
+             barnabas sim --told SEED     play a seed and tell all that happens and is logged
              barnabas sim --defences [WORDS [STARTS]]
                                           take away one defence of the product after the other,
                                           or those with these words, until a checker notices;
@@ -44,39 +50,22 @@ public final class Main {
   }
 
   private int run(List<String> arguments) {
+    if (arguments.isEmpty()) {
+      return one(drawn());
+    }
+    List<String> rest = arguments.subList(1, arguments.size());
     try {
-      return switch (arguments.size()) {
-        case 0 -> one(drawn());
-        case 1 ->
-            arguments.getFirst().equals("--defences")
-                ? defences(KillTable.of(""))
-                : one(Long.parseLong(arguments.getFirst()));
-        case 2 ->
-            switch (arguments.getFirst()) {
-              case "--told" -> told(Long.parseLong(arguments.getLast()));
-              case "--defences" -> defences(KillTable.of(arguments.getLast()));
-              case "--transactions" -> transactions(Integer.parseInt(arguments.getLast()), drawn());
-              case "--spread" -> spread(Integer.parseInt(arguments.getLast()), drawn());
-              default -> {
-                long from = Long.parseLong(arguments.getFirst());
-                int count = Integer.parseInt(arguments.getLast());
-                out.printf("seeds %d to %d%n", from, from + count - 1);
-                yield many(LongStream.range(from, from + count));
-              }
-            };
-        case 3 ->
-            switch (arguments.getFirst()) {
-              case "--defences" ->
-                  defences(KillTable.of(arguments.get(1), Integer.parseInt(arguments.getLast())));
-              case "--transactions" ->
-                  transactions(
-                      Integer.parseInt(arguments.get(1)), Long.parseLong(arguments.getLast()));
-              case "--spread" ->
-                  spread(Integer.parseInt(arguments.get(1)), Long.parseLong(arguments.getLast()));
-              default -> usage();
-            };
-        default -> usage();
-      };
+      return rest.size() > 2
+          ? usage()
+          : switch (arguments.getFirst()) {
+            case "--told" -> rest.size() == 1 ? told(Long.parseLong(rest.getFirst())) : usage();
+            case "--defences" -> defences(rest);
+            case "--spread" -> spread(rest, Seeds::alone);
+            case "--transactions" -> spread(rest, Seeds.TRANSACTIONS::spread);
+            case "--clusters" -> spread(rest, Seeds.CLUSTERS::spread);
+            case "--hours" -> spread(rest, Seeds.HOURS::spread);
+            default -> from(Long.parseLong(arguments.getFirst()), rest);
+          };
     } catch (NumberFormatException notANumber) {
       return usage();
     }
@@ -87,7 +76,21 @@ public final class Main {
     return 2;
   }
 
-  private int defences(KillTable table) {
+  private int from(long first, List<String> count) {
+    if (count.size() != 1) {
+      return count.isEmpty() ? one(first) : usage();
+    }
+    long end = first + Integer.parseInt(count.getFirst());
+    out.printf("seeds %d to %d%n", first, end - 1);
+    return many(LongStream.range(first, end));
+  }
+
+  private int defences(List<String> arguments) {
+    String words = arguments.isEmpty() ? "" : arguments.getFirst();
+    KillTable table =
+        arguments.size() < 2
+            ? KillTable.of(words)
+            : KillTable.of(words, Integer.parseInt(arguments.getLast()));
     return table.print(out) ? 0 : 1;
   }
 
@@ -123,7 +126,14 @@ public final class Main {
 
   private int told(long seed) {
     out.println("seed " + seed);
-    Verdict verdict = Run.play(StoryDraw.draw(seed), Build.SOUND, ALL_LINES);
+    PrintStream errors = System.err;
+    LogLines logs = LogLines.capture();
+    Verdict verdict;
+    try {
+      verdict = Run.play(StoryDraw.draw(seed), ALL_LINES, logs);
+    } finally {
+      System.setErr(errors);
+    }
     verdict.story().words().forEach(out::println);
     verdict.lines().forEach(out::println);
     out.printf("trace %016x%n", verdict.hash());
@@ -132,17 +142,17 @@ public final class Main {
   }
 
   private static long drawn() {
-    return Math.floorMod(System.nanoTime(), Seeds.BOUND);
+    return Math.floorMod(System.nanoTime(), 2 * Seeds.RANGE);
   }
 
-  private int spread(int count, long first) {
-    out.printf("%d seeds from all over their range, the first %d%n", count, first);
-    return many(Seeds.spread(first, count));
-  }
-
-  private int transactions(int count, long first) {
-    out.printf("%d seeds with transactions, drawn from %d%n", count, first);
-    return many(Seeds.transactional(first, count));
+  private int spread(List<String> arguments, BiFunction<Long, Integer, LongStream> seeds) {
+    if (arguments.isEmpty()) {
+      return usage();
+    }
+    int count = Integer.parseInt(arguments.getFirst());
+    long from = arguments.size() == 1 ? drawn() : Long.parseLong(arguments.getLast());
+    out.printf("%d seeds from all over their range, drawn from %d%n", count, from);
+    return many(seeds.apply(from, count));
   }
 
   private int many(LongStream seeds) {
@@ -155,9 +165,9 @@ public final class Main {
         .forEachOrdered(tally::add);
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(out::println);
     boolean metAll = true;
-    for (boolean transactional : new boolean[] {false, true}) {
-      long stories = tally.stories(transactional);
-      List<String> unmet = stories == 0 ? List.of() : tally.unmet(transactional);
+    for (Seeds range : Seeds.values()) {
+      long stories = tally.stories(range);
+      List<String> unmet = stories == 0 ? List.of() : tally.unmet(range);
       unmet.forEach(each -> out.println("never happened: " + each));
       metAll &= unmet.isEmpty() || stories < SEEDS_THAT_MEET_ALL;
     }

@@ -1,14 +1,19 @@
 package barnabas.sim;
 
+import barnabas.broker.ClusterSettings;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.World;
 import barnabas.broker.session.SessionLimits;
+import barnabas.link.Peer;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Configs;
+import barnabas.quorum.Discovery;
+import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
 import barnabas.world.Loop;
 import barnabas.world.Network;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -17,7 +22,12 @@ import java.util.stream.IntStream;
 /// @param id the broker's number in its cluster
 record Outfit(SimNode machine, Story.Broker shape, int id) {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
-  private static final int PORT = 9092;
+  static final int PORT = 9092;
+  static final int CONTROLLER_PORT = 9093;
+  static final int INTER_BROKER_PORT = 9094;
+  static final String CONTROLLER = "CONTROLLER";
+  private static final String CLIENTS = "PLAINTEXT";
+  private static final String BROKERS = "INTERNAL";
   private static final long REQUEST_BYTES_MAX = 64 << 20;
 
   Network.Address address() {
@@ -53,7 +63,7 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
             .toList();
     return new World(
         loops,
-        machine.blockingLoop("quorum"),
+        quorumLoop(),
         disks,
         machine.network(),
         machine.work(),
@@ -61,12 +71,55 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
         machine.meter());
   }
 
+  SimLoop quorumLoop() {
+    return machine.loop("quorum");
+  }
+
+  static Network.Address controllerAddress(int nodeId) {
+    return new Network.Address("b" + (nodeId - 1), CONTROLLER_PORT);
+  }
+
   NodeSettings settings() {
+    Story.Roles roles = shape.roles();
+    if (roles == null) {
+      return settings(List.of(listener(CLIENTS, PORT)));
+    }
+    List<NodeSettings.Listener> listeners = new ArrayList<>();
+    if (roles.broker()) {
+      listeners.add(listener(CLIENTS, PORT));
+      if (!roles.sharedListener()) {
+        listeners.add(listener(BROKERS, INTER_BROKER_PORT));
+      }
+    }
+    return settings(listeners)
+        .withCluster(
+            new ClusterSettings(
+                discovery(roles),
+                roles.broker(),
+                roles.controller() ? listener(CONTROLLER, CONTROLLER_PORT) : null,
+                roles.broker() ? listeners.getLast().name() : null));
+  }
+
+  private static Discovery discovery(Story.Roles roles) {
+    return new Discovery(
+        IntStream.rangeClosed(1, roles.bootstrap() > 0 ? 0 : roles.voters())
+            .mapToObj(voter -> new Peer(voter, controllerAddress(voter)))
+            .toList(),
+        IntStream.rangeClosed(1, roles.bootstrap()).mapToObj(Outfit::controllerAddress).toList(),
+        roles.controller());
+  }
+
+  private NodeSettings.Listener listener(String name, int port) {
+    return new NodeSettings.Listener(
+        name, (short) 0, new Network.Address(machine.name(), port), null);
+  }
+
+  private NodeSettings settings(List<NodeSettings.Listener> listeners) {
     return new NodeSettings(
         new Configs(CATALOGUE, id, shape.keys()),
         null,
         null,
-        List.of(new NodeSettings.Listener("PLAINTEXT", (short) 0, address(), null)),
+        listeners,
         SessionLimits.DEFAULT,
         REQUEST_BYTES_MAX,
         shape.logs(),

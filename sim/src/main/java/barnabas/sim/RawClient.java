@@ -12,6 +12,8 @@ import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,22 +25,31 @@ final class RawClient {
 
   private final SimNode node;
   private final Network network;
-  private final Network.Address broker;
-  private @Nullable Line line;
+  private final Routes routes;
+  private final Map<Network.Address, Line> lines = new HashMap<>();
   private int lastCorrelationId;
 
-  RawClient(SimNode node, Network network, Network.Address broker) {
+  RawClient(SimNode node, Network network, Routes routes) {
     this.node = node;
     this.network = network;
-    this.broker = broker;
+    this.routes = routes;
   }
 
   /// Sends a request; the answer, or null if there was none in time.
   void call(RequestMessage request, short version, Consumer<@Nullable ResponseMessage> answer) {
-    Line current = line;
+    call(routes.of(request), request, version, answer);
+  }
+
+  /// The same to one broker.
+  void call(
+      Network.Address broker,
+      RequestMessage request,
+      short version,
+      Consumer<@Nullable ResponseMessage> answer) {
+    Line current = lines.get(broker);
     if (current == null) {
       current = new Line();
-      line = current;
+      lines.put(broker, current);
       current.ask(request, version, answer);
       network.connect(node.loop("l"), broker, current);
     } else {
@@ -91,9 +102,7 @@ final class RawClient {
     }
 
     private void lost() {
-      if (line == this) {
-        line = null;
-      }
+      lines.values().remove(this);
       answer(null);
     }
 
@@ -108,7 +117,7 @@ final class RawClient {
     @Override
     public void opened(Connection opened) {
       connection = opened;
-      if (line == this) {
+      if (lines.containsValue(this)) {
         send();
       } else {
         opened.close("too late");

@@ -38,8 +38,8 @@ final class RawProducer {
     this.client = client;
     this.chance = client.stage.world().chance();
     this.requests = requests;
-    this.line = new RawClient(client.node, client.network(), client.broker());
-    this.detour = new RawClient(client.node, client.network(), client.broker());
+    this.line = client.rawClient();
+    this.detour = client.rawClient();
   }
 
   TransactionRequests requests() {

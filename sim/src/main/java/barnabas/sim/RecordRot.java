@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,11 @@ final class RecordRot {
 
   /// Flips up to so many bits, each in a batch of its own.
   ///
+  /// @param offsetBound by a log's folder, the offset before which its batches may be damaged
   /// @return how many
-  int flip(int bits) {
+  int flip(int bits, ToLongFunction<String> offsetBound) {
     List<Place> places = places();
+    places.removeIf(place -> place.toOffset > offsetBound.applyAsLong(folder(place.path)));
     int flipped = 0;
     while (flipped < bits && !places.isEmpty()) {
       Place place = places.remove(chance.nextInt(places.size()));

@@ -53,7 +53,7 @@ final class RepeaterClient extends Client {
     super(stage, "d" + number, shape.broker());
     this.broker = shape.broker();
     this.partition = new TopicPartition(shape.topic(), 0);
-    this.raw = new RawClient(node, network(), broker());
+    this.raw = rawClient();
   }
 
   /// Whether nothing is under way.

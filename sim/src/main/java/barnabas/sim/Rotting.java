@@ -88,9 +88,11 @@ final class Rotting {
   private void records(BrokerMachine broker, int bits) {
     long youngestNanos = world.nanos() - (OPEN_MS_MAX + broker.checkpointMs()) * 1_000_000;
     Map.Entry<Long, Long> sent = recordsSent.floorEntry(youngestNanos);
-    long bound = broker.stoppedCleanly() ? Long.MAX_VALUE : sent == null ? 0 : sent.getValue();
+    long bound = sent == null ? 0 : sent.getValue();
     for (Rot rot : rots(broker)) {
-      int flipped = new RecordRot(rot, world.chance(), history, chronicle, bound).flip(bits);
+      int flipped =
+          new RecordRot(rot, world.chance(), history, chronicle, bound)
+              .flip(bits, _ -> Long.MAX_VALUE);
       for (int i = 0; i < flipped; i++) {
         world.count("batch damaged at rest");
       }

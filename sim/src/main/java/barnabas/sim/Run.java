@@ -21,6 +21,7 @@ public final class Run {
   private static final long SETTLE_MS = 240_000;
   private static final long REST_MS = 15_000;
   private static final long HEAR_MS = 1_000;
+  private static final long LOOK_MS = 20;
   private static final long ANSWER_NANOS_MAX = 120_000_000_000L;
 
   /// A batch or two.
@@ -32,7 +33,9 @@ public final class Run {
   private final History history;
   private final Cluster cluster;
   private final Tap.Lines lines;
+  private final Stage stage;
   private final Cast cast;
+  private final Convergence convergence;
 
   private Run(Story story, Build build, int linesMax) {
     this.story = story;
@@ -42,7 +45,9 @@ public final class Run {
     this.history = new History(topics, Checkers.all(topics));
     this.cluster = new Cluster(world, story, build, chronicle, history);
     this.lines = new Tap.Lines(history, chronicle);
-    this.cast = new Cast(new Stage(world, cluster, history, chronicle, lines), story);
+    this.stage = new Stage(world, cluster, history, chronicle, lines);
+    this.cast = new Cast(stage, story);
+    this.convergence = new Convergence(world, cluster.insight());
   }
 
   /// Plays a story.
@@ -50,7 +55,17 @@ public final class Run {
   /// @param build what it is played with
   /// @param linesMax how many of the last events are told in words
   public static Verdict play(Story story, Build build, int linesMax) {
-    Run run = new Run(story, build, linesMax);
+    return play(new Run(story, build, linesMax));
+  }
+
+  /// The same with the log lines of all processes among the events.
+  static Verdict play(Story story, int linesMax, LogLines logs) {
+    Run run = new Run(story, Build.SOUND, linesMax);
+    logs.tell(run.world, run.chronicle);
+    return play(run);
+  }
+
+  private static Verdict play(Run run) {
     try {
       run.play();
       return run.verdict(null, "");
@@ -63,7 +78,9 @@ public final class Run {
 
   private void play() {
     cluster.start();
-    await(START_MS, cluster::serves, () -> "the first start");
+    awaitStart("the first start");
+    cluster.insight().expectCalm(true);
+    cast.prepare(story);
     await(START_MS, cast::adminsIdle, () -> "the first topics");
     cast.enter(story);
     Director director = new Director(world);
@@ -75,9 +92,12 @@ public final class Run {
     settle();
     cast.closeReaders();
     world.runFor(REST_MS);
-    Inventory inventory = inventory(SOME_BYTES);
+    if (story.clustered()) {
+      tryHealedCluster();
+    }
+    Inventory inventory = inventory(story.clustered() ? 10 * SOME_BYTES : SOME_BYTES);
     history.ended(inventory);
-    List<List<SimMedium.Image>> copies = cluster.images();
+    List<List<SimMedium.Image>> copies = story.clustered() ? List.of() : cluster.images();
     restart(inventory);
     writeOnceMore();
     await(SETTLE_MS, cast::changesAreOver, cast::state);
@@ -87,8 +107,32 @@ public final class Run {
     history.ended(inventory());
     cast.closeWriters();
     world.runFor(REST_MS);
-    swapAllDisks(copies, inventory);
+    if (story.clustered()) {
+      convergence.compareReplicas();
+    } else {
+      swapAllDisks(copies, inventory);
+    }
     cluster.brokers().forEach(BrokerMachine::requireNoBugs);
+  }
+
+  /// Its replicas agree, it stays as it is, and it bears an outage as a new one would.
+  private void tryHealedCluster() {
+    convergence.awaitInSync();
+    convergence.compareReplicas();
+    cluster.insight().expectCalm(true);
+    world.runFor(REST_MS);
+    cluster.insight().expectCalm(false);
+    for (Act.Aimed outage : story.outages()) {
+      new Outages(stage, story.topics().getFirst().name()).bear(outage);
+      awaitStart("a start after " + outage);
+    }
+  }
+
+  private void awaitStart(String which) {
+    await(START_MS, cluster::serves, () -> which + ", of " + cluster.absent());
+    if (story.clustered()) {
+      convergence.awaitInSync();
+    }
   }
 
   /// Nobody can tell that all that he has is of an earlier day, or empty: then that day's state is
@@ -101,7 +145,7 @@ public final class Run {
           copies.stream()
               .map(disks -> disks.stream().map(_ -> SimMedium.Image.EMPTY).toList())
               .toList());
-      await(START_MS, cluster::serves, () -> "a start on empty disks");
+      awaitStart("a start on empty disks");
       Inventory found = inventory();
       if (!found.topics().isEmpty() || !found.groups().isEmpty()) {
         throw new Violation(LIVENESS, "an empty disk holds " + found);
@@ -109,7 +153,7 @@ public final class Run {
     } else if (way == 1) {
       world.count("all disks swapped for older ones");
       cluster.restartOn(copies);
-      await(START_MS, cluster::serves, () -> "a start on disks of an earlier day");
+      awaitStart("a start on disks of an earlier day");
       history.restarted("disks of an earlier day", before, inventory());
     }
   }
@@ -117,14 +161,16 @@ public final class Run {
   private void perform(Act act) {
     switch (act) {
       case Act.Fault fault -> cluster.befall(fault);
+      case Act.Aimed aimed -> cluster.aiming().arm(aimed);
       case Act.Deed deed -> cast.act(deed);
     }
   }
 
   /// The phase without faults: everything has to come to an end, and what is new to be served.
   private void settle() {
-    await(START_MS, cluster::serves, () -> "a start after the faults");
+
     await(START_MS, cluster::everybodyRuns, () -> "the end of the last pause");
+    awaitStart("a start after the faults");
     writeOnceMore();
     cast.groups().stream().filter(GroupCrowd::isEmpty).forEach(GroupCrowd::join);
     await(SETTLE_MS, cast::changesAreOver, cast::state);
@@ -142,7 +188,7 @@ public final class Run {
 
   private SortedMap<TopicPartition, Long> ends() {
     SortedMap<TopicPartition, Long> ends = new TreeMap<>();
-    for (int i = 0; i < story.brokers().size(); i++) {
+    for (int i = 0; i < story.clusters(); i++) {
       ends.putAll(taker(i, InventoryTaker.BYTES_MAX).ends());
     }
     return ends;
@@ -160,7 +206,7 @@ public final class Run {
   }
 
   private void awaitStable() {
-    for (int i = 0; i < story.brokers().size(); i++) {
+    for (int i = 0; i < story.clusters(); i++) {
       taker(i, InventoryTaker.BYTES_MAX).awaitStable(SETTLE_MS);
     }
   }
@@ -183,7 +229,7 @@ public final class Run {
         default -> broker.stop(0);
       }
     }
-    await(START_MS, cluster::serves, () -> "a start after " + how);
+    awaitStart("a start after " + how);
     history.restarted(how, before, inventory());
   }
 
@@ -195,7 +241,7 @@ public final class Run {
   private Inventory inventory(int fetchBytes) {
     SortedMap<String, Inventory.Topic> topics = new TreeMap<>();
     SortedMap<String, SortedMap<TopicPartition, Long>> groups = new TreeMap<>();
-    for (int i = 0; i < story.brokers().size(); i++) {
+    for (int i = 0; i < story.clusters(); i++) {
       Inventory one = taker(i, fetchBytes).take();
       topics.putAll(one.topics());
       groups.putAll(one.groups());
@@ -204,13 +250,15 @@ public final class Run {
   }
 
   private InventoryTaker taker(int broker, int fetchBytes) {
-    return new InventoryTaker(
-        world, cluster.broker(broker).address(), history.topics(), fetchBytes);
+    return new InventoryTaker(world, cluster.routes(broker), history.topics(), fetchBytes);
   }
 
   private void await(long ms, BooleanSupplier condition, Supplier<String> words) {
-    if (!world.runUntil(condition, ms)) {
-      throw new Violation(LIVENESS, "not within %d s: %s".formatted(ms / 1000, words.get()));
+    for (long leftMs = ms; !condition.getAsBoolean(); leftMs -= LOOK_MS) {
+      if (leftMs <= 0) {
+        throw new Violation(LIVENESS, "not within %d s: %s".formatted(ms / 1000, words.get()));
+      }
+      world.runFor(LOOK_MS);
     }
   }
 

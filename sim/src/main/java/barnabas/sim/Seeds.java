@@ -2,27 +2,44 @@ package barnabas.sim;
 
 import java.util.stream.LongStream;
 
-/// The seeds of a long run: from all over their range, so that each run plays others.
-public final class Seeds {
-  /// Seeds from this one on draw stories with transactions.
-  public static final long TRANSACTIONAL = 1_000_000_000;
+/// The ranges of seeds, a billion each, by the kind of story that they draw.
+public enum Seeds {
+  /// Nodes that are on their own.
+  PLAIN(0),
+  /// One node with transactions.
+  TRANSACTIONS(1_000_000_000L),
+  /// A cluster, for a minute or two that are full of faults.
+  CLUSTERS(2_000_000_000L),
+  /// A cluster for some hours, idle for most of them.
+  HOURS(3_000_000_000L);
 
-  /// Seeds that are drawn are smaller.
-  static final long BOUND = 2 * TRANSACTIONAL;
+  static final long RANGE = 1_000_000_000;
 
-  /// The golden section of the range: what comes one after the other lies far apart, and none comes
-  /// twice, since it has no divisor in common with the range.
+  /// The golden section of two ranges: what comes one after the other lies far apart, and none
+  /// comes twice, since it has no divisor in common with them.
   private static final long STEP = 1_236_067_977;
 
-  private Seeds() {}
+  private final long first;
 
-  /// So many seeds, the first of them given.
-  static LongStream spread(long first, int count) {
-    return LongStream.range(0, count).map(index -> Math.floorMod(first + index * STEP, BOUND));
+  Seeds(long first) {
+    this.first = first;
   }
 
-  /// The same, all with transactions.
-  static LongStream transactional(long first, int count) {
-    return spread(first, count).map(seed -> TRANSACTIONAL + seed % TRANSACTIONAL);
+  public long first() {
+    return first;
+  }
+
+  static Seeds of(long seed) {
+    return values()[Math.clamp(seed / RANGE, 0, values().length - 1)];
+  }
+
+  /// So many seeds from all over this range, which follow from one number.
+  LongStream spread(long from, int count) {
+    return alone(from, count).map(seed -> first + seed % RANGE);
+  }
+
+  /// The same over both ranges of nodes that are on their own.
+  static LongStream alone(long from, int count) {
+    return LongStream.range(0, count).map(index -> Math.floorMod(from + index * STEP, 2 * RANGE));
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.sim;
 
+import barnabas.quorum.Operation;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
@@ -23,6 +24,7 @@ final class Sightings implements DiskFaults {
   private final SimWorld world;
   private final SimMedium medium;
   private final DiskFaults weather;
+  private Runnable onCut = () -> {};
   private boolean serves;
   private boolean replayed;
   private boolean installed;
@@ -47,6 +49,10 @@ final class Sightings implements DiskFaults {
               ? Sometimes.START_WITH_CHECKPOINT
               : Sometimes.START_WITHOUT_CHECKPOINT);
     }
+  }
+
+  void onCut(Runnable observer) {
+    onCut = observer;
   }
 
   /// The process has come to answer requests.
@@ -116,7 +122,9 @@ final class Sightings implements DiskFaults {
         }
       }
       case RESIZE -> {
-        if (!serves && operation.position() < size(operation.path())) {
+        if (serves) {
+          onCut.run();
+        } else if (operation.position() < size(operation.path())) {
           count(Sometimes.TORN_END_CUT);
         }
       }

@@ -68,7 +68,22 @@ enum Sometimes {
   ENDED_AMONG_MARKERS("a process ends while it writes markers"),
   LINK_DELAYS("the link of transactions delays a message"),
   LINK_DOUBLES("the link of transactions doubles a message"),
-  LINK_LOSES("the link of transactions loses a message");
+  LINK_LOSES("the link of transactions loses a message"),
+  // From here on, only in clusters.
+  CONTROLLER_ELECTED("a controller is elected"),
+  LEADER_ELECTED("a partition gets another leader"),
+  ELIGIBLE_ELECTED("an eligible replica outside the ISR is elected"),
+  ISR_SHRUNK("an ISR shrinks"),
+  ISR_GROWN("an ISR grows"),
+  ISR_BELOW_MINIMUM("an ISR falls below its minimum"),
+  BROKER_FENCED("a broker is fenced"),
+  TRUNCATED("a follower truncates its log"),
+  VOTER_ADDED("a voter is added"),
+  VOTER_REMOVED("a voter is removed"),
+  DISK_DESTROYED("a disk is replaced by an empty one for good"),
+  DISK_OUTDATED("a disk is replaced by an older one for good"),
+  REPLICA_DAMAGED("a replica's records are damaged"),
+  OUTAGE_BORNE("writes go on during an outage");
 
   private final String words;
 
@@ -80,10 +95,17 @@ enum Sometimes {
     return words;
   }
 
-  /// Those that did not happen, of stories with transactions or of the others.
-  static Set<Sometimes> missing(SortedMap<String, Long> counts, boolean transactional) {
+  private Seeds range() {
+    if (compareTo(CONTROLLER_ELECTED) >= 0) {
+      return Seeds.CLUSTERS;
+    }
+    return compareTo(COMMITTED_IN_OLDER_PROTOCOL) >= 0 ? Seeds.TRANSACTIONS : Seeds.PLAIN;
+  }
+
+  /// Those that a range of seeds has to meet, and that did not happen.
+  static Set<Sometimes> missing(SortedMap<String, Long> counts, Seeds range) {
     Set<Sometimes> missing = EnumSet.allOf(Sometimes.class);
-    missing.removeIf(each -> (each.compareTo(COMMITTED_IN_OLDER_PROTOCOL) >= 0) != transactional);
+    missing.removeIf(each -> each.range() != range);
     missing.removeIf(each -> counts.getOrDefault(each.words, 0L) > 0);
     return missing;
   }

@@ -8,11 +8,13 @@ import barnabas.sim.ports.SimTuning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that a run plays, as data: who there is, and what they do and suffer at which time.
 ///
 /// @param seed the world's: how long each thing takes
 /// @param safetyMs how long the part with faults lasts
+/// @param outages faults that a healed cluster has to bear one at a time, while writes go on
 public record Story(
     long seed,
     SimTuning tuning,
@@ -25,24 +27,41 @@ public record Story(
     List<Transactor> transactors,
     List<Pipeline> pipelines,
     List<Timed> acts,
-    long safetyMs) {
+    long safetyMs,
+    List<Act.Aimed> outages) {
 
   /// The first members of a group, whose machines are known by name.
   private static final int MEMBERS_NAMED = 24;
 
-  /// A broker, today a cluster of its own.
+  /// A node. Clients and topics name their cluster by the number of its first node.
   ///
   /// @param loops for connections and partitions
   /// @param skewMs what its clock is off by
   /// @param keys its configuration
   /// @param directories log directories that it has
+  /// @param roles null if it is on its own
   public record Broker(
       int loops,
       long skewMs,
       SortedMap<String, String> keys,
       int directories,
       LogDirectorySettings logs,
-      QuorumSettings quorum) {}
+      QuorumSettings quorum,
+      @Nullable Roles roles) {
+
+    boolean holdsPartitions() {
+      return roles == null || roles.broker();
+    }
+  }
+
+  /// What a node is in a cluster, and what it is told of the others.
+  ///
+  /// @param voters so many nodes, the first ones, form the cluster
+  /// @param bootstrap so many nodes, the first ones, are its bootstrap servers; 0 if it is told the
+  ///   voters
+  /// @param sharedListener whether brokers reach each other where clients do
+  public record Roles(
+      boolean broker, boolean controller, int voters, int bootstrap, boolean sharedListener) {}
 
   /// Longer than a story lasts, whatever its clocks do.
   static final String FOREVER_MS = "100000000000";
@@ -164,24 +183,18 @@ public record Story(
         transactors,
         pipelines,
         List.copyOf(others),
-        safetyMs);
+        safetyMs,
+        outages);
   }
 
-  /// The same story in a calm world.
-  Story withTuning(SimTuning other) {
-    return new Story(
-        seed,
-        other,
-        brokers,
-        topics,
-        writers,
-        readers,
-        groups,
-        repeaters,
-        transactors,
-        pipelines,
-        acts,
-        safetyMs);
+  /// Whether its nodes share one cluster.
+  boolean clustered() {
+    return brokers.getFirst().roles() != null;
+  }
+
+  /// How many clusters there are.
+  int clusters() {
+    return clustered() ? 1 : brokers.size();
   }
 
   /// Whether anybody writes in transactions.
@@ -189,20 +202,9 @@ public record Story(
     return !transactors.isEmpty() || !pipelines.isEmpty();
   }
 
-  /// How many faults there are.
-  int faults() {
-    int count = 0;
-    for (Timed timed : acts) {
-      if (timed.act() instanceof Act.Fault) {
-        count++;
-      }
-    }
-    return count;
-  }
-
   /// The names of all machines that there may be.
   List<String> machines() {
-    List<String> names = new ArrayList<>();
+    List<String> names = new ArrayList<>(List.of(ProbeClient.NAME));
     for (int i = 0; i < brokers.size(); i++) {
       names.add("b" + i);
       names.add("a" + i);
@@ -244,6 +246,7 @@ public record Story(
     transactors.forEach(each -> lines.add(each.toString()));
     pipelines.forEach(each -> lines.add(each.toString()));
     acts.forEach(each -> lines.add("at %.3f s %s".formatted(each.atMs() / 1000.0, each.act())));
+    outages.forEach(each -> lines.add("afterwards " + each));
     return lines;
   }
 }

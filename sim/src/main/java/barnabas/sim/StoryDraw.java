@@ -48,7 +48,12 @@ public final class StoryDraw {
   /// The story of a seed, the same each time.
   public static Story draw(long seed) {
     StoryDraw draw = new StoryDraw(seed);
-    return seed >= Seeds.TRANSACTIONAL ? draw.drawTransactions() : draw.draw();
+    return switch (Seeds.of(seed)) {
+      case PLAIN -> draw.draw();
+      case TRANSACTIONS -> draw.drawTransactions();
+      case CLUSTERS -> new ClusterDraw(draw.chance, draw).minutes();
+      case HOURS -> new ClusterDraw(draw.chance, draw).hours();
+    };
   }
 
   private Story draw() {
@@ -75,10 +80,14 @@ public final class StoryDraw {
   }
 
   private Story story(long safetyMs) {
+    return story(tuning(), safetyMs, List.of());
+  }
+
+  Story story(SimTuning tuning, long safetyMs, List<Act.Aimed> outages) {
     acts.sort(Comparator.comparingLong(Story.Timed::atMs));
     return new Story(
         seed,
-        tuning(),
+        tuning,
         List.copyOf(brokers),
         List.copyOf(topics),
         List.copyOf(writers),
@@ -88,7 +97,8 @@ public final class StoryDraw {
         List.copyOf(transactors),
         List.copyOf(pipelines),
         List.copyOf(acts),
-        safetyMs);
+        safetyMs,
+        outages);
   }
 
   List<Story.Broker> brokers() {
@@ -123,6 +133,10 @@ public final class StoryDraw {
     return pipelines;
   }
 
+  List<Story.Timed> acts() {
+    return acts;
+  }
+
   void add(long atMs, Act act) {
     acts.add(new Story.Timed(atMs, act));
   }
@@ -140,7 +154,7 @@ public final class StoryDraw {
             1 + chance.nextInt(chance.chance(50) ? 4_000 : 1 << 18));
   }
 
-  private Story.Broker broker(int number) {
+  Story.Broker broker(int number) {
     TreeMap<String, String> keys = new TreeMap<>();
     keys.put("node.id", "" + (number + 1));
     keys.put("auto.create.topics.enable", "false");
@@ -172,7 +186,8 @@ public final class StoryDraw {
                 journal)
             .withCompactor(cleaner())
             .withScrub(scrub()),
-        new QuorumSettings(500 + chance.nextInt(20_000), 1_000, 1 << 20, 2 << 20));
+        new QuorumSettings(500 + chance.nextInt(20_000), 1_000, 1 << 20, 2 << 20),
+        null);
   }
 
   private ScrubSettings scrub() {
@@ -181,7 +196,7 @@ public final class StoryDraw {
         : new ScrubSettings(1_000 + chance.nextInt(60_000), 500 + chance.nextInt(100_000));
   }
 
-  private void topics(int broker) {
+  void topics(int broker) {
     int count = 1 + chance.nextInt(4);
     for (int i = 0; i < count; i++) {
       TreeMap<String, String> configs = new TreeMap<>();
@@ -225,7 +240,7 @@ public final class StoryDraw {
         500 + chance.nextInt(20_000));
   }
 
-  private void clients(int broker) {
+  void clients(int broker) {
     for (int left = 1 + chance.nextInt(3); left > 0; left--) {
       writers.add(new Story.Writer(broker, writerSettings()));
     }

@@ -23,21 +23,19 @@ public final class Tally {
     return Collections.unmodifiableSortedMap(counts);
   }
 
-  /// What never happened, faults among it, of all that stories with transactions, or the others,
-  /// have to meet.
-  public List<String> unmet(boolean transactional) {
+  /// What never happened, faults among it, of all that a range of seeds has to meet.
+  public List<String> unmet(Seeds range) {
     Stream<String> faults =
-        Act.Fault.labels(transactional).stream()
+        Act.Fault.labels(range).stream()
             .map(label -> "fault " + label)
             .filter(each -> !counts.containsKey(each));
-    return Stream.concat(
-            Sometimes.missing(counts, transactional).stream().map(Sometimes::words), faults)
+    return Stream.concat(Sometimes.missing(counts, range).stream().map(Sometimes::words), faults)
         .toList();
   }
 
-  /// How many stories with transactions were played, or without.
-  long stories(boolean transactional) {
-    return verdicts.stream().filter(each -> each.story().transactional() == transactional).count();
+  /// How many seeds of a range were played.
+  long stories(Seeds range) {
+    return verdicts.stream().filter(each -> Seeds.of(each.story().seed()) == range).count();
   }
 
   /// The seeds of runs that failed.
@@ -64,7 +62,7 @@ public final class Tally {
         "%d events, %d faults; %d processes ended: %d power cuts, the others killed"
             .formatted(
                 sum(Verdict::events),
-                sum(v -> v.story().faults()),
+                sum(Verdict::faults),
                 count("killed") + count("power cut"),
                 count("power cut")));
     lines.add(
@@ -72,8 +70,16 @@ public final class Tally {
             .formatted(
                 median(Verdict::events),
                 median(Verdict::batchesAcknowledged),
-                median(v -> v.story().faults()),
+                median(Verdict::faults),
                 median(Verdict::simulatedMs) / 60_000.0));
+    if (count(Sometimes.CONTROLLER_ELECTED.words()) > 0) {
+      lines.add(
+          "%d elections of controllers, %d of partition leaders, %d truncations"
+              .formatted(
+                  count(Sometimes.CONTROLLER_ELECTED.words()),
+                  count(Sometimes.LEADER_ELECTED.words()),
+                  count(Sometimes.TRUNCATED.words())));
+    }
     counts.forEach((name, count) -> lines.add("%9d  %s".formatted(count, name)));
     return lines;
   }

@@ -59,6 +59,7 @@ final class Tap implements Network {
   private final String client;
   private final Network network;
   private final Lines lines;
+  private int requests;
 
   Tap(SimNode node, Lines lines) {
     this.world = node.world();
@@ -77,6 +78,11 @@ final class Tap implements Network {
   @Override
   public void connect(Loop loop, Address address, ConnectionHandler handler) {
     network.connect(loop, address, new Line(address, handler));
+  }
+
+  /// How many requests have left, without those for versions and metadata.
+  int requests() {
+    return requests;
   }
 
   /// What all taps of a run share. Owned by the run.
@@ -191,6 +197,7 @@ final class Tap implements Network {
       RequestHeader header = RequestHeader.read(in);
       RequestMessage body =
           HEARD.contains(api) ? lines.names.in(api.readRequest(in, version)) : null;
+      requests += api == ApiKey.API_VERSIONS || api == ApiKey.METADATA ? 0 : 1;
       Asked request = new Asked(header, api, body, world.nanos());
       tell(
           api,

@@ -1,6 +1,7 @@
 package barnabas.sim;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,5 +29,13 @@ public record Verdict(
   /// Whether everything that was promised held.
   public boolean held() {
     return promise == null;
+  }
+
+  /// How many faults struck.
+  long faults() {
+    return counts.entrySet().stream()
+        .filter(each -> each.getKey().startsWith("fault "))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 }

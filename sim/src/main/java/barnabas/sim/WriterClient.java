@@ -42,7 +42,16 @@ final class WriterClient extends Client {
             });
   }
 
+  /// With acks=1 a record may go with its leader.
+  private boolean isPromised() {
+    return !stage.history().topics().replicated() || !"1".equals(shape.settings().get("acks"));
+  }
+
   private void send(Act.Write deed) {
+    if (!isPromised() && stage.history().topics().of(deed.topic()).compacted()) {
+      // Its tombstones would leave every key in doubt.
+      return;
+    }
     String session = session();
     SentRecord record = stage.history().send(session, shape.idempotent(), deed.topic());
     ProducerRecord given =
@@ -61,7 +70,9 @@ final class WriterClient extends Client {
                 (partition, offset) -> {
                   undelivered--;
                   stage.chronicle().say(() -> record + " is at " + partition + " " + offset);
-                  stage.history().acknowledged(record, partition, offset);
+                  if (isPromised()) {
+                    stage.history().acknowledged(record, partition, offset);
+                  }
                 },
                 (code, words) -> {
                   undelivered--;

@@ -22,7 +22,7 @@ final class Asking {
   Asking(SimWorld world, Network.Address broker) {
     this.world = world;
     this.node = world.node("asking");
-    this.client = new RawClient(node, node.network(), broker);
+    this.client = new RawClient(node, node.network(), Routes.to(broker));
   }
 
   <R extends ResponseMessage> R ask(RequestMessage request, int version, Class<R> kind) {

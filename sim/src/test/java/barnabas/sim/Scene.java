@@ -58,6 +58,7 @@ final class Scene {
       troubles.add(DiskFaults.NONE);
       media().get(i).faults(operation -> at(number, operation));
     }
+    cast.prepare(story);
     cluster.start();
     await("the first start", cluster::serves);
     await("the topics", cast::adminsIdle);
@@ -209,7 +210,7 @@ final class Scene {
 
   /// All that the broker shows of itself.
   Inventory look() {
-    return new InventoryTaker(world, broker().address(), history.topics(), InventoryTaker.BYTES_MAX)
+    return new InventoryTaker(world, cluster.routes(0), history.topics(), InventoryTaker.BYTES_MAX)
         .take();
   }
 
@@ -260,7 +261,7 @@ final class Scene {
     cast.writeOnceMore(story);
     settled();
     InventoryTaker taker =
-        new InventoryTaker(world, broker().address(), history.topics(), InventoryTaker.BYTES_MAX);
+        new InventoryTaker(world, cluster.routes(0), history.topics(), InventoryTaker.BYTES_MAX);
     taker.awaitStable(WAIT_MS);
     SortedMap<TopicPartition, Long> ends = taker.ends();
     await("readers", () -> cast.haveRead(ends));

@@ -36,7 +36,7 @@ final class Scenery {
   int partitions = 2;
 
   Story story() {
-    Story.Broker broker = new Story.Broker(loops, 0, keys, directories, LOGS, QUORUM);
+    Story.Broker broker = new Story.Broker(loops, 0, keys, directories, LOGS, QUORUM, null);
     TreeMap<String, String> patience =
         new TreeMap<>(Map.of("request.timeout.ms", "5000", "metadata.max.age.ms", "3000"));
     TreeMap<String, String> reading = new TreeMap<>(patience);
@@ -62,7 +62,8 @@ final class Scenery {
         transactors,
         List.of(),
         List.of(),
-        0);
+        0,
+        List.of());
   }
 
   static Story.Topic topic(String name, int partitions) {

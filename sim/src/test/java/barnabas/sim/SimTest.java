@@ -21,7 +21,7 @@ final class SimTest {
     Tally tally = new Tally();
     long beganNanos = System.nanoTime();
     LongStream first = LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed);
-    LongStream others = Seeds.spread(System.nanoTime(), Math.max(0, SEEDS - FIRST_SEEDS));
+    LongStream others = Seeds.alone(System.nanoTime(), Math.max(0, SEEDS - FIRST_SEEDS));
     // A concatenation is split at its seam, which can leave this thread without work.
     LongStream.of(LongStream.concat(first, others).toArray())
         .parallel()
@@ -33,8 +33,8 @@ final class SimTest {
               tally.add(verdict);
             });
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(System.out::println);
-    assertThat(tally.unmet(false)).isEmpty();
-    assertThat(tally.unmet(true)).isEmpty();
+    assertThat(tally.unmet(Seeds.PLAIN)).isEmpty();
+    assertThat(tally.unmet(Seeds.TRANSACTIONS)).isEmpty();
   }
 
   @Test
@@ -58,7 +58,7 @@ final class SimTest {
 
   /// Every second one has transactions.
   private static long seed(long index) {
-    return index / 2 + index % 2 * Seeds.TRANSACTIONAL;
+    return index / 2 + index % 2 * Seeds.TRANSACTIONS.first();
   }
 
   /// What a process of its own says of a seed.

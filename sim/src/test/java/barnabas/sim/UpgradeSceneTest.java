@@ -49,7 +49,8 @@ class UpgradeSceneTest {
           new TreeMap<>(Map.of("node.id", "1", "log.cleaner.enable", "false")),
           2,
           new LogDirectorySettings(60_000, 1 << 26, JournalSettings.DEFAULT),
-          new QuorumSettings(700, 10_000, 4 << 20, 64 << 20));
+          new QuorumSettings(700, 10_000, 4 << 20, 64 << 20),
+          null);
 
   private final SimWorld world = new SimWorld(1, SimTuning.CALM);
   private final SimNode machine = world.node("b0");
@@ -97,7 +98,7 @@ class UpgradeSceneTest {
     Inventory found =
         new InventoryTaker(
                 world,
-                outfit.address(),
+                Routes.to(outfit.address()),
                 new Topics(),
                 InventoryTaker.BYTES_MAX,
                 (record, _) -> 31L * hash(record.key()) + hash(record.value()))

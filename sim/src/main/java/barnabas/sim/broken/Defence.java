@@ -2,6 +2,7 @@ package barnabas.sim.broken;
 
 import barnabas.sim.Seeds;
 import java.util.List;
+import java.util.Locale;
 
 /// Something that the product does so that a promise holds, and how it is taken away.
 ///
@@ -28,8 +29,9 @@ public record Defence(
     return new Defence(words, true, List.of(), paths, 0);
   }
 
-  /// The same for stories with transactions.
-  Defence ofTransactions() {
-    return new Defence("transactions: " + words, few, off, unsynced, Seeds.TRANSACTIONAL);
+  /// The same for the stories of another range of seeds.
+  Defence in(Seeds range) {
+    return new Defence(
+        range.name().toLowerCase(Locale.ROOT) + ": " + words, few, off, unsynced, range.first());
   }
 }

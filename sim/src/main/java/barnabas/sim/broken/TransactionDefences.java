@@ -7,6 +7,7 @@ import static barnabas.sim.broken.Defect.leavesOut;
 import static barnabas.sim.broken.Defence.late;
 import static barnabas.sim.broken.Defence.soon;
 
+import barnabas.sim.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -75,7 +76,7 @@ final class TransactionDefences {
   static List<Defence> all() {
     return Stream.of(COORDINATION, PARTITIONS, OFFSETS)
         .flatMap(List::stream)
-        .map(Defence::ofTransactions)
+        .map(each -> each.in(Seeds.TRANSACTIONS))
         .toList();
   }
 }

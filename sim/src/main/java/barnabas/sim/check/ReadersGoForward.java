@@ -13,10 +13,16 @@ public final class ReadersGoForward implements Checker {
 
   private final Topics topics;
   private final Map<String, Map<TopicPartition, Long>> nextOffsets = new HashMap<>();
+  private final Map<Long, SentRecord> sent = new HashMap<>();
   private final List<Gap> gaps = new ArrayList<>();
 
   public ReadersGoForward(Topics topics) {
     this.topics = topics;
+  }
+
+  @Override
+  public void sent(SentRecord record) {
+    sent.put(record.id(), record);
   }
 
   @Override
@@ -50,10 +56,27 @@ public final class ReadersGoForward implements Checker {
   public void ended(Inventory inventory) {
     for (Gap gap : gaps) {
       Inventory.Content found = inventory.partition(gap.partition);
-      if (found != null && !found.values().subMap(gap.from, gap.to).isEmpty()) {
+      if (found != null
+          && found.values().subMap(gap.from, gap.to).keySet().stream()
+              .anyMatch(offset -> !mayLackElsewhere(gap.partition, found, offset))) {
         throw new Violation(PROMISE, gap + " has records");
       }
     }
+  }
+
+  /// Whether another replica may have deleted a record, or compacted it away.
+  private boolean mayLackElsewhere(TopicPartition name, Inventory.Content found, long offset) {
+    TopicFacts topic = topics.of(name.topic());
+    SentRecord record = sent.get(found.values().get(offset));
+    if (!topics.replicated() || record == null) {
+      return false;
+    }
+    boolean superseded =
+        topic.compacted()
+            && found.values().tailMap(offset + 1).values().stream()
+                .map(sent::get)
+                .anyMatch(later -> later != null && later.key() == record.key());
+    return superseded || record.tombstone() || offset < topic.startMax(name.partition());
   }
 
   /// The offsets from `from` to before `to`, at which a reader got nothing.

@@ -2,6 +2,7 @@ package barnabas.sim.check;
 
 import barnabas.client.TopicPartition;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// What the cluster shows after a restart is what it showed before: live state equals replayed
 /// state.
@@ -52,18 +53,26 @@ public final class StateSurvivesRestart implements Checker {
   private void checkPartition(
       String how, TopicPartition name, Inventory.Content was, Inventory.Content is) {
     boolean mayBeginLater = topics.of(name.topic()).startMax(name.partition()) == Long.MAX_VALUE;
-    if (is.start() < was.start() || (is.start() > was.start() && !mayBeginLater)) {
+    boolean mayBeginEarlier = mayBeginLater && topics.replicated();
+    if ((is.start() < was.start() && !mayBeginEarlier)
+        || (is.start() > was.start() && !mayBeginLater)) {
       throw differs(how, "start of " + name, was.start(), is.start());
     }
     if (is.end() != was.end()) {
       throw differs(how, "end of " + name, was.end(), is.end());
     }
+    long start = Math.max(was.start(), is.start());
     if (topics.of(name.topic()).compacted()) {
       // A pass may have run meanwhile; that it kept what it must is CompactionKeeps' to say.
-      if (!was.values().entrySet().containsAll(is.values().entrySet())) {
+      SortedMap<Long, Long> kept = new TreeMap<>(is.values());
+      if (topics.replicated()) {
+        // Another replica may lead now, which has compacted less.
+        kept.keySet().retainAll(was.values().keySet());
+      }
+      if (!was.values().entrySet().containsAll(kept.entrySet())) {
         throw differs(how, "records of " + name, was.values(), is.values());
       }
-    } else if (!was.values().tailMap(is.start()).equals(is.values())) {
+    } else if (!was.values().tailMap(start).equals(is.values().tailMap(start))) {
       throw differs(how, "records of " + name, was.values(), is.values());
     }
   }

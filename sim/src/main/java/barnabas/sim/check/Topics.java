@@ -13,6 +13,17 @@ public final class Topics {
   private final Map<String, TopicFacts> facts = new TreeMap<>();
   private final Set<String> repeating = new TreeSet<>();
   private boolean clockWrong;
+  private boolean replicated;
+
+  /// Has it known that partitions have replicas. Each deletes and compacts at its own time, and a
+  /// new leader may not know the last high watermark yet.
+  public void replicate() {
+    replicated = true;
+  }
+
+  public boolean replicated() {
+    return replicated;
+  }
 
   /// Enters a topic before it is made.
   public TopicFacts add(String name, boolean durable, boolean expires) {

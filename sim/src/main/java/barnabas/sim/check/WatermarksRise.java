@@ -1,20 +1,21 @@
 package barnabas.sim.check;
 
-import barnabas.client.TopicPartition;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// What clients hear of a partition's start, last stable offset and high watermark never goes back:
-/// an answer to a fetch says no less than the answers that had come before it was sent.
+/// an answer to a fetch says no less than the answers that had come before it was sent. With
+/// replicas that holds within a leader epoch, for fetches that name it.
 public final class WatermarksRise implements Checker {
   private static final String PROMISE = "watermarks rise";
 
   private final Topics topics;
-  private final Map<TopicPartition, TreeMap<Long, Long>> ends = new TreeMap<>();
-  private final Map<TopicPartition, TreeMap<Long, Long>> starts = new TreeMap<>();
-  private final Map<TopicPartition, TreeMap<Long, Long>> stables = new TreeMap<>();
+  private final Map<String, TreeMap<Long, Long>> ends = new TreeMap<>();
+  private final Map<String, TreeMap<Long, Long>> starts = new TreeMap<>();
+  private final Map<String, TreeMap<Long, Long>> stables = new TreeMap<>();
 
   public WatermarksRise(Topics topics) {
     this.topics = topics;
@@ -32,19 +33,32 @@ public final class WatermarksRise implements Checker {
   }
 
   private void heard(Exchange exchange, String topic, FetchResponse.PartitionData answer) {
-    if (answer.errorCode() == ErrorCode.NONE.code()) {
-      TopicPartition name = new TopicPartition(topic, answer.partitionIndex());
+    int epoch = topics.replicated() ? leaderEpoch(exchange, topic, answer.partitionIndex()) : 0;
+    if (answer.errorCode() == ErrorCode.NONE.code() && epoch >= 0) {
+      String name =
+          topic + "-" + answer.partitionIndex() + (topics.replicated() ? " in epoch " + epoch : "");
       check("the high watermark", ends, exchange, name, answer.highWatermark());
       check("the last stable offset", stables, exchange, name, answer.lastStableOffset());
       check("the start", starts, exchange, name, answer.logStartOffset());
     }
   }
 
+  private static int leaderEpoch(Exchange exchange, String topic, int partition) {
+    for (FetchRequest.FetchTopic each : ((FetchRequest) exchange.request()).topics()) {
+      for (FetchRequest.FetchPartition asked : each.partitions()) {
+        if (asked.partition() == partition && each.topic().equals(topic)) {
+          return asked.currentLeaderEpoch();
+        }
+      }
+    }
+    return -1;
+  }
+
   private static void check(
       String what,
-      Map<TopicPartition, TreeMap<Long, Long>> heard,
+      Map<String, TreeMap<Long, Long>> heard,
       Exchange exchange,
-      TopicPartition name,
+      String name,
       long offset) {
     TreeMap<Long, Long> known = heard.computeIfAbsent(name, n -> new TreeMap<>());
     Map.Entry<Long, Long> before = known.lowerEntry(exchange.sentNanos());

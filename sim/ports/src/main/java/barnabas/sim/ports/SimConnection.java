@@ -287,7 +287,8 @@ public final class SimConnection implements Connection {
     }
   }
 
-  private static ByteBuffer bytesOf(Payload payload) {
+  /// What would be sent for a payload, which may be a slice of a simulated file.
+  public static ByteBuffer bytesOf(Payload payload) {
     switch (payload) {
       case Payload.Memory memory -> {
         return memory.bytes().duplicate();

@@ -1,0 +1,79 @@
+package barnabas.sim;
+
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.Refusal;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Changes voters and leaders through any node that serves, and takes a refusal for an answer.
+/// Owned by the cluster.
+final class Operator {
+  private static final int TIMEOUT_MS = 5_000;
+
+  private final SimWorld world;
+  private final Chronicle chronicle;
+  private final Insight insight;
+
+  Operator(SimWorld world, Chronicle chronicle, Insight insight) {
+    this.world = world;
+    this.chronicle = chronicle;
+    this.insight = insight;
+  }
+
+  void act(Act.OfOperator act, BrokerMachine subject) {
+    switch (act) {
+      case Act.ChangeVoter _ -> changeVoter(subject.id());
+      case Act.ElectPreferred _ ->
+          ask(
+              metadata ->
+                  metadata.submit(
+                      new ElectLeaders(false, null),
+                      TIMEOUT_MS,
+                      answer -> chronicle.say(() -> "the operator hears " + answer)));
+    }
+  }
+
+  private void changeVoter(int id) {
+    for (QuorumStatus.Member voter : insight.quorum().voters()) {
+      if (voter.nodeId() == id) {
+        ask(
+            metadata ->
+                metadata.removeVoter(
+                    id, voter.directoryId(), TIMEOUT_MS, counting(Sometimes.VOTER_REMOVED)));
+      }
+    }
+    for (QuorumStatus.Member observer : insight.quorum().observers()) {
+      if (observer.nodeId() == id) {
+        ask(
+            metadata ->
+                metadata.addVoter(
+                    id,
+                    observer.directoryId(),
+                    Outfit.CONTROLLER,
+                    Outfit.controllerAddress(id),
+                    TIMEOUT_MS,
+                    counting(Sometimes.VOTER_ADDED)));
+      }
+    }
+  }
+
+  private Consumer<@Nullable Refusal> counting(Sometimes success) {
+    return refusal -> {
+      chronicle.say(() -> "the operator hears: " + (refusal == null ? success.words() : refusal));
+      if (refusal == null) {
+        world.count(success.words());
+      }
+    };
+  }
+
+  private void ask(Consumer<Metadata> request) {
+    List<BrokerMachine> serving = insight.nodes().stream().filter(BrokerMachine::serves).toList();
+    if (!serving.isEmpty()) {
+      BrokerMachine asked = serving.get(world.chance().nextInt(serving.size()));
+      Metadata metadata = Objects.requireNonNull(asked.node()).metadata();
+      asked.quorumLoop().post(() -> request.accept(metadata));
+    }
+  }
+}

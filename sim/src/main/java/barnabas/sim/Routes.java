@@ -1,0 +1,22 @@
+package barnabas.sim;
+
+import barnabas.wire.RequestMessage;
+import barnabas.world.Network;
+import java.util.List;
+
+/// Where clients find their cluster.
+interface Routes {
+
+  /// All of its brokers.
+  List<Network.Address> brokers();
+
+  /// Where a client without metadata of its own sends a request.
+  default Network.Address of(RequestMessage request) {
+    return brokers().getFirst();
+  }
+
+  /// Everything goes to one broker.
+  static Routes to(Network.Address broker) {
+    return () -> List.of(broker);
+  }
+}

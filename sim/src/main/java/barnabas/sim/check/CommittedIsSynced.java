@@ -1,0 +1,42 @@
+package barnabas.sim.check;
+
+import barnabas.metadata.PartitionState;
+
+/// What any leader of one partition has committed is synced on every replica that may be elected:
+/// the members of the ISR and the ELR (KIP-966).
+public final class CommittedIsSynced {
+  private static final String PROMISE = "committed is synced on ISR and ELR";
+
+  private final String name;
+  private long end;
+  private int lastEpoch = -1;
+
+  public CommittedIsSynced(String name) {
+    this.name = name;
+  }
+
+  /// The largest high watermark of any leader.
+  public long end() {
+    return end;
+  }
+
+  /// @param epoch the leader epoch of the record before it, -1 if that is not known
+  public void committed(long highWatermark, int epoch) {
+    if (highWatermark > end) {
+      end = highWatermark;
+      lastEpoch = epoch;
+    }
+  }
+
+  /// @param epoch the leader epoch of that replica's record before [#end], -1 if that is not known
+  public void check(PartitionState state, int nodeId, long syncedOffset, int epoch) {
+    boolean eligible = state.isr().contains(nodeId) || state.elr().contains(nodeId);
+    boolean diverges = epoch >= 0 && lastEpoch >= 0 && epoch != lastEpoch;
+    if (eligible && (syncedOffset < end || diverges)) {
+      throw new Violation(
+          PROMISE,
+          "%s is committed to %d in epoch %d; node %d has synced %d, with epoch %d: %s"
+              .formatted(name, end, lastEpoch, nodeId, syncedOffset, epoch, state));
+    }
+  }
+}

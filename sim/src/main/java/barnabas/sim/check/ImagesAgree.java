@@ -1,0 +1,26 @@
+package barnabas.sim.check;
+
+import barnabas.metadata.ClusterImage;
+import java.util.HashMap;
+import java.util.Map;
+
+/// At one index of the metadata log every process has the same image, whether it came by entries or
+/// by a snapshot. No process goes back.
+public final class ImagesAgree {
+  private static final String PROMISE = "one image per index";
+
+  private final Map<Long, ClusterImage> images = new HashMap<>();
+  private final Map<String, Long> indexes = new HashMap<>();
+
+  public void applied(String process, long index, ClusterImage image) {
+    Long before = indexes.put(process, index);
+    if (before != null && before > index) {
+      throw new Violation(PROMISE, "%s goes back from %d to %d".formatted(process, before, index));
+    }
+    ClusterImage known = images.putIfAbsent(index, image);
+    if (known != null && !known.equals(image)) {
+      throw new Violation(
+          PROMISE, "at %d %s has %s, and another had %s".formatted(index, process, image, known));
+    }
+  }
+}

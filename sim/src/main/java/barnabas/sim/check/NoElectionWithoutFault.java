@@ -1,0 +1,31 @@
+package barnabas.sim.check;
+
+import barnabas.metadata.PartitionState;
+
+/// A healthy cluster that is left alone keeps its controller, its brokers and its ISRs, whatever
+/// its wall clocks do. A partition's lead may only return to the preferred replica.
+public final class NoElectionWithoutFault {
+  private static final String PROMISE = "no election without a fault";
+
+  private boolean calm;
+
+  /// Says whether the cluster is healthy and left alone.
+  public void expect(boolean expected) {
+    calm = expected;
+  }
+
+  /// Something happened that only a fault explains.
+  public void happened(String words) {
+    if (calm) {
+      throw new Violation(PROMISE, words);
+    }
+  }
+
+  public void changed(String partition, PartitionState was, PartitionState is) {
+    boolean returns = is.leader() != was.leader() && is.leader() == is.replicas().getFirst();
+    boolean elected = is.leaderEpoch() != was.leaderEpoch() && !returns;
+    if (calm && (elected || !is.isr().containsAll(was.isr()))) {
+      happened("%s was %s, and is %s".formatted(partition, was, is));
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package barnabas.sim.check;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// One process leads the quorum in a term, and one a partition in a leader epoch. The next process
+/// on the same machine is another one.
+public final class OneLeader {
+  private static final String PROMISE = "one leader an epoch and a term";
+
+  private final Map<String, Map<Long, String>> leaders = new HashMap<>();
+
+  /// A process acts as the leader of something.
+  public void leads(String process, String what, long epoch) {
+    String known = leaders.computeIfAbsent(what, _ -> new HashMap<>()).putIfAbsent(epoch, process);
+    if (known != null && !known.equals(process)) {
+      throw new Violation(
+          PROMISE, "%s and %s lead %s in %d".formatted(known, process, what, epoch));
+    }
+  }
+}
