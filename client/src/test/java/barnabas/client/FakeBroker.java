@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// One broker that keeps batches in memory, speaks real bytes, checks sequence numbers, and does to
 /// produce requests what a script says.
@@ -48,13 +49,16 @@ final class FakeBroker {
   int highestVersion = Short.MAX_VALUE;
   int batchBytesMax = Integer.MAX_VALUE;
   int connections;
+  List<String> hosts = List.of(ADDRESS.host());
+  int leader = 1;
+  int leaderEpoch = 1;
   private long lastProducerId = 900;
 
   FakeBroker(SimNode node) {
     node.network()
         .listen(
             node.loop("broker"),
-            ADDRESS,
+            new Network.Address(node.name(), ADDRESS.port()),
             List.of(node.loop("broker")),
             loop -> new Session(),
             Outcome.of(
@@ -153,6 +157,7 @@ final class FakeBroker {
   }
 
   private MetadataResponse metadata(MetadataRequest request) {
+    List<Integer> ids = IntStream.rangeClosed(1, hosts.size()).boxed().toList();
     List<MetadataResponse.MetadataResponseTopic> topics = new ArrayList<>();
     for (MetadataRequest.MetadataRequestTopic topic : request.topics()) {
       List<MetadataResponse.MetadataResponsePartition> all = new ArrayList<>();
@@ -160,8 +165,9 @@ final class FakeBroker {
         all.add(
             MetadataResponse.MetadataResponsePartition.DEFAULT
                 .withPartitionIndex(i)
-                .withLeaderId(1)
-                .withLeaderEpoch(1));
+                .withLeaderId(leader)
+                .withLeaderEpoch(leaderEpoch)
+                .withIsrNodes(ids));
       }
       boolean bad = topic.name().startsWith("bad");
       topics.add(
@@ -175,11 +181,14 @@ final class FakeBroker {
         .withClusterId("fake")
         .withControllerId(1)
         .withBrokers(
-            List.of(
-                MetadataResponse.MetadataResponseBroker.DEFAULT
-                    .withNodeId(1)
-                    .withHost(ADDRESS.host())
-                    .withPort(ADDRESS.port())))
+            ids.stream()
+                .map(
+                    id ->
+                        MetadataResponse.MetadataResponseBroker.DEFAULT
+                            .withNodeId(id)
+                            .withHost(hosts.get(id - 1))
+                            .withPort(ADDRESS.port()))
+                .toList())
         .withTopics(topics);
   }
 
