@@ -7,6 +7,7 @@ import barnabas.log.file.LogId;
 import barnabas.metadata.Broker;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
+import barnabas.quorum.QuorumStatus;
 import barnabas.replica.Partition;
 import barnabas.sim.check.ReplicasAgree;
 import barnabas.sim.check.Violation;

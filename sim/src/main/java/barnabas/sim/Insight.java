@@ -7,6 +7,7 @@ import barnabas.metadata.Configs;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
+import barnabas.quorum.QuorumStatus;
 import barnabas.sim.check.ImagesAgree;
 import barnabas.sim.check.NoElectionWithoutFault;
 import barnabas.sim.check.OneLeader;

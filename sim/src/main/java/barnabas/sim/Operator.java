@@ -1,5 +1,8 @@
 package barnabas.sim;
 
+import barnabas.metadata.ElectLeaders;
+import barnabas.metadata.Metadata;
+import barnabas.quorum.QuorumStatus;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Refusal;
 import java.util.List;

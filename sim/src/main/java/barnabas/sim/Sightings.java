@@ -1,6 +1,5 @@
 package barnabas.sim;
 
-import barnabas.quorum.Operation;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
