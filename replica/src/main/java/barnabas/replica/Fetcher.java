@@ -127,7 +127,7 @@ final class Fetcher implements LinkHandler {
       return false;
     }
     if (dialer != null) {
-      silence.tick(dialer.link());
+      silence.tick(dialer.link(), replicator.loop());
     }
     poll(true);
     return true;

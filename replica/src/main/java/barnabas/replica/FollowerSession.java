@@ -45,7 +45,7 @@ final class FollowerSession implements LinkHandler {
 
   void tick() {
     if (link != null) {
-      silence.tick(link);
+      silence.tick(link, loop);
     }
   }
 

@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.link.Link;
+import barnabas.world.Loop;
 
 /// Notices a link on which nothing comes any more. Owned by the link's loop.
 final class Silence {
@@ -8,12 +9,16 @@ final class Silence {
   static final int TICKS_MAX = 3;
 
   private int ticks;
+  private long tickNanos;
 
   /// Counts a tick, and closes the link if it has been silent for too long.
-  void tick(Link link) {
-    ticks = link.isOpen() && link.silentMs() > Replicator.TICK_MS ? ticks + 1 : 0;
+  void tick(Link link, Loop loop) {
+    long silentMs = link.silentMs();
+    long nowNanos = loop.nanos();
+    ticks = link.isOpen() && silentMs > (nowNanos - tickNanos) / 1_000_000 ? ticks + 1 : 0;
+    tickNanos = nowNanos;
     if (ticks >= TICKS_MAX) {
-      link.close("silent for " + link.silentMs() + " ms");
+      link.close("silent for " + silentMs + " ms");
     }
   }
 

@@ -81,17 +81,13 @@ class AppenderTest {
 
   private Appender appender(@Nullable CompressionChoice wanted) {
     return new Appender(
-        led.loop,
-        work,
+        led.surroundings(work),
         led.log,
         led.progress,
         new Verifications(led.partition(), led.log),
         new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true),
         new RefusedProducers(),
-        new PartitionCounts(),
-        (words, bug) -> {
-          throw new AssertionError(words, bug);
-        });
+        new PartitionCounts());
   }
 
   private AppendRequest request(int slot, Compression codec) {

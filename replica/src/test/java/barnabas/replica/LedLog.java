@@ -26,27 +26,36 @@ final class LedLog {
   final SimNode node = world.node("n");
   final SimLoop loop = node.loop("l");
   final PartitionLog log = open();
-  final Progress progress = new Progress(loop, log, leadership(0), 1, () -> {});
+  final Progress progress = new Progress(loop, log, leadership(0), 1, () -> {}, () -> {});
 
   static Leadership leadership(int epoch) {
-    return new Leadership(1, epoch, List.of(1), List.of(1));
+    return new Leadership(1, epoch, 0, List.of(1), List.of(1), List.of());
   }
 
   /// A partition that has no log yet.
   Partition partition() {
+    var leader =
+        new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true);
     return new Partition(
         log.id(),
         "flights",
+        surroundings(new BatchWork(loop, node.work(), 1 << 20)),
+        new PartitionSettings(leader, LogSettings.DEFAULT, 30_000, 1 << 20),
+        leadership(0));
+  }
+
+  /// Those of broker 1, which is on its own.
+  Surroundings surroundings(BatchWork work) {
+    return new Surroundings(
+        1,
         loop,
-        new BatchWork(loop, node.work(), 1 << 20),
-        new PartitionSettings(
-            new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true),
-            LogSettings.DEFAULT),
-        leadership(0),
+        work,
         () -> {},
         (words, bug) -> {
           throw new AssertionError(words, bug);
-        });
+        },
+        () -> false,
+        () -> null);
   }
 
   /// Runs a task on the partition's loop, to its end.

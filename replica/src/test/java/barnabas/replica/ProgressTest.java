@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /// What waits for a partition to come further hears of it as soon as that is true, and not before.
 /// Appends have their acks for a slot.
 class ProgressTest {
-  private static final Leadership TWO_IN_SYNC = new Leadership(1, 0, List.of(1, 2), List.of(1, 2));
+  private static final Leadership TWO_IN_SYNC =
+      new Leadership(1, 0, 1, List.of(1, 2), List.of(1, 2), List.of());
 
   private final LedLog led = new LedLog();
   private final Answers answers = new Answers();
@@ -42,7 +43,9 @@ class ProgressTest {
     led.until(() -> led.log.safeOffset() == 1);
     assertThat(heard).containsExactly("1 NONE");
 
-    led.on(() -> led.progress.changed(new Leadership(1, 0, List.of(1, 2), List.of(1)), 1));
+    led.on(
+        () ->
+            led.progress.changed(new Leadership(1, 0, 2, List.of(1, 2), List.of(1), List.of()), 1));
 
     assertThat(heard).containsExactly("1 NONE", "-1 NONE", "moved");
   }
@@ -72,15 +75,14 @@ class ProgressTest {
   }
 
   @Test
-  void theEpochOfALeaderNeverFalls() {
-    led.on(() -> led.progress.changed(LedLog.leadership(3), 1));
+  void aLeaderLivesForOneEpoch() {
 
     led.on(
         () ->
             assertThatThrownBy(() -> led.progress.changed(LedLog.leadership(2), 1))
                 .isInstanceOf(IllegalStateException.class));
 
-    assertThat(led.progress.leadership().leaderEpoch()).isEqualTo(3);
+    assertThat(led.progress.leadership().leaderEpoch()).isZero();
   }
 
   /// As a log would be cut if a leader were told to.

@@ -31,8 +31,8 @@ class TransactionsTest {
   void lead() {
     led.on(
         () -> {
-          led.log.listen(partition.listener());
-          partition.opened(led.log);
+          led.log.listen(new LogEvents(led.loop, partition.replica()));
+          partition.replica().opened(led.log);
         });
   }
 
