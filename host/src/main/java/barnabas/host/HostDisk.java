@@ -57,6 +57,10 @@ public final class HostDisk implements Disk {
   private final Warmth.Clock clock;
   private final ThreadGroup group;
   private final ThreadPoolExecutor threads;
+
+  /// For the metadata log: a vote must not wait behind the syncs of a thousand partitions.
+  private final ThreadPoolExecutor urgent;
+
   private final Map<Integer, Lane> lanes = new HashMap<>();
   private final Map<HostLoop, WriteGathering> gatherings = new ConcurrentHashMap<>();
   private final AtomicBoolean spaceAsked = new AtomicBoolean();
@@ -74,17 +78,25 @@ public final class HostDisk implements Disk {
     this.folder = new HostFolder(this, directory, contiguous);
     this.clock = new Warmth.Clock(PageCache.trustedBytes());
     this.group = new ThreadGroup("disk " + directory.getFileName());
-    this.threads =
+    ThreadFactory factory = named(group);
+    this.threads = pool(THREADS, factory);
+    this.urgent = pool(1, factory);
+    this.space = space(directory);
+    this.spaceNanos = System.nanoTime();
+  }
+
+  /// Its threads are made when they are needed, and end when they are not.
+  private static ThreadPoolExecutor pool(int count, ThreadFactory factory) {
+    var pool =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
+            count,
+            count,
             THREAD_IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            named(group));
-    this.threads.allowCoreThreadTimeOut(true);
-    this.space = space(directory);
-    this.spaceNanos = System.nanoTime();
+            factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   private static ThreadFactory named(ThreadGroup group) {
@@ -120,8 +132,10 @@ public final class HostDisk implements Disk {
   /// @return whether all was done in time; if not, the lock goes with the process
   public boolean close(long timeoutMs) {
     threads.shutdown();
+    urgent.shutdown();
     try {
-      if (!threads.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
+      if (!threads.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)
+          || !urgent.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
         return false;
       }
       lock.close();
@@ -151,7 +165,13 @@ public final class HostDisk implements Disk {
 
   @Override
   public <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
-    if (owner != journal || journal.blocking()) {
+    if (owner != journal) {
+      Lane numbered = enterLane(lane);
+      numbered.prepare(piece(owner, lane, numbered, task, outcome));
+      urgent.execute(numbered::runWaiting);
+      return;
+    }
+    if (journal.blocking()) {
       run(owner, lane, task, outcome);
       return;
     }
