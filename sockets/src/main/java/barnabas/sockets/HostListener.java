@@ -159,10 +159,16 @@ final class HostListener implements Network.Listener, Waiting.Ready {
       SocketChannel socket, Network.Address remote, Network.Acceptor taker, Runnable whenGone) {
     HostLoop loop = loops.get(nextLoop);
     nextLoop = (nextLoop + 1) % loops.size();
-    loop.post(
+    Runnable begin =
         () ->
             new HostConnection(loop, socket, remote, taker.accepted(loop), whenGone)
-                .begin(SelectionKey.OP_READ));
+                .begin(SelectionKey.OP_READ);
+    if (loop.current()) {
+      // A loop that ends with this turn closes only the sockets that it watches.
+      begin.run();
+    } else {
+      loop.post(begin);
+    }
   }
 
   private void warnOfLimit(InetAddress from) {

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +195,38 @@ class HostNetworkTest {
     until(() -> accepted.stream().noneMatch(echo -> echo.closedFor.isEmpty()));
     try (var again = new Socket("127.0.0.1", port)) {
       assertThat(echoed(again, 9)).isEqualTo(9);
+    }
+  }
+
+  @Test
+  void aReserveBeyondTheLimitsIsForNodesAndHasItsOwnLimit() throws IOException {
+    var full =
+        new HostNetwork(
+            new ConnectionLimits(0, Map.of(), 0, 2), HostNetwork.SYSTEM_BUFFER, Meter.NONE);
+    var onlyNodes =
+        new Network.Acceptor() {
+          @Override
+          public ConnectionHandler accepted(Loop on) {
+            throw new AssertionError("there is no room for clients");
+          }
+
+          @Override
+          public Network.Acceptor beyondLimits() {
+            return _ -> new Echo();
+          }
+        };
+    var listening = new CompletableFuture<Network.Listener>();
+    full.listen(
+        loop,
+        new Network.Address("127.0.0.1", 0),
+        List.of(loop),
+        onlyNodes,
+        Outcome.of(listening::complete, listening::completeExceptionally));
+
+    try (var node = new Socket("127.0.0.1", listening.join().address().port());
+        var tooMany = new Socket("127.0.0.1", node.getPort())) {
+      assertThat(echoed(node, 7)).isEqualTo(7);
+      assertThat(closedByOther(tooMany)).isTrue();
     }
   }
 
