@@ -37,6 +37,7 @@ Barnabas: an event streaming platform that speaks the Apache Kafka protocol.
 
   $command start [--check] [server.properties] [--override key=value]...
                                     run a broker, by default on 127.0.0.1:9092, or check its settings
+$(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
   $command topics|produce|consume|groups|transactions|configs|quotas|cluster ...
                                     work with a broker (each has --help with examples)
 USAGE

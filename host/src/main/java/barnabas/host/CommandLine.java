@@ -13,21 +13,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param file a properties file
 /// @param overrides settings that go before all others
+/// @param nodes how many to run as a cluster on this machine; 0 for one in this process
 /// @param check whether to say what would hold instead of starting
 record CommandLine(
-    @Nullable Path file, Map<String, String> overrides, boolean check, boolean help) {
+    @Nullable Path file, Map<String, String> overrides, int nodes, boolean check, boolean help) {
 
   static final String USAGE =
       """
-      Usage: ./barnabas start [--check] [server.properties] [--override key=value]...
+      Usage: ./barnabas start [--check] [--nodes N] [server.properties] [--override key=value]...
 
       Runs a broker. Settings are Kafka's own. They are taken from the file, then from environment
       variables such as KAFKA_LOG_DIRS (for log.dirs), then from --override; the last one counts.
 
         --check   say what would hold and where each setting comes from, or what is wrong (exit
                   code 1); start nothing and write nothing
+        --nodes   run a cluster of N processes on this machine, for trying out: on the ports from
+                  9092 on, with its data in ./barnabas-cluster
 
         ./barnabas start
+        ./barnabas start --nodes 3
         ./barnabas start server.properties
         ./barnabas start --check server.properties
         ./barnabas start --override listeners=PLAINTEXT://127.0.0.1:9192 --override log.dirs=/tmp/b
@@ -41,6 +45,7 @@ record CommandLine(
       }
     }
     Path file = null;
+    int nodes = 0;
     boolean check = false;
     boolean help = false;
     Map<String, String> overrides = new TreeMap<>();
@@ -52,6 +57,10 @@ record CommandLine(
         help = true;
       } else if (argument.equals("--check")) {
         check = true;
+      } else if (argument.equals("--nodes")) {
+        nodes = nodes(left.isEmpty() ? "" : left.removeLast());
+      } else if (argument.startsWith("--nodes=")) {
+        nodes = nodes(argument.substring("--nodes=".length()));
       } else if (argument.equals("--override")) {
         if (left.isEmpty()) {
           throw usage("--override needs key=value");
@@ -67,7 +76,14 @@ record CommandLine(
         throw usage("only one properties file can be given, not " + file + " and " + argument);
       }
     }
-    return new CommandLine(file, overrides, check, help);
+    return new CommandLine(file, overrides, nodes, check, help);
+  }
+
+  private static int nodes(String text) throws StartRefused {
+    if (!text.matches("[1-" + LocalNodes.COUNT_MAX + "]")) {
+      throw usage("--nodes needs a number from 1 to " + LocalNodes.COUNT_MAX);
+    }
+    return Integer.parseInt(text);
   }
 
   private static Path path(String argument) throws StartRefused {

@@ -5,6 +5,7 @@ import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.world.LogLevels;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.security.Security;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 
 /// `./barnabas start`: runs a broker until it is told to stop, or says what would hold.
 ///
@@ -19,6 +21,9 @@ import java.util.SortedMap;
 /// command line that makes no sense, 70 a bug, 75 not started for want of a port, a folder or a
 /// host's name, which may be there later.
 public final class Main {
+
+  /// How the line begins that says that it serves.
+  static final String UP = "Barnabas is up";
 
   private static final int BUG_EXIT_CODE = 70;
 
@@ -34,11 +39,13 @@ public final class Main {
       ConfigCatalogue catalogue = ConfigCatalogue.load();
       GivenSettings given = GivenSettings.merged(commandLine, System.getenv(), catalogue);
       if (commandLine.check()) {
-        check(given, catalogue);
-        return;
+        check(commandLine.nodes(), given, catalogue);
+      } else if (commandLine.nodes() > 0) {
+        runSeveral(commandLine.nodes(), given, catalogue);
+      } else {
+        beginLog(given.values());
+        run(given, catalogue);
       }
-      beginLog(given.values());
-      run(given, catalogue);
     } catch (StartRefused e) {
       System.err.println("barnabas: " + e.getMessage());
       System.exit(e.exitCode());
@@ -50,9 +57,10 @@ public final class Main {
       forgetNamesSoon();
     }
     Server server = Server.begin(given, catalogue, Main::failed);
-    Thread stopping = Thread.ofPlatform().name("stop").unstarted(() -> stop(server));
-    // SIGTERM and Ctrl-C.
-    Runtime.getRuntime().addShutdownHook(stopping);
+    Thread stopping = stopAtSignal(server::stop);
+    if (Boolean.getBoolean(LocalClusterProcess.CHILD)) {
+      LocalClusterProcess.whenParentLetsGo(() -> stop(server::stopWithCluster));
+    }
     try {
       if (server.awaitService()) {
         sayWhatRuns(server, System.out);
@@ -60,6 +68,15 @@ public final class Main {
     } catch (StartRefused e) {
       Runtime.getRuntime().removeShutdownHook(stopping);
       throw e;
+    }
+  }
+
+  private static void runSeveral(int nodes, GivenSettings given, ConfigCatalogue catalogue)
+      throws StartRefused {
+    try {
+      new LocalCluster(LocalClusterPlan.of(nodes, given, catalogue), System.out).run(catalogue);
+    } catch (IOException e) {
+      throw new StartRefused(String.valueOf(e.getMessage())).forNow();
     }
   }
 
@@ -71,11 +88,16 @@ public final class Main {
   }
 
   /// Has one exit code for whatever is wrong.
-  private static void check(GivenSettings given, ConfigCatalogue catalogue) throws StartRefused {
+  private static void check(int nodes, GivenSettings given, ConfigCatalogue catalogue)
+      throws StartRefused {
     try {
-      StartCheck.run(given, catalogue, System.out);
-    } catch (StartRefused e) {
-      throw new StartRefused(e.getMessage());
+      if (nodes > 0) {
+        new LocalCluster(LocalClusterPlan.of(nodes, given, catalogue), System.out).check(catalogue);
+      } else {
+        StartCheck.run(given, catalogue, System.out);
+      }
+    } catch (StartRefused | IOException e) {
+      throw new StartRefused(String.valueOf(e.getMessage()));
     }
   }
 
@@ -97,9 +119,20 @@ public final class Main {
     Runtime.getRuntime().halt(BUG_EXIT_CODE);
   }
 
-  private static void stop(Server server) {
+  /// SIGTERM and Ctrl-C.
+  ///
+  /// @param stop says whether it stopped cleanly
+  /// @return the shutdown hook
+  static Thread stopAtSignal(BooleanSupplier stop) {
+    Thread stopping = Thread.ofPlatform().name("stop").unstarted(() -> stop(stop));
+    Runtime.getRuntime().addShutdownHook(stopping);
+    return stopping;
+  }
+
+  /// The first caller ends the process.
+  private static synchronized void stop(BooleanSupplier stop) {
     System.out.println("stopping");
-    boolean clean = server.stop();
+    boolean clean = stop.getAsBoolean();
     System.out.println(clean ? "stopped" : "stopped, not cleanly");
     System.out.flush();
     // Not the code of the signal: this is an end as it should be.
@@ -115,7 +148,7 @@ public final class Main {
       listeners.add(controller.name() + "://" + controller.bind());
     }
     out.print(
-        "Barnabas is up"
+        UP
             + ProcessAge.words()
             + (membership.isAlone()
                 ? ""
@@ -138,11 +171,16 @@ public final class Main {
 
   private static String whatToTry(String listener) {
     String bootstrap = reachable(listener.substring(listener.indexOf("://") + 3));
-    String option = bootstrap.equals("127.0.0.1:9092") ? "" : " --bootstrap-server " + bootstrap;
+    String option = bootstrapOption(bootstrap);
     return LauncherName.in("\n  try         echo hello | ./barnabas produce greetings")
         + option
         + LauncherName.in("\n              ./barnabas consume greetings")
         + option;
+  }
+
+  /// What the tools need to find a broker.
+  static String bootstrapOption(String address) {
+    return address.equals("127.0.0.1:9092") ? "" : " --bootstrap-server " + address;
   }
 
   /// Services and containers have no keyboard; the launcher says which of the standard streams are

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -56,10 +57,7 @@ public final class Server {
       throws StartRefused {
     this.settings = settings;
     this.failed = failed;
-    this.quorumLoop =
-        settings.membership().isAlone()
-            ? HostLoop.blocking("quorum", meter, this::escaped)
-            : HostLoop.selecting("quorum", meter, this::escaped);
+    this.quorumLoop = HostLoop.selecting("quorum", meter, this::escaped);
     for (int i = 0; i < loopCount(); i++) {
       loops.add(HostLoop.selecting("loop-" + i, meter, this::escaped));
     }
@@ -92,6 +90,32 @@ public final class Server {
     Server server = begin(GivenSettings.of(given), ConfigCatalogue.load(), failed);
     server.awaitService();
     return server;
+  }
+
+  /// Starts the nodes of a cluster and waits until all serve.
+  ///
+  /// @param folder gets a folder for each
+  /// @param shared settings for all, by Kafka's keys
+  /// @throws StartRefused with one line for the user; nothing is left running then
+  public static List<Server> start(
+      LocalNodes nodes, Path folder, Map<String, String> shared, Consumer<String> failed)
+      throws StartRefused {
+    List<Server> servers = new ArrayList<>();
+    try {
+      for (int id = 1; id <= nodes.count(); id++) {
+        SortedMap<String, String> keys = nodes.keys(id);
+        keys.putAll(shared);
+        keys.put("log.dirs", folder.resolve("node-" + id).toString());
+        servers.add(begin(GivenSettings.of(keys), ConfigCatalogue.load(), failed));
+      }
+      for (Server server : servers) {
+        server.awaitService();
+      }
+      return servers;
+    } catch (StartRefused e) {
+      servers.forEach(Server::close);
+      throw e;
+    }
   }
 
   /// Starts a node, which may have to wait for its quorum for any time. It can be stopped
@@ -210,11 +234,20 @@ public final class Server {
   ///
   /// @return whether all that is stored was made durable and marked as complete
   public boolean stop() {
+    return stop(node::stop);
+  }
+
+  /// Stops it cleanly, but hands nothing over: the other nodes stop too.
+  public boolean stopWithCluster() {
+    return stop(node::stopWithCluster);
+  }
+
+  private boolean stop(Consumer<Runnable> how) {
     stopping = true;
     refusal.complete("");
     closeMetrics();
     var stopped = new CompletableFuture<Boolean>();
-    node.stop(() -> stopped.complete(true));
+    how.accept(() -> stopped.complete(true));
     boolean clean = false;
     try {
       clean = stopped.get(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);

@@ -69,7 +69,10 @@ final class StartCheck {
       ConfigKey key = catalogue.broker(setting.key());
       if (key != null) {
         String value = key.sensitive() ? "[hidden]" : setting.value();
-        out.printf(ROW, setting.key() + "=" + value, "(" + setting.place() + ")");
+        out.printf(
+            ROW,
+            setting.key() + "=" + value,
+            setting.place().isEmpty() ? "" : "(" + setting.place() + ")");
       }
     }
     out.println("  all others have their defaults");

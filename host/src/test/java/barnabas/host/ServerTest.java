@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import barnabas.metadata.ConfigCatalogue;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +92,33 @@ class ServerTest {
     assertThat(refusal("PLAINTEXT://127.0.0.1:many").exitCode()).isEqualTo(1);
 
     assertThat(first.stop()).isTrue();
+  }
+
+  @Test
+  void aNodeThatWaitsForItsQuorumTellsItsMetricsAndStops() throws Exception {
+    var keys = LocalNodes.of(3, 0).keys(1);
+    keys.putAll(Map.of("log.dirs", folder.toString(), "metrics.listener", "0"));
+
+    Server server = Server.begin(GivenSettings.of(keys), ConfigCatalogue.load(), failures::add);
+
+    try (var page = URI.create(server.metricsPage()).toURL().openStream()) {
+      assertThat(page).asString(StandardCharsets.UTF_8).contains("barnabas_");
+    }
+    assertThat(server.stop()).isTrue();
+    assertThat(server.awaitService()).isFalse();
+  }
+
+  @Test
+  void aSingleNodeStartsAlthoughThePortOfItsControllerIsTaken() throws Exception {
+    try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      var keys = new LocalNodes(List.of(0, taken.getLocalPort())).keys(1);
+      keys.put("log.dirs", folder.toString());
+
+      Server server = Server.start(keys, failures::add);
+
+      assertThat(askApiVersions(port(server))).isZero();
+      assertThat(server.stop()).isTrue();
+    }
   }
 
   private StartRefused refusal(String listeners) {

@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  ./barnabas start",
+      "  ./barnabas start --nodes 3",
       "  ./barnabas start server.properties --override log.dirs=/srv/barnabas",
       "  ./barnabas start --check server.properties"
     },
@@ -37,11 +38,20 @@ final class StartCommand implements Callable<Integer> {
       description = "Say what would hold, or what is wrong; start and write nothing.")
   boolean check;
 
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "A cluster of N processes on this machine, for trying out.")
+  @Nullable Integer nodes;
+
   @Override
   public Integer call() throws InterruptedException {
     var args = new ArrayList<String>();
     if (check) {
       args.add("--check");
+    }
+    if (nodes != null) {
+      args.add("--nodes=" + nodes);
     }
     if (file != null) {
       args.add(file);

@@ -1,0 +1,130 @@
+package barnabas.host;
+
+import barnabas.metadata.ConfigCatalogue;
+import barnabas.world.Network;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The folders and settings of `start --nodes`. What was given holds for every node; the listener's
+/// port and that of the metrics are the first node's, and `log.dirs` is the folder around all.
+///
+/// @param metrics the first node's address for metrics, if any
+record LocalClusterPlan(
+    LocalNodes nodes,
+    Path folder,
+    SortedMap<String, String> shared,
+    Network.@Nullable Address metrics) {
+
+  private static final String USUAL_FOLDER = "barnabas-cluster";
+
+  static LocalClusterPlan of(int count, GivenSettings given, ConfigCatalogue catalogue)
+      throws StartRefused, IOException {
+    ServerSettings first = ServerSettings.checked(given, catalogue);
+    try {
+      LocalNodes nodes = LocalNodes.of(count, firstPort(first.listeners()));
+      SortedMap<String, String> shared = given.values();
+      shared.remove(Listeners.BOUND);
+      for (String key : shared.keySet()) {
+        if (nodes.decides(key)) {
+          throw StartRefused.of(key, "--nodes sets " + key + " for each node; leave it out");
+        }
+      }
+      var plan =
+          new LocalClusterPlan(nodes, folder(shared, first), shared, first.metricsListener());
+      plan.requireSameCount();
+      return plan;
+    } catch (StartRefused e) {
+      throw e.located(given);
+    }
+  }
+
+  private static int firstPort(List<ListenerSetting> listeners) throws StartRefused {
+    if (listeners.size() != 1
+        || !List.of(LocalNodes.HOST, "localhost").contains(listeners.getFirst().bind().host())) {
+      throw StartRefused.of(
+          Listeners.BOUND,
+          "--nodes takes one listener on 127.0.0.1; for other addresses start each node by itself");
+    }
+    return listeners.getFirst().bind().port();
+  }
+
+  private static Path folder(SortedMap<String, String> given, ServerSettings first)
+      throws StartRefused {
+    if (given.getOrDefault("log.dirs", "").isEmpty()
+        && given.getOrDefault("log.dir", "").isEmpty()) {
+      return Path.of(USUAL_FOLDER).toAbsolutePath();
+    }
+    Path folder = first.directories().getFirst();
+    if (first.directories().size() > 1) {
+      throw StartRefused.of("log.dirs", "--nodes takes one folder in log.dirs");
+    }
+    if (DataDirectory.isOurs(folder)) {
+      throw StartRefused.of(
+          "log.dirs", folder + " has the data of a single node; give --nodes another folder");
+    }
+    return folder;
+  }
+
+  /// The voters are stored with the data, and fewer nodes might never have a quorum.
+  private void requireSameCount() throws StartRefused, IOException {
+    for (int id = 1; id <= LocalNodes.COUNT_MAX; id++) {
+      if (DataDirectory.isOurs(data(id)) && Files.exists(file(id))) {
+        var stored = new Properties();
+        try (var reader = Files.newBufferedReader(file(id))) {
+          stored.load(reader);
+        }
+        int count = Listeners.elements(stored.getProperty(QuorumKeys.VOTERS, "")).size();
+        if (count != nodes.count()) {
+          throw new StartRefused(
+              "%s has a cluster made with --nodes %d; give that number, or another folder in log.dirs"
+                  .formatted(folder, count));
+        }
+      }
+    }
+  }
+
+  Path folder(int nodeId) {
+    return folder.resolve("node-" + nodeId);
+  }
+
+  Path file(int nodeId) {
+    return folder(nodeId).resolve("server.properties");
+  }
+
+  Path log(int nodeId) {
+    return folder(nodeId).resolve("server.log");
+  }
+
+  Path data(int nodeId) {
+    return folder(nodeId).resolve("data");
+  }
+
+  SortedMap<String, String> keys(int nodeId) {
+    SortedMap<String, String> keys = new TreeMap<>(shared);
+    keys.putAll(nodes.keys(nodeId));
+    keys.put("log.dirs", data(nodeId).toString());
+    if (metrics != null && metrics.port() != 0) {
+      var own = new Network.Address(metrics.host(), metrics.port() + nodeId - 1);
+      keys.put("metrics.listener", own.toString());
+    }
+    return keys;
+  }
+
+  /// Writes the file that a node is started with.
+  void write(int nodeId) throws IOException {
+    var properties = new Properties();
+    properties.putAll(keys(nodeId));
+    var text = new StringWriter();
+    properties.store(text, "Written anew by each start with --nodes.");
+    DataDirectory.prepare(folder(nodeId));
+    // A colon needs no escape in a value, and people read this file.
+    Files.writeString(file(nodeId), text.toString().replace("\\:", ":"));
+  }
+}

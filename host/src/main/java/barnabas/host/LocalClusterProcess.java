@@ -1,0 +1,138 @@
+package barnabas.host;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// The process of one node of `start --nodes`, as its parent sees it. Callable on any thread.
+///
+/// A node stops when its standard input ends. That is a pipe from the parent, so no node outlives
+/// the parent, however that dies.
+final class LocalClusterProcess {
+
+  /// The system property that tells a node to watch its standard input.
+  static final String CHILD = "barnabas.child";
+
+  private static final long STOP_SECONDS_MAX = 10;
+  private static final int SIGNAL_EXIT_CODES = 128;
+
+  private final int nodeId;
+  private final Path log;
+  private final Process process;
+  private final CompletableFuture<Boolean> serving = new CompletableFuture<>();
+
+  LocalClusterProcess(int nodeId, Path settings, Path log) throws IOException {
+    this.nodeId = nodeId;
+    this.log = log;
+    var builder = new ProcessBuilder(command(settings)).redirectError(log.toFile());
+    // They are in the file already, and would count before it.
+    builder.environment().keySet().removeIf(name -> EnvironmentNames.key(name) != null);
+    this.process = builder.start();
+    Thread.ofPlatform().name("node-" + nodeId).daemon().start(this::listen);
+  }
+
+  /// A JVM like this one. It ignores the terminal's signals: at Ctrl-C, each node would try to hand
+  /// its partitions to others that stop too.
+  private static List<String> command(Path settings) {
+    List<String> words = new ArrayList<>(List.of("sh", "-c", "trap '' INT HUP; exec \"$@\"", "sh"));
+    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    words.addAll(List.of("-D" + CHILD + "=true", "-cp", System.getProperty("java.class.path")));
+    words.addAll(List.of(Main.class.getName(), settings.toString()));
+    return words;
+  }
+
+  /// In the node's own process: runs a task when the parent is gone or wants it to stop.
+  static void whenParentLetsGo(Runnable task) {
+    Runnable waiting =
+        () -> {
+          try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+          } catch (IOException e) {
+            System.err.println("barnabas: the pipe from the parent broke: " + e.getMessage());
+          }
+          task.run();
+        };
+    Thread.ofPlatform().name("parent").start(waiting);
+  }
+
+  private void listen() {
+    process
+        .inputReader()
+        .lines()
+        .filter(line -> line.startsWith(Main.UP))
+        .forEach(_ -> serving.complete(true));
+  }
+
+  int nodeId() {
+    return nodeId;
+  }
+
+  long pid() {
+    return process.pid();
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
+  CompletableFuture<Boolean> serving() {
+    return serving;
+  }
+
+  CompletableFuture<LocalClusterProcess> ended() {
+    return process.onExit().thenApply(_ -> this);
+  }
+
+  int exitCode() {
+    return process.exitValue();
+  }
+
+  String howItEnded() {
+    if (exitCode() > SIGNAL_EXIT_CODES) {
+      return "was killed";
+    }
+    return exitCode() == 0 ? "was stopped" : "failed with exit code " + exitCode();
+  }
+
+  /// Why it ended, by its own account if it gave one.
+  String lastWords() throws IOException {
+    String prefix = "barnabas: ";
+    try (Stream<String> lines = Files.lines(log)) {
+      return lines
+          .filter(line -> line.startsWith(prefix))
+          .map(line -> line.substring(prefix.length()))
+          .findFirst()
+          .orElse("it " + howItEnded() + "; see " + log);
+    }
+  }
+
+  void beginStop() {
+    try {
+      process.getOutputStream().close();
+    } catch (IOException _) {
+      process.destroy();
+    }
+  }
+
+  /// Kills it if it takes too long, as one does that was suspended.
+  ///
+  /// @return whether it stopped cleanly
+  boolean awaitStop() {
+    if (process
+        .onExit()
+        .completeOnTimeout(process, STOP_SECONDS_MAX, TimeUnit.SECONDS)
+        .join()
+        .isAlive()) {
+      process.toHandle().destroyForcibly();
+    }
+    return process.onExit().join().exitValue() == 0;
+  }
+}
