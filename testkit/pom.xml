@@ -78,6 +78,7 @@
                     <exclude>META-INF/services/org.slf4j.*</exclude>
                     <!-- The process of its own, with its log and its page of metrics. -->
                     <exclude>barnabas/host/Main.class</exclude>
+                    <exclude>barnabas/host/LocalCluster*.class</exclude>
                     <exclude>barnabas/host/Server.class</exclude>
                     <exclude>barnabas/host/HugePages.class</exclude>
                     <exclude>barnabas/host/logging/**</exclude>

@@ -1,7 +1,9 @@
 package barnabas.testkit;
 
+import barnabas.metadata.ClusterImage;
 import barnabas.metadata.CreateTopics;
 import barnabas.metadata.DeleteTopics;
+import barnabas.metadata.Topic;
 import barnabas.metadata.Verdict;
 import barnabas.wire.ApiKey;
 import java.time.Duration;
@@ -20,9 +22,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// }
 /// ```
 ///
+/// It may also be a [cluster][#cluster], whose nodes share the clock and the faults.
+///
 /// Any number of them run beside each other in one JVM. Every method may be called on any thread.
 public final class Barnabas implements AutoCloseable {
-  private static final int CHANGE_TIMEOUT_MS = 20_000;
 
   /// The broker takes a look that comes later than a second for a pause of its own, after which it
   /// excuses silent members, so steps are shorter while sessions may end: half an hour is the
@@ -32,34 +35,47 @@ public final class Barnabas implements AutoCloseable {
   private static final long FINE_NANOS = Duration.ofMinutes(30).toNanos();
   private static final long COARSE_STEPS = 500;
 
-  private final Embedded embedded;
+  private final Machines machines;
   private final TestClock clock;
   private final Faults faults;
   private final List<CreateTopics.Wanted> topics;
   private final Runnable afterwards;
-  private final int port;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /// @param topics that are there from the beginning and after each [#clear]
   /// @param afterwards runs when it has stopped
   Barnabas(
-      Embedded embedded,
+      Machines machines,
       TestClock clock,
       Faults faults,
       List<CreateTopics.Wanted> topics,
       Runnable afterwards) {
-    this.embedded = embedded;
+    this.machines = machines;
     this.clock = clock;
     this.faults = faults;
     this.topics = topics;
     this.afterwards = afterwards;
-    this.port = embedded.port();
   }
 
   /// Starts a broker with its data in memory, and with Kafka's defaults but for [what suits
   /// tests][BarnabasBuilder].
   public static Barnabas start() {
     return builder().start();
+  }
+
+  /// Starts a cluster with its data in memory. Its nodes have the ids 1, 2, 3 and so on, and each
+  /// is broker and controller. Topics get up to three replicas.
+  ///
+  /// ```java
+  /// try (var cluster = Barnabas.cluster(3)) {
+  ///   cluster.createTopic("orders");
+  ///   cluster.kill(cluster.leader("orders", 0));
+  /// }
+  /// ```
+  ///
+  /// @param nodes 1 to 7
+  public static Barnabas cluster(int nodes) {
+    return builder().nodes(nodes).start();
   }
 
   /// A broker to be made: with topics, settings, or its data in a folder.
@@ -69,12 +85,53 @@ public final class Barnabas implements AutoCloseable {
 
   /// What clients need to know: `bootstrap.servers`.
   public String bootstrapServers() {
-    return BarnabasBuilder.HOST + ":" + port;
+    return String.join(
+        ",",
+        machines.all().stream().map(each -> BarnabasBuilder.HOST + ":" + each.port()).toList());
   }
 
-  /// The port that it listens at.
+  /// The port that it listens at; of a cluster, the first node's.
   public int port() {
-    return port;
+    return machines.all().getFirst().port();
+  }
+
+  /// The ids of the nodes that are running.
+  public List<Integer> nodes() {
+    return machines.running().stream().map(Embedded::nodeId).toList();
+  }
+
+  /// Ends a node as SIGKILL would: it hands nothing over, its connections close, and its port
+  /// refuses new ones. Its data stays. Returns before the others have taken over.
+  ///
+  /// @throws IllegalStateException if it is not running
+  public void kill(int nodeId) {
+    machines.kill(nodeId);
+  }
+
+  /// Starts a killed node again, with its port and its data. Returns when it serves and its
+  /// replicas are in sync; at once if a majority of the nodes is not running even with it.
+  ///
+  /// @throws IllegalStateException if it is running
+  public void revive(int nodeId) {
+    machines.revive(nodeId);
+  }
+
+  /// The node that leads a partition, or -1 if none can. Waits for a fail-over that is under way.
+  ///
+  /// @throws IllegalStateException unless a majority of the nodes is running
+  public int leader(String topic, int partition) {
+    Topic known = machines.image().topic(topic);
+    if (known == null || partition < 0 || partition >= known.partitions().size()) {
+      throw new IllegalArgumentException("there is no partition " + topic + "-" + partition);
+    }
+    return known.partitions().get(partition).leader();
+  }
+
+  /// The node that is the active controller. Waits for a fail-over that is under way.
+  ///
+  /// @throws IllegalStateException unless a majority of the nodes is running
+  public int controller() {
+    return machines.controller();
   }
 
   /// Makes a topic with one partition.
@@ -97,29 +154,22 @@ public final class Barnabas implements AutoCloseable {
 
   /// Takes everything back to how it was when the broker had started: topics, groups, transactions
   /// and faults are gone but for the topics that it was built with, which are empty. Connections
-  /// stay, the clock stays, and what was set on the broker itself stays.
+  /// stay, the clock stays, and what was set on the broker itself stays. Killed nodes are revived.
   ///
   /// Clients of the test before are best closed by then: a consumer that goes on joins its group
   /// anew.
   public void clear() {
     faults.clear();
+    machines.startAll();
     List<DeleteTopics.Wanted> all =
-        embedded.ask(
-            answer ->
-                answer.complete(
-                    embedded.node().image().topics().values().stream()
-                        .map(topic -> new DeleteTopics.Wanted(null, topic.id()))
-                        .toList()));
+        machines.image().topics().values().stream()
+            .map(topic -> new DeleteTopics.Wanted(null, topic.id()))
+            .toList();
     if (!all.isEmpty()) {
-      DeleteTopics.Answer deleted =
-          embedded.ask(
-              answer ->
-                  embedded
-                      .node()
-                      .submit(new DeleteTopics(all), CHANGE_TIMEOUT_MS, answer::complete));
+      DeleteTopics.Answer deleted = machines.submit(new DeleteTopics(all));
       deleted.topics().forEach(topic -> check(topic.topicId().toString(), topic.refusal()));
     }
-    embedded.settle();
+    machines.running().forEach(Embedded::settle);
     createBuilt();
   }
 
@@ -138,10 +188,11 @@ public final class Barnabas implements AutoCloseable {
     for (long passed = 0; passed < nanos; ) {
       long step = Math.min(passed < FINE_NANOS ? FINE_STEP_NANOS : coarseStep, nanos - passed);
       clock.advance(step);
-      embedded.turn();
+      machines.running().forEach(Embedded::turn);
       passed += step;
     }
-    embedded.settle();
+    machines.running().forEach(Embedded::settle);
+    machines.awaitSync();
   }
 
   /// The time by the broker's clock.
@@ -173,35 +224,26 @@ public final class Barnabas implements AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      embedded.stop();
+      machines.stop();
       afterwards.run();
     }
   }
 
   /// Makes the topics that it was built with, but for those that its folder has already.
   void createBuilt() {
-    List<CreateTopics.Wanted> missing =
-        topics.isEmpty()
-            ? topics
-            : embedded.ask(
-                answer ->
-                    answer.complete(
-                        topics.stream()
-                            .filter(each -> embedded.node().image().topic(each.name()) == null)
-                            .toList()));
-    create(missing);
+    if (!topics.isEmpty()) {
+      ClusterImage image = machines.image();
+      create(topics.stream().filter(each -> image.topic(each.name()) == null).toList());
+    }
   }
 
   private void create(List<CreateTopics.Wanted> wanted) {
     if (wanted.isEmpty()) {
       return;
     }
-    CreateTopics.Answer made =
-        embedded.ask(
-            answer ->
-                embedded
-                    .node()
-                    .submit(new CreateTopics(wanted, false), CHANGE_TIMEOUT_MS, answer::complete));
+    List<CreateTopics.Wanted> asked =
+        machines.all().size() == 1 ? wanted : wanted.stream().map(Barnabas::replicated).toList();
+    CreateTopics.Answer made = machines.submit(new CreateTopics(asked, false));
     made.topics().forEach(topic -> check(topic.name(), topic.refusal()));
   }
 
@@ -215,6 +257,12 @@ public final class Barnabas implements AutoCloseable {
             .entrySet().stream()
                 .map(each -> new CreateTopics.Config(each.getKey(), each.getValue()))
                 .toList());
+  }
+
+  /// The same with the cluster's default for the replication factor.
+  private static CreateTopics.Wanted replicated(CreateTopics.Wanted topic) {
+    return new CreateTopics.Wanted(
+        topic.name(), topic.partitions(), -1, new TreeMap<>(), topic.configs());
   }
 
   private static void check(String topic, Verdict refusal) {

@@ -1,5 +1,6 @@
 package barnabas.testkit;
 
+import barnabas.host.LocalNodes;
 import barnabas.metadata.CreateTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,8 @@ public final class BarnabasBuilder {
   private final List<CreateTopics.Wanted> topics = new ArrayList<>();
   private @Nullable Path folder;
   private boolean temporary;
+  private int nodes = 1;
+  private int firstPort;
 
   BarnabasBuilder() {
     keys.put("group.initial.rebalance.delay.ms", "0");
@@ -53,9 +56,22 @@ public final class BarnabasBuilder {
     return this;
   }
 
-  /// Lets it listen at a port that is known beforehand, in place of a free one.
+  /// Lets it listen at a port that is known beforehand, in place of a free one. A cluster takes two
+  /// ports for each node, from this one on.
   public BarnabasBuilder port(int port) {
-    return config("listeners", "PLAINTEXT://" + HOST + ":" + port);
+    firstPort = port;
+    return config("listeners", listener());
+  }
+
+  /// Makes it a [cluster][Barnabas#cluster]. Settings hold for every node.
+  ///
+  /// @param count 1 to 7
+  public BarnabasBuilder nodes(int count) {
+    if (count < 1 || count > LocalNodes.COUNT_MAX) {
+      throw new IllegalArgumentException("1 to " + LocalNodes.COUNT_MAX + " nodes, not " + count);
+    }
+    nodes = count;
+    return this;
   }
 
   /// Adds a topic with one partition, which is there from the beginning and after each
@@ -98,26 +114,54 @@ public final class BarnabasBuilder {
   /// @throws IllegalArgumentException if a setting or a topic is refused, with the reason
   public Barnabas start() {
     Path where = temporary ? temporaryFolder() : folder;
-    SortedMap<String, String> given = new TreeMap<>(keys);
-    given.put("log.dirs", where == null ? "memory" : where.toString());
     TestClock clock = new TestClock();
     Faults faults = new Faults(clock);
     Runnable afterwards = where != null && temporary ? () -> delete(where) : () -> {};
-    Embedded embedded;
+    Machines machines;
     try {
-      embedded = Embedded.start(given, where, clock, faults);
+      machines =
+          new Machines(
+              nodes == 1 ? List.of(new Machine(keys, where)) : cluster(where), clock, faults);
     } catch (RuntimeException refused) {
       afterwards.run();
       throw refused;
     }
-    Barnabas broker = new Barnabas(embedded, clock, faults, List.copyOf(topics), afterwards);
+    Barnabas broker = new Barnabas(machines, clock, faults, List.copyOf(topics), afterwards);
     try {
+      machines.startAll();
       broker.createBuilt();
       return broker;
     } catch (RuntimeException refused) {
       broker.close();
       throw refused;
     }
+  }
+
+  private List<Machine> cluster(@Nullable Path where) {
+    LocalNodes addresses;
+    try {
+      addresses = LocalNodes.of(nodes, firstPort);
+    } catch (IOException e) {
+      throw new UncheckedIOException("no free ports", e);
+    }
+    SortedMap<String, String> given = new TreeMap<>(keys);
+    given.remove("listeners", listener());
+    for (String key : given.keySet()) {
+      if (addresses.decides(key)) {
+        throw new IllegalArgumentException(
+            "a cluster sets " + key + " for each node; leave it out");
+      }
+    }
+    List<Machine> machines = new ArrayList<>();
+    for (int id = 1; id <= nodes; id++) {
+      given.putAll(addresses.keys(id));
+      machines.add(new Machine(given, where == null ? null : where.resolve("node-" + id)));
+    }
+    return machines;
+  }
+
+  private String listener() {
+    return "PLAINTEXT://" + HOST + ":" + firstPort;
   }
 
   private static Path temporaryFolder() {

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,21 +32,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The node of a broker and the ports that it stands on. Owned by the [Barnabas] that started it,
+/// The node of a broker and the ports that it stands on. Owned by the [Machine] that started it,
 /// and guarded by nothing but its loops.
 ///
 /// In memory one loop does everything. With a folder the directory and the metadata have loops of
-/// their own, which may block.
+/// their own.
 final class Embedded {
   private static final Logger LOG = LoggerFactory.getLogger(Barnabas.class);
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final AtomicInteger COUNT = new AtomicInteger();
   private static final long WAIT_MS = 30_000;
   private static final int SETTLING_ROUNDS = 4;
+  private static final long LOOK_MS = 2;
 
   /// All batches go past a journal like this, whose ring would hold them in the heap once more.
   private static final JournalSettings NO_JOURNAL =
@@ -59,24 +62,34 @@ final class Embedded {
   /// Why it serves no more, once it does not.
   private final CompletableFuture<String> over = new CompletableFuture<>();
 
+  /// Why it did not start; null once it serves.
+  private final CompletableFuture<@Nullable IOException> begun = new CompletableFuture<>();
+
+  private final int nodeId;
   private final HostLoop loop;
   private final HostLoop quorumLoop;
   private final @Nullable HostDisk disk;
   private final Node node;
+  private boolean ended;
 
   private Embedded(
-      ServerSettings settings, @Nullable Path folder, TestClock clock, Interception interception)
+      ServerSettings settings,
+      @Nullable Path folder,
+      MemoryDisk memory,
+      TestClock clock,
+      Interception interception)
       throws IOException {
     NodeSettings wanted = NodeConfiguration.of(settings, CATALOGUE, 1);
+    this.nodeId = settings.nodeId();
     this.loop = kept(HostLoop.selecting(name, meter, clock, this::escaped));
     World.Directory directory;
     if (folder == null) {
       wanted = wanted.withLogs(wanted.logs().withJournal(NO_JOURNAL));
       quorumLoop = loop;
       disk = null;
-      directory = new World.Directory(new MemoryDisk(), loop);
+      directory = new World.Directory(memory, loop);
     } else {
-      quorumLoop = kept(HostLoop.blocking(name + "-quorum", meter, clock, this::escaped));
+      quorumLoop = kept(HostLoop.selecting(name + "-quorum", meter, clock, this::escaped));
       HostLoop journalLoop =
           kept(HostLoop.blocking(name + "-journal", meter, clock, this::escaped));
       disk = openDisk(folder, journalLoop);
@@ -96,14 +109,15 @@ final class Embedded {
     LiveSettings.follow(node, quorumLoop, network, settings, CATALOGUE);
   }
 
-  /// Starts a node and waits until it serves.
+  /// Starts a node, and does not wait for it.
   ///
   /// @param keys settings by Kafka's keys
-  /// @param folder where the data lies, or null for memory
+  /// @param folder where the data lies, or null for `memory`
   /// @throws IllegalArgumentException if a setting is wrong
   static Embedded start(
       SortedMap<String, String> keys,
       @Nullable Path folder,
+      MemoryDisk memory,
       TestClock clock,
       Interception interception) {
     var unknown = ConfigReview.of(CATALOGUE, keys).unknown();
@@ -113,24 +127,37 @@ final class Embedded {
     try {
       ServerSettings settings = ServerSettings.checked(keys, CATALOGUE);
       settings.warnings().forEach(LOG::warn);
-      Embedded embedded = new Embedded(settings, folder, clock, interception);
-      embedded.begin();
+      Embedded embedded = new Embedded(settings, folder, memory, clock, interception);
+      embedded.node.start(Outcome.of(_ -> embedded.begun.complete(null), embedded.begun::complete));
       return embedded;
     } catch (StartRefused refused) {
       throw new IllegalArgumentException(refused.getMessage(), refused);
     } catch (IOException cause) {
-      throw new IllegalStateException("the broker does not start: " + cause.getMessage(), cause);
+      throw notStarted(cause);
     }
   }
 
-  private void begin() throws IOException {
-    CompletableFuture<@Nullable IOException> begun = new CompletableFuture<>();
-    node.start(Outcome.of(_ -> begun.complete(null), begun::complete));
+  void awaitService() {
     IOException cause = await(begun);
     if (cause != null) {
-      end();
-      throw cause;
+      kill();
+      throw notStarted(cause);
     }
+  }
+
+  /// Waits until one of them serves or fails: the others would wait in vain for one that failed.
+  static void awaitAny(List<Embedded> nodes) {
+    var starts = nodes.stream().map(each -> each.begun).toArray(CompletableFuture<?>[]::new);
+    nodes.getFirst().await(CompletableFuture.anyOf(starts));
+    nodes.stream().filter(each -> each.begun.isDone()).forEach(Embedded::awaitService);
+  }
+
+  private static IllegalStateException notStarted(IOException cause) {
+    return new IllegalStateException("the broker does not start: " + cause.getMessage(), cause);
+  }
+
+  int nodeId() {
+    return nodeId;
   }
 
   /// The port that it listens at.
@@ -149,6 +176,21 @@ final class Embedded {
     return await(answer);
   }
 
+  /// Asks again and again on the loop that owns the metadata, until the answer is not null.
+  ///
+  /// @param awaited words for it, in case it never comes
+  <A> A when(String awaited, Function<Node, @Nullable A> question) {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
+    while (System.nanoTime() - endNanos < 0) {
+      Optional<A> found = ask(answer -> answer.complete(Optional.ofNullable(question.apply(node))));
+      if (found.isPresent()) {
+        return found.get();
+      }
+      this.<Boolean>ask(later -> quorumLoop.after(LOOK_MS, () -> later.complete(true)));
+    }
+    throw new IllegalStateException("waited " + WAIT_MS + " ms in vain for " + awaited);
+  }
+
   /// Lets everything run that is due by now, and what follows from it on the loops.
   void settle() {
     for (int round = 0; round < SETTLING_ROUNDS; round++) {
@@ -159,9 +201,9 @@ final class Embedded {
   /// Wakes every loop and waits until it has begun a turn. What is due runs in that turn.
   void turn() {
     for (HostLoop each : loops) {
-      CompletableFuture<Boolean> begun = new CompletableFuture<>();
-      each.post(() -> begun.complete(true));
-      await(begun);
+      CompletableFuture<Boolean> woken = new CompletableFuture<>();
+      each.post(() -> woken.complete(true));
+      await(woken);
     }
   }
 
@@ -169,14 +211,24 @@ final class Embedded {
   void stop() {
     if (disk != null && !over.isDone()) {
       CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-      node.stop(() -> stopped.complete(true));
+      node.stopWithCluster(() -> stopped.complete(true));
       await(stopped);
     }
     over.complete("it was closed");
     end();
   }
 
+  /// Ends at once: its sockets close, and nothing is handed over or marked as complete.
+  void kill() {
+    over.complete("it was killed");
+    end();
+  }
+
   private void end() {
+    if (ended) {
+      return;
+    }
+    ended = true;
     loops.forEach(HostLoop::stop);
     work.close();
     if (disk != null && !disk.close(WAIT_MS)) {

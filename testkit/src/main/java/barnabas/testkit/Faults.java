@@ -9,8 +9,8 @@ import barnabas.world.Loop;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The faults of one broker. Shared by its loop, which asks at each request, and the test's
-/// threads.
+/// The faults of a broker or a cluster. Shared by its loops, which ask at each request, and the
+/// test's threads.
 final class Faults implements Interception {
   private static final String WORDS = "a fault of the test";
 

@@ -1,0 +1,59 @@
+package barnabas.testkit;
+
+import barnabas.host.MemoryDisk;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What stays of a node when it is killed: its settings, its port and its disk. Changed under the
+/// lock of its [Machines], read on any thread.
+final class Machine {
+  private final SortedMap<String, String> keys;
+  private final @Nullable Path folder;
+  private final MemoryDisk memory = new MemoryDisk();
+  private volatile @Nullable Embedded process;
+  private volatile boolean killed;
+  private volatile int port;
+
+  /// @param folder where the data lies, or null for memory
+  Machine(SortedMap<String, String> settings, @Nullable Path folder) {
+    this.keys = new TreeMap<>(settings);
+    this.folder = folder;
+    keys.put("log.dirs", folder == null ? "memory" : folder.toString());
+  }
+
+  /// Starts the node, and does not wait for it.
+  void start(TestClock clock, Faults faults) {
+    if (killed) {
+      keys.computeIfPresent(
+          "listeners", (_, all) -> all.replaceFirst("^([^,]*):0(?=,|$)", "$1:" + port));
+    }
+    process = Embedded.start(keys, folder, memory, clock, faults);
+    killed = false;
+  }
+
+  void awaitService() {
+    process().awaitService();
+    port = process().port();
+  }
+
+  void kill() {
+    killed = true;
+    process().kill();
+  }
+
+  boolean isRunning() {
+    return process != null && !killed;
+  }
+
+  /// The latest, also if it was killed.
+  Embedded process() {
+    return Objects.requireNonNull(process);
+  }
+
+  int port() {
+    return port;
+  }
+}
