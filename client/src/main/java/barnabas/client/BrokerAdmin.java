@@ -3,8 +3,6 @@ package barnabas.client;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeLogDirsRequest;
 import barnabas.wire.DescribeLogDirsResponse;
-import barnabas.wire.DescribeQuorumRequest;
-import barnabas.wire.DescribeQuorumResponse;
 import barnabas.wire.UpdateFeaturesRequest;
 import barnabas.wire.UpdateFeaturesResponse;
 import java.util.List;
@@ -12,7 +10,6 @@ import java.util.List;
 /// Looks at brokers and their disks. Owned by the admin's loop.
 public final class BrokerAdmin {
 
-  private static final String METADATA_TOPIC = "__cluster_metadata";
   private static final byte UPGRADE = 1;
   private static final byte SAFE_DOWNGRADE = 2;
 
@@ -34,28 +31,6 @@ public final class BrokerAdmin {
     Admin.Part<ApiVersionsResponse, ApiVersionsResponse> whole =
         new Admin.Part<>(List::of, ApiVersionsResponse::errorCode, _ -> null);
     admin.at(brokerId, call, whole, outcome);
-  }
-
-  /// Who keeps the cluster's metadata, and how far each is.
-  public void quorum(Reply<DescribeQuorumResponse.PartitionData> outcome) {
-    DescribeQuorumRequest request =
-        DescribeQuorumRequest.DEFAULT.withTopics(
-            List.of(
-                DescribeQuorumRequest.TopicData.DEFAULT
-                    .withTopicName(METADATA_TOPIC)
-                    .withPartitions(List.of(DescribeQuorumRequest.PartitionData.DEFAULT))));
-    Admin.Part<DescribeQuorumResponse, DescribeQuorumResponse.PartitionData> only =
-        new Admin.Part<>(
-            response -> response.topics().getFirst().partitions(),
-            DescribeQuorumResponse.PartitionData::errorCode,
-            DescribeQuorumResponse.PartitionData::errorMessage);
-    Admin.Part<DescribeQuorumResponse, DescribeQuorumResponse> whole =
-        new Admin.Part<>(
-            List::of, DescribeQuorumResponse::errorCode, DescribeQuorumResponse::errorMessage);
-    admin.anywhere(
-        admin.call(request, DescribeQuorumResponse.class),
-        whole,
-        outcome.after(response -> only.judge(response, outcome, outcome::failed)));
   }
 
   /// Brings a feature of the cluster to another level (KIP-584).

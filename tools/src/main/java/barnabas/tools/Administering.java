@@ -47,21 +47,26 @@ final class Administering implements AutoCloseable {
     return await(request, "; it may have been done nevertheless: look before trying again");
   }
 
+  /// Asks brokers that may well be out of reach, with a time limit of the question's own.
+  <R> R probe(BiConsumer<Admin, Reply<R>> question) {
+    return loop.await(promise -> question.accept(admin, keeping(promise, "")));
+  }
+
   /// @param doubt what is left open if no answer comes
   private <R> R await(BiConsumer<Admin, Reply<R>> question, String doubt) {
     return loop.await(
         promise -> {
-          question.accept(
-              admin,
-              Reply.of(
-                  promise::complete,
-                  (code, words) -> {
-                    boolean lost =
-                        code == ErrorCode.REQUEST_TIMED_OUT || code == ErrorCode.NETWORK_EXCEPTION;
-                    promise.completeExceptionally(
-                        new ToolFailure(line(code, words) + (lost ? doubt : "")));
-                  }));
+          question.accept(admin, keeping(promise, doubt));
           watch(promise, loop.loop().nanos(), doubt);
+        });
+  }
+
+  private static <R> Reply<R> keeping(CompletableFuture<R> promise, String doubt) {
+    return Reply.of(
+        promise::complete,
+        (code, words) -> {
+          boolean lost = code == ErrorCode.REQUEST_TIMED_OUT || code == ErrorCode.NETWORK_EXCEPTION;
+          promise.completeExceptionally(new ToolFailure(line(code, words) + (lost ? doubt : "")));
         });
   }
 
@@ -127,6 +132,8 @@ final class Administering implements AutoCloseable {
               : said;
       case UNSUPPORTED_VERSION -> words + "; './barnabas cluster apis' shows what is served";
       case BROKER_NOT_AVAILABLE -> words;
+      case LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, NOT_CONTROLLER, COORDINATOR_NOT_AVAILABLE ->
+          said + "; './barnabas cluster' says what to do";
       default -> said;
     };
   }

@@ -20,13 +20,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows brokers, the controller and what lies on their disks.
+/// Shows brokers, the controller and what lies on their disks, and changes who belongs to the
+/// cluster.
 @Command(
     name = "cluster",
-    description = "Shows brokers, their APIs and their disks.",
+    description = "Shows how the cluster is and what to do; changes leaders and voters.",
     footer = {
       "",
       "Examples:",
+      "  ./barnabas cluster",
+      "  ./barnabas cluster elect",
       "  ./barnabas cluster describe",
       "  ./barnabas cluster apis",
       "  ./barnabas cluster features",
@@ -213,13 +216,13 @@ final class ClusterCommand {
       @Mixin Connecting here,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
     try (var admin = new Administering(here)) {
-      DescribeQuorumResponse.PartitionData quorum =
-          admin.ask((one, reply) -> one.brokers().quorum(reply));
+      QuorumFacts facts = QuorumFacts.withLeader(admin);
+      DescribeQuorumResponse.PartitionData quorum = facts.log();
       var table = new Table("NODE", "ROLE", "END OFFSET", "BEHIND", "CAUGHT UP AT");
       for (DescribeQuorumResponse.ReplicaState one : quorum.currentVoters()) {
-        add(table, quorum, one, one.replicaId() == quorum.leaderId() ? "leader" : "voter", json);
+        add(table, facts, one, one.replicaId() == quorum.leaderId() ? "leader" : "voter", json);
       }
-      quorum.observers().forEach(one -> add(table, quorum, one, "observer", json));
+      quorum.observers().forEach(one -> add(table, facts, one, "observer", json));
       if (json) {
         var object = new LinkedHashMap<String, @Nullable Object>();
         object.put("leader", quorum.leaderId());
@@ -240,7 +243,7 @@ final class ClusterCommand {
 
   private static void add(
       Table table,
-      DescribeQuorumResponse.PartitionData quorum,
+      QuorumFacts quorum,
       DescribeQuorumResponse.ReplicaState one,
       String role,
       boolean json) {
@@ -248,11 +251,40 @@ final class ClusterCommand {
     long at = one.lastCaughtUpTimestamp();
     Object when = json ? (Object) at : Instant.ofEpochMilli(at);
     table.add(
-        one.replicaId(),
-        role,
-        end < 0 ? null : end,
-        end < 0 ? null : Math.max(0, quorum.highWatermark() - end),
-        at < 0 ? null : when);
+        one.replicaId(), role, end < 0 ? null : end, quorum.behind(one), at < 0 ? null : when);
+  }
+
+  @Command(
+      name = "add-voter",
+      description = "Gives a running controller a vote in the quorum.",
+      footer = {"", "Examples:", "  ./barnabas cluster add-voter 4"},
+      mixinStandardHelpOptions = true)
+  void addVoter(@Mixin Connecting here, @Parameters(paramLabel = "NODE") int nodeId) {
+    try (var admin = new Administering(here)) {
+      terminal.out().println(new NodeChanges(admin).addVoter(nodeId));
+    }
+  }
+
+  @Command(
+      name = "remove-voter",
+      description = "Takes a node's vote in the quorum away.",
+      footer = {"", "Examples:", "  ./barnabas cluster remove-voter 4"},
+      mixinStandardHelpOptions = true)
+  void removeVoter(@Mixin Connecting here, @Parameters(paramLabel = "NODE") int nodeId) {
+    try (var admin = new Administering(here)) {
+      terminal.out().println(new NodeChanges(admin).removeVoter(nodeId));
+    }
+  }
+
+  @Command(
+      name = "unregister",
+      description = "Forgets a broker that is gone for good.",
+      footer = {"", "Examples:", "  ./barnabas cluster unregister 4"},
+      mixinStandardHelpOptions = true)
+  void unregister(@Mixin Connecting here, @Parameters(paramLabel = "NODE") int nodeId) {
+    try (var admin = new Administering(here)) {
+      terminal.out().println(new NodeChanges(admin).unregister(nodeId));
+    }
   }
 
   /// @param broker which one to ask, or null for the first

@@ -109,6 +109,10 @@ final class GroupReport {
       words.add(
           "beyond the end of %d %s".formatted(beyond, beyond == 1 ? "partition" : "partitions"));
     }
+    long unknown = committed.keySet().stream().filter(one -> !ends.containsKey(one)).count();
+    if (unknown > 0) {
+      words.add("not counting " + TopicsCommand.counted((int) unknown) + " offline or deleted");
+    }
     if (untouched > 0) {
       words.add("%d partitions without an offset".formatted(untouched));
     }
@@ -226,6 +230,6 @@ final class GroupReport {
         admin.<Topology>ask((one, reply) -> one.describe(List.of(name), reply)).topic(name);
     return topic == null || topic.partitions().isEmpty()
         ? new TreeMap<>()
-        : TopicsCommand.offsets(admin, topic, Admin.LATEST);
+        : TopicsCommand.offsets(admin, TopicsCommand.online(topic), Admin.LATEST);
   }
 }

@@ -75,7 +75,10 @@ public final class Main {
             .addSubcommand(new TransactionsCommand(terminal))
             .addSubcommand(new ConfigsCommand(terminal))
             .addSubcommand(new QuotasCommand(terminal))
-            .addSubcommand(new ClusterCommand(terminal))
+            .addSubcommand(
+                new CommandLine(new ClusterCommand(terminal))
+                    .addSubcommand(new StatusCommand(terminal))
+                    .addSubcommand(new ElectCommand(terminal)))
             .addSubcommand(
                 new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal)))
             .addSubcommand(new CompletionCommand(terminal))

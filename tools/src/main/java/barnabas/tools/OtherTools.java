@@ -175,6 +175,17 @@ final class OtherTools {
         return;
       }
     }
+    CommandLine status = deeper.get("status");
+    if (status != null && (left.isEmpty() || isOptionOf(status, left.getFirst()))) {
+      left.addFirst("status");
+    }
+  }
+
+  /// Whether a word is an option of a subcommand, and none of the command itself.
+  private boolean isOptionOf(CommandLine subcommand, String word) {
+    String name = word.replaceFirst("=.*", "");
+    return subcommand.getCommandSpec().optionsMap().containsKey(name)
+        && command.getCommandSpec().findOption(name) == null;
   }
 
   private @Nullable String meaning(String option) {

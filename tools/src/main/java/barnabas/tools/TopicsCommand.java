@@ -153,8 +153,8 @@ final class TopicsCommand {
   }
 
   private static Table partitions(Administering admin, Topology.Topic topic) {
-    SortedMap<TopicPartition, Long> first = offsets(admin, topic, Admin.EARLIEST);
-    SortedMap<TopicPartition, Long> end = offsets(admin, topic, Admin.LATEST);
+    SortedMap<TopicPartition, Long> first = offsets(admin, online(topic), Admin.EARLIEST);
+    SortedMap<TopicPartition, Long> end = offsets(admin, online(topic), Admin.LATEST);
     var partitions =
         new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "FIRST OFFSET", "END OFFSET");
     for (Topology.Partition one : topic.partitions()) {
@@ -260,7 +260,7 @@ final class TopicsCommand {
     return topic;
   }
 
-  private static String counted(int partitions) {
+  static String counted(int partitions) {
     return partitions + (partitions == 1 ? " partition" : " partitions");
   }
 
@@ -273,6 +273,13 @@ final class TopicsCommand {
     if (value != -1 && value < lowest) {
       throw ToolFailure.usage("%s: %d is less than %d".formatted(option, value, lowest));
     }
+  }
+
+  /// The topic without its offline partitions, for commands that show what they can.
+  static Topology.Topic online(Topology.Topic topic) {
+    List<Topology.Partition> led =
+        topic.partitions().stream().filter(one -> one.leaderId() != Topology.NO_LEADER).toList();
+    return new Topology.Topic(topic.name(), topic.id(), topic.error(), topic.internal(), led);
   }
 
   static SortedMap<TopicPartition, Long> offsets(

@@ -104,6 +104,7 @@ class SurfaceTest {
             "configs describe --topic flights",
             "configs describe --broker 1 --all",
             "quotas describe",
+            "cluster status",
             "cluster describe",
             "cluster apis",
             "cluster features",

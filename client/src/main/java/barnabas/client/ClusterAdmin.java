@@ -1,0 +1,195 @@
+package barnabas.client;
+
+import barnabas.wire.AddRaftVoterRequest;
+import barnabas.wire.AddRaftVoterResponse;
+import barnabas.wire.ApiVersionsResponse;
+import barnabas.wire.DescribeClusterRequest;
+import barnabas.wire.DescribeClusterResponse;
+import barnabas.wire.DescribeConfigsRequest;
+import barnabas.wire.DescribeConfigsRequest.DescribeConfigsResource;
+import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.DescribeQuorumRequest;
+import barnabas.wire.DescribeQuorumResponse;
+import barnabas.wire.ElectLeadersRequest;
+import barnabas.wire.ElectLeadersResponse;
+import barnabas.wire.RemoveRaftVoterRequest;
+import barnabas.wire.RemoveRaftVoterResponse;
+import barnabas.wire.UnregisterBrokerRequest;
+import barnabas.wire.UnregisterBrokerResponse;
+import barnabas.wire.Uuid;
+import barnabas.world.Network;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Looks at the members of a cluster, and changes voters and leaders. Owned by the admin's loop.
+public final class ClusterAdmin {
+  private static final String METADATA_TOPIC = "__cluster_metadata";
+  private static final String IN_SYNC_MIN = "min.insync.replicas";
+  private static final byte TOPIC_RESOURCE = 2;
+  private static final byte PREFERRED = 0;
+  private static final byte UNCLEAN = 1;
+
+  private final Admin admin;
+
+  public ClusterAdmin(Admin admin) {
+    this.admin = admin;
+  }
+
+  /// All registered brokers, also the fenced ones (KIP-1073).
+  public void brokers(Reply<DescribeClusterResponse> outcome) {
+    var request = DescribeClusterRequest.DEFAULT.withIncludeFencedBrokers(true);
+    admin.anywhere(
+        admin.call(request, DescribeClusterResponse.class),
+        new Admin.Part<>(
+            List::of, DescribeClusterResponse::errorCode, DescribeClusterResponse::errorMessage),
+        outcome);
+  }
+
+  /// Those of these brokers that don't answer. Each is asked once, and all at the same time.
+  public void silent(
+      Collection<Integer> brokerIds, long timeoutMs, Reply<SortedSet<Integer>> outcome) {
+    var call = Call.of(BrokerLink.versionsRequest(), ApiVersionsResponse.class, timeoutMs);
+    SortedSet<Integer> silent = new TreeSet<>(brokerIds);
+    int[] open = {brokerIds.size() + 1};
+    Runnable settle =
+        () -> {
+          if (--open[0] == 0) {
+            outcome.answered(silent);
+          }
+        };
+    for (int id : brokerIds) {
+      Reply<ApiVersionsResponse> reply =
+          Reply.of(
+              _ -> {
+                silent.remove(id);
+                settle.run();
+              },
+              (_, _) -> settle.run());
+      admin.cluster().send(id, call, reply);
+    }
+    settle.run();
+  }
+
+  /// Who keeps the cluster's metadata, how far each is, and where it listens.
+  public void quorum(Reply<DescribeQuorumResponse> outcome) {
+    var topic =
+        DescribeQuorumRequest.TopicData.DEFAULT
+            .withTopicName(METADATA_TOPIC)
+            .withPartitions(List.of(DescribeQuorumRequest.PartitionData.DEFAULT));
+    admin.anywhere(
+        admin.call(
+            DescribeQuorumRequest.DEFAULT.withTopics(List.of(topic)), DescribeQuorumResponse.class),
+        new Admin.Part<>(
+            List::of, DescribeQuorumResponse::errorCode, DescribeQuorumResponse::errorMessage),
+        outcome);
+  }
+
+  /// `min.insync.replicas` of those of these topics that exist, in one request.
+  public void inSyncReplicasMin(
+      Collection<String> topics, Reply<SortedMap<String, Integer>> outcome) {
+    var ofTopic =
+        DescribeConfigsResource.DEFAULT
+            .withResourceType(TOPIC_RESOURCE)
+            .withConfigurationKeys(List.of(IN_SYNC_MIN));
+    var request =
+        DescribeConfigsRequest.DEFAULT.withResources(
+            topics.stream().map(ofTopic::withResourceName).toList());
+    admin.anywhere(
+        admin.call(request, DescribeConfigsResponse.class),
+        new Admin.Part<>(response -> List.of(inSyncReplicasMin(response)), _ -> 0, _ -> null),
+        outcome);
+  }
+
+  private static SortedMap<String, Integer> inSyncReplicasMin(DescribeConfigsResponse response) {
+    SortedMap<String, Integer> byTopic = new TreeMap<>();
+    for (var topic : response.results()) {
+      for (var config : topic.configs()) {
+        String value = config.value();
+        if (config.name().equals(IN_SYNC_MIN) && value != null) {
+          byTopic.put(topic.resourceName(), Integer.parseInt(value.strip()));
+        }
+      }
+    }
+    return byTopic;
+  }
+
+  /// Has leaders elected (KIP-460).
+  ///
+  /// @param unclean any running replica where there is no leader; else each first replica
+  public void elect(
+      boolean unclean, Collection<TopicPartition> partitions, Reply<ElectLeadersResponse> outcome) {
+    SortedMap<String, List<Integer>> byTopic = new TreeMap<>();
+    partitions.forEach(
+        one -> byTopic.computeIfAbsent(one.topic(), _ -> new ArrayList<>()).add(one.partition()));
+    List<ElectLeadersRequest.TopicPartitions> topics = new ArrayList<>();
+    byTopic.forEach(
+        (topic, indexes) ->
+            topics.add(new ElectLeadersRequest.TopicPartitions(topic, indexes, List.of())));
+    var request =
+        ElectLeadersRequest.DEFAULT
+            .withElectionType(unclean ? UNCLEAN : PREFERRED)
+            .withTopicPartitions(topics)
+            .withTimeoutMs(timeoutMs());
+    admin.anywhere(
+        admin.call(request, ElectLeadersResponse.class).from(1),
+        new Admin.Part<>(List::of, ElectLeadersResponse::errorCode, _ -> null),
+        outcome);
+  }
+
+  /// Gives a controller that follows the metadata log a vote (KIP-853).
+  public void addVoter(
+      int nodeId,
+      Uuid directoryId,
+      String listener,
+      Network.Address address,
+      Reply<AddRaftVoterResponse> outcome) {
+    var endpoint =
+        new AddRaftVoterRequest.Listener(listener, address.host(), address.port(), List.of());
+    var request =
+        AddRaftVoterRequest.DEFAULT
+            .withClusterId(null)
+            .withTimeoutMs(timeoutMs())
+            .withVoterId(nodeId)
+            .withVoterDirectoryId(directoryId)
+            .withListeners(List.of(endpoint));
+    admin.anywhere(
+        admin.call(request, AddRaftVoterResponse.class),
+        new Admin.Part<>(
+            List::of, AddRaftVoterResponse::errorCode, AddRaftVoterResponse::errorMessage),
+        outcome);
+  }
+
+  /// Takes a vote away (KIP-853).
+  public void removeVoter(int nodeId, Uuid directoryId, Reply<RemoveRaftVoterResponse> outcome) {
+    var request =
+        RemoveRaftVoterRequest.DEFAULT
+            .withClusterId(null)
+            .withVoterId(nodeId)
+            .withVoterDirectoryId(directoryId);
+    admin.anywhere(
+        admin.call(request, RemoveRaftVoterResponse.class),
+        new Admin.Part<>(
+            List::of, RemoveRaftVoterResponse::errorCode, RemoveRaftVoterResponse::errorMessage),
+        outcome);
+  }
+
+  /// Makes the cluster forget a broker.
+  public void unregister(int brokerId, Reply<UnregisterBrokerResponse> outcome) {
+    admin.anywhere(
+        admin.call(
+            UnregisterBrokerRequest.DEFAULT.withBrokerId(brokerId), UnregisterBrokerResponse.class),
+        new Admin.Part<>(
+            List::of, UnregisterBrokerResponse::errorCode, UnregisterBrokerResponse::errorMessage),
+        outcome);
+  }
+
+  /// Less than the request's own, so that the broker's reason arrives.
+  private int timeoutMs() {
+    return (int) (admin.settings().requestTimeoutMs() * 3 / 4);
+  }
+}

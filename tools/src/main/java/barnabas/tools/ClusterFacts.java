@@ -1,0 +1,135 @@
+package barnabas.tools;
+
+import barnabas.client.ClusterAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.wire.DescribeClusterResponse;
+import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// The nodes and partitions of a cluster, the internal ones too.
+///
+/// @param brokers all that are registered, by their ids
+/// @param silent brokers that are not fenced, but don't answer this client
+record ClusterFacts(
+    String id,
+    QuorumFacts quorum,
+    SortedMap<Integer, DescribeClusterBroker> brokers,
+    SortedSet<Integer> silent,
+    List<Partition> partitions) {
+
+  private static final long ANSWER_MS_MAX = 2_000;
+
+  static ClusterFacts of(Administering admin, QuorumFacts quorum) {
+    DescribeClusterResponse cluster =
+        admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
+    var brokers = new TreeMap<Integer, DescribeClusterBroker>();
+    cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
+    Topology topology = admin.ask((one, reply) -> one.describe(null, reply));
+    SortedMap<String, Integer> minimums =
+        admin.ask(
+            (one, reply) ->
+                new ClusterAdmin(one).inSyncReplicasMin(topology.topics().keySet(), reply));
+    List<Partition> partitions = new ArrayList<>();
+    for (Topology.Topic topic : topology.topics().values()) {
+      for (Topology.Partition one : topic.partitions()) {
+        partitions.add(
+            new Partition(
+                new TopicPartition(topic.name(), one.index()),
+                one.leaderId(),
+                one.replicas(),
+                one.inSyncReplicas(),
+                Math.min(minimums.getOrDefault(topic.name(), 1), one.replicas().size())));
+      }
+    }
+    SortedSet<Integer> silent =
+        admin.probe(
+            (one, reply) ->
+                new ClusterAdmin(one).silent(topology.brokers().keySet(), ANSWER_MS_MAX, reply));
+    return new ClusterFacts(cluster.clusterId(), quorum, brokers, silent, partitions);
+  }
+
+  /// Brokers, voters, observers that run, and whoever else should have a replica.
+  SortedSet<Integer> nodeIds() {
+    SortedSet<Integer> ids = new TreeSet<>(brokers.keySet());
+    ids.addAll(quorum.voterIds());
+    quorum.log().observers().stream()
+        .filter(quorum::isHeard)
+        .forEach(one -> ids.add(one.replicaId()));
+    partitions.forEach(one -> ids.addAll(one.replicas()));
+    return ids;
+  }
+
+  State state(int nodeId) {
+    DescribeClusterBroker broker = brokers.get(nodeId);
+    if (broker != null && !broker.isFenced()) {
+      return silent.contains(nodeId) ? State.UNREACHABLE : State.UP;
+    }
+    if (broker != null) {
+      return State.DOWN;
+    }
+    if (!quorum.hasLeader()) {
+      return State.UNKNOWN;
+    }
+    return quorum.isHeard(quorum.voter(nodeId)) || quorum.isHeard(quorum.observer(nodeId))
+        ? State.UP
+        : State.DOWN;
+  }
+
+  List<Partition> partitions(Predicate<Partition> which) {
+    return partitions.stream().filter(which).toList();
+  }
+
+  /// Whether there is a quorum and every partition takes writes with acks=all.
+  boolean isAvailable() {
+    return quorum.hasLeader() && partitions(one -> one.isOffline() || one.isUnderMin()).isEmpty();
+  }
+
+  /// How a node is.
+  enum State {
+    UP,
+    /// Fenced by the controller or, if it is no broker, not heard by it.
+    DOWN,
+    /// Not fenced, but it does not answer this client.
+    UNREACHABLE,
+    /// No broker, and there is no controller that would know.
+    UNKNOWN
+  }
+
+  /// @param inSyncMin `min.insync.replicas`, but no more than it has replicas
+  record Partition(
+      TopicPartition name,
+      int leader,
+      List<Integer> replicas,
+      List<Integer> inSync,
+      int inSyncMin) {
+
+    boolean isOffline() {
+      return leader == Topology.NO_LEADER;
+    }
+
+    boolean isUnderReplicated() {
+      return !isOffline() && inSync.size() < replicas.size();
+    }
+
+    /// One that has all its replicas does not count: nothing about it can be mended.
+    boolean isAtMin() {
+      return isUnderReplicated() && inSync.size() == inSyncMin;
+    }
+
+    boolean isUnderMin() {
+      return !isOffline() && inSync.size() < inSyncMin;
+    }
+
+    /// Whether its first replica could lead it, but does not.
+    boolean canPreferredLead() {
+      return !isOffline() && leader != replicas.getFirst() && inSync.contains(replicas.getFirst());
+    }
+  }
+}

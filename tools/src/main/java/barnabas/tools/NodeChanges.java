@@ -1,0 +1,91 @@
+package barnabas.tools;
+
+import barnabas.client.ClusterAdmin;
+import barnabas.tools.ClusterFacts.State;
+import barnabas.wire.AddRaftVoterResponse;
+import barnabas.wire.DescribeQuorumResponse.Listener;
+import barnabas.wire.DescribeQuorumResponse.ReplicaState;
+import barnabas.wire.RemoveRaftVoterResponse;
+import barnabas.wire.UnregisterBrokerResponse;
+import barnabas.world.Network;
+import java.util.List;
+
+/// Changes who belongs to a cluster, by nothing but a node's id: the quorum knows its directory and
+/// its address. Each change gives a line that says what holds afterwards. Owned by one command.
+final class NodeChanges {
+  private final Administering admin;
+  private final QuorumFacts quorum;
+
+  NodeChanges(Administering admin) {
+    this.admin = admin;
+    this.quorum = QuorumFacts.withLeader(admin);
+  }
+
+  String addVoter(int nodeId) {
+    if (quorum.voter(nodeId) != null) {
+      throw new ToolFailure("node " + nodeId + " is a voter already");
+    }
+    ReplicaState observer = quorum.observer(nodeId);
+    Listener listener = quorum.listener(nodeId);
+    if (observer == null || listener == null || !quorum.isHeard(observer)) {
+      throw new ToolFailure(
+          "node "
+              + nodeId
+              + " is no running controller; start it with controller in process.roles"
+              + " and with controller.quorum.bootstrap.servers");
+    }
+    var address = new Network.Address(listener.host(), listener.port());
+    admin.<AddRaftVoterResponse>change(
+        (one, reply) ->
+            new ClusterAdmin(one)
+                .addVoter(nodeId, observer.replicaDirectoryId(), listener.name(), address, reply));
+    return "node " + nodeId + " votes; " + tolerance(quorum.voterIds().size() + 1);
+  }
+
+  String removeVoter(int nodeId) {
+    ReplicaState voter = quorum.voter(nodeId);
+    if (voter == null) {
+      throw new ToolFailure("node " + nodeId + " is none of the voters " + quorum.voterIds());
+    }
+    ClusterFacts cluster = ClusterFacts.of(admin, quorum);
+    List<Integer> others = quorum.voterIds().stream().filter(id -> id != nodeId).toList();
+    if (others.stream().filter(id -> cluster.state(id) != State.DOWN).count()
+        <= others.size() / 2) {
+      throw new ToolFailure("without node " + nodeId + ", too few voters run for a quorum");
+    }
+    admin.<RemoveRaftVoterResponse>change(
+        (one, reply) ->
+            new ClusterAdmin(one).removeVoter(nodeId, voter.replicaDirectoryId(), reply));
+    return "node " + nodeId + " votes no more; " + tolerance(others.size());
+  }
+
+  String unregister(int brokerId) {
+    ClusterFacts cluster = ClusterFacts.of(admin, quorum);
+    if (!cluster.brokers().containsKey(brokerId)) {
+      throw new ToolFailure(
+          "there is no broker " + brokerId + ", but " + cluster.brokers().keySet());
+    }
+    if (cluster.state(brokerId) != State.DOWN) {
+      throw new ToolFailure("broker " + brokerId + " is running; stop it first");
+    }
+    if (!cluster
+        .partitions(one -> one.isOffline() && one.replicas().contains(brokerId))
+        .isEmpty()) {
+      throw new ToolFailure(
+          "broker "
+              + brokerId
+              + " may have the last copy of an offline partition; './barnabas cluster' says what to do");
+    }
+    admin.<UnregisterBrokerResponse>change(
+        (one, reply) -> new ClusterAdmin(one).unregister(brokerId, reply));
+    int replicas = cluster.partitions(one -> one.replicas().contains(brokerId)).size();
+    String left =
+        "; %s will lack a replica until a broker starts with this node.id"
+            .formatted(TopicsCommand.counted(replicas));
+    return "broker " + brokerId + " is unregistered" + (replicas == 0 ? "" : left);
+  }
+
+  private static String tolerance(int voters) {
+    return "%d of %d voters may fail".formatted((voters - 1) / 2, voters);
+  }
+}
