@@ -20,6 +20,9 @@ public interface DirectoryListener {
   /// It was found out what there is to compact.
   void knowsMore();
 
+  /// Damaged segments of a log were replaced.
+  void repaired();
+
   /// The disk failed: the directory has to go offline.
   void failed(IOException cause);
 }

@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.file.BlockBuilder;
 import barnabas.log.file.BlockFile;
 import barnabas.log.file.BlockTable;
+import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
@@ -13,9 +14,13 @@ import barnabas.log.file.SegmentTimes;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /// An opened segment with its blocks: handed from the task that opened it to the loop that owns it.
-record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times) {
+///
+/// @param damages those in the part that had to be scanned
+record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, List<Damage> damages) {
 
   /// Opens a segment and reads its blocks. What the block file doesn't tell is scanned. A disk
   /// task's work.
@@ -45,7 +50,14 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times) {
     BlockTable table = BlockFile.read(folder, log, base, facts.size());
     BlockBuilder blocks = new BlockBuilder(log, base, table);
     SegmentEpochs written = new SegmentEpochs(folder, log, epochs, facts.nextOffset());
-    new SegmentScan(file, base, facts.size(), blocks, written).run(facts.nextOffset(), _ -> {});
+    SegmentScan scan = new SegmentScan(file, base, facts.size(), blocks, written);
+    scan.run(facts.nextOffset(), _ -> {});
+    List<Damage> damages = new ArrayList<>(scan.damages());
+    if (scan.endOffset() < facts.nextOffset()) {
+      damages.add(
+          new Damage(
+              scan.endOffset(), facts.nextOffset(), "no sound batch at " + blocks.endPosition()));
+    }
     if (blocks.endPosition() < facts.size()) {
       blocks.skip(facts.size(), (int) (facts.nextOffset() - base));
     }
@@ -53,6 +65,6 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times) {
         facts.size() == 0
             ? SegmentTimes.NONE
             : SegmentTimes.read(folder, path, file, blocks.maxTimestamp());
-    return new LoadedSegment(file, blocks, times);
+    return new LoadedSegment(file, blocks, times, damages);
   }
 }

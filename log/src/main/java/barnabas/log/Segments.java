@@ -335,6 +335,7 @@ public final class Segments {
     if (has(segment) && !closed) {
       segment.open(loaded, loop.nanos());
       files.opened(segment, owner);
+      loaded.damages().forEach(state::found);
       ended(segment, null, asking);
       files.advance();
     } else {

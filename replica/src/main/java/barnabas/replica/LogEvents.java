@@ -92,6 +92,11 @@ final class LogEvents implements LogListener {
   }
 
   @Override
+  public void damaged() {
+    replica.repair();
+  }
+
+  @Override
   public void failed(Refusal refusal) {
     replica.goOffline(refusal);
   }

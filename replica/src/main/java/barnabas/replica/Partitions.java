@@ -83,6 +83,7 @@ public final class Partitions {
   public void replicate(ClusterAccess access) {
     cluster = access;
     access.links().serve(Service.REPLICATION, () -> replicator().accept());
+    access.links().serve(Service.REPAIR, () -> replicator().acceptRepair());
   }
 
   /// The partition, or null if this loop has none of that name.

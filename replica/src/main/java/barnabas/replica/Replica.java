@@ -131,6 +131,7 @@ final class Replica {
       role = firstRole();
     }
     log = opened;
+    repair();
     configureLog();
     proceed();
   }
@@ -150,6 +151,7 @@ final class Replica {
     }
     settings = changedSettings;
     leadership = next;
+    repair();
     if (next.leaderEpoch() > before.leaderEpoch() && !(role() instanceof Role.Offline)) {
       incomplete =
           next.partitionEpoch() == before.partitionEpoch() + 1
@@ -221,6 +223,14 @@ final class Replica {
     ReplicaHealth troubled = health();
     if (troubled != null) {
       troubled.failed(reason);
+    }
+  }
+
+  /// Has what is damaged in its log fetched anew, if there are other replicas.
+  void repair() {
+    Replicator replicator = replicator();
+    if (replicator != null && log != null && !log.damages().isEmpty()) {
+      replicator.repairs().add(this, log.damages().getFirst());
     }
   }
 

@@ -23,6 +23,7 @@ final class Replicator {
   private final ReplicaNews news;
   private final IsrRequests requests;
   private final ReceiveMemory memory;
+  private final Repairs repairs;
   private final Map<Integer, Fetcher> fetchers = new TreeMap<>();
   private final Set<FollowerSession> sessions = new LinkedHashSet<>();
   private final ArrayDeque<ReplicaHealth> watched = new ArrayDeque<>();
@@ -33,6 +34,7 @@ final class Replicator {
     this.partitions = partitions;
     this.cluster = cluster;
     this.news = new ReplicaNews(partitions.loop());
+    this.repairs = new Repairs(partitions, cluster);
     this.requests = new IsrRequests(partitions, cluster);
     this.memory = new ReceiveMemory(cluster, () -> fetchers.values().forEach(Fetcher::memoryFreed));
   }
@@ -65,6 +67,10 @@ final class Replicator {
     return requests;
   }
 
+  Repairs repairs() {
+    return repairs;
+  }
+
   ReceiveMemory memory() {
     return memory;
   }
@@ -89,6 +95,11 @@ final class Replicator {
     sessions.add(session);
     tickLater();
     return session;
+  }
+
+  /// The handler for a link that a damaged replica has dialled.
+  LinkHandler acceptRepair() {
+    return new RepairService(cluster);
   }
 
   /// Gives a replica the next tick.

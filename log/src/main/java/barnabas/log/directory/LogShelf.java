@@ -58,6 +58,7 @@ public final class LogShelf {
 
   private final TreeMap<LogId, PartitionLog> logs = new TreeMap<>();
   private final Map<LogId, LogCompaction> compactions = new TreeMap<>();
+  private final Meter.Counter repairs;
   private long bytesSinceCheckpoint;
   private int producersSinceCount;
   private @Nullable Refusal offline;
@@ -74,6 +75,7 @@ public final class LogShelf {
       Meter meter,
       LogDirectorySettings settings) {
     this.directory = directory;
+    this.repairs = meter.counter("log_repairs");
     this.settings = settings;
     this.environment =
         new LogEnvironment(
@@ -369,6 +371,11 @@ public final class LogShelf {
     @Override
     public void compactSoon() {
       directory.compactSoon();
+    }
+
+    @Override
+    public void repaired() {
+      repairs.add(1);
     }
 
     @Override

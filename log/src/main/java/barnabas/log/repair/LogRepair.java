@@ -249,6 +249,7 @@ public final class LogRepair {
         Outcome.of(
             swapped -> {
               if (swapped) {
+                environment.directory().repaired();
                 repaired("are repaired from " + helpers);
               } else {
                 end(CHANGED + ", or its disk is full");

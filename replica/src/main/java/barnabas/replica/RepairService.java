@@ -1,0 +1,88 @@
+package barnabas.replica;
+
+import barnabas.link.Callee;
+import barnabas.link.Link;
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.metadata.PartitionId;
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Payload;
+import barnabas.wire.Reader;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Gives committed batches to a replica that repairs its log, in any role and one request at a
+/// time. Owned by the loop of its link.
+final class RepairService implements Callee {
+  private static final int BYTES_MAX = 1 << 20;
+
+  private final ClusterAccess cluster;
+  private boolean busy;
+
+  RepairService(ClusterAccess cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public void called(Link link, Reader request, Answer answer) {
+    if (!(RepairMessage.read(request) instanceof CopyWanted wanted) || wanted.partition() < 0) {
+      throw new MalformedMessageException("no request of a repair");
+    }
+    if (busy) {
+      answer.send(nothing("it still reads for an earlier request")::write);
+      return;
+    }
+    busy = true;
+    Loop loop = cluster.links().loop();
+    int asking = link.peerId();
+    Consumer<CopyGiven> send =
+        given -> {
+          busy = false;
+          answer.send(given::write);
+        };
+    Partitions owner = cluster.owner(new PartitionId(wanted.topicId(), wanted.partition()));
+    owner
+        .loop()
+        .post(() -> read(owner, asking, wanted, given -> loop.post(() -> send.accept(given))));
+  }
+
+  /// On the partition's loop.
+  private static void read(
+      Partitions owner, int asking, CopyWanted wanted, Consumer<CopyGiven> answer) {
+    Partition partition = owner.find(wanted.topicId(), wanted.partition());
+    PartitionLog log = partition == null ? null : partition.replica().log();
+    if (partition == null || log == null || !log.takesAppends()) {
+      answer.accept(nothing("its log is not ready"));
+    } else if (!partition.leadership().replicas().contains(asking)) {
+      answer.accept(nothing("broker " + asking + " has no replica"));
+    } else {
+      log.suspect(wanted.offset());
+      log.read(
+          wanted.offset(),
+          Math.clamp(wanted.bytesMax(), 1, BYTES_MAX),
+          log.committedHint(),
+          true,
+          result -> answer.accept(given(log, result)));
+    }
+  }
+
+  private static CopyGiven given(PartitionLog log, ReadResult result) {
+    return switch (result) {
+      case ReadResult.Batches(Payload records, long _) ->
+          new CopyGiven(
+              records.size() > 0 ? "" : "its high watermark is " + log.committedHint(),
+              log.purgedOffset(),
+              records,
+              List.of());
+      case ReadResult.OutOfRange _ ->
+          nothing("its log goes from " + log.startOffset() + " to " + log.endOffset());
+      case ReadResult.Refused(Refusal refusal) -> nothing(refusal.reason());
+    };
+  }
+
+  private static CopyGiven nothing(String reason) {
+    return CopyGiven.DEFAULT.withReason(reason);
+  }
+}
