@@ -25,13 +25,15 @@ final class LogDamages {
 
   /// Notes damage, and tells the listener if it is news.
   void found(Damage damage, LogListener listener) {
-    boolean news =
-        damage.toOffset() > damage.fromOffset()
-            && known.stream().noneMatch(each -> each.covers(damage));
+    boolean news = damage.toOffset() > damage.fromOffset() && !knows(damage);
     if (news && known.size() < COUNT_MAX) {
       known.add(damage);
       listener.damaged();
     }
+  }
+
+  boolean knows(Damage damage) {
+    return known.stream().anyMatch(each -> each.covers(damage));
   }
 
   /// Lets all others come before the first one.

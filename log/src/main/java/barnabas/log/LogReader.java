@@ -137,7 +137,10 @@ final class LogReader {
   }
 
   private void report(Damage damage) {
-    LOG.error("{}: {}", state.name(), damage);
+    // Other replicas ask again and again, and the repair tells of what is known.
+    if (!(state.listener().isReplicated() && state.damages().knows(damage))) {
+      LOG.error("{}: {}", state.name(), damage);
+    }
     state.found(damage);
   }
 
