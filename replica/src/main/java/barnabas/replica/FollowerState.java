@@ -80,7 +80,7 @@ final class FollowerState {
   }
 
   boolean isAwaited() {
-    return standing != Standing.OUTSIDE;
+    return standing == Standing.IN_SYNC || isOnItsWayIn();
   }
 
   /// Whether the controller may have it in the ISR.
@@ -179,6 +179,10 @@ final class FollowerState {
     }
     return safeOffset >= leaderEndOffset
         && standing == (active ? Standing.IN_SYNC : Standing.OUTSIDE);
+  }
+
+  private boolean isOnItsWayIn() {
+    return standing == Standing.CLOSING_IN || standing == Standing.PROPOSED;
   }
 
   private void forgetLog() {

@@ -5,7 +5,14 @@
 /// and their neighbours. Answers come by callback on the same loop, at once or when the high
 /// watermark has passed what they wait for.
 ///
-/// This room never looks at connections or requests, only at batches and offsets. It never touches
-/// a partition of another loop.
+/// `Replica` moves a partition between its roles. Records are replicated (ADR 16) along this path:
+///
+/// | broker | for each partition | for each link |
+/// |---|---|---|
+/// | leader | `Followers`, `IsrPolicy`, `FeedStream` | `Feed`, `FollowerSession` |
+/// | follower | `Follower` | `Fetcher` |
+///
+/// This room never looks at clients' connections or requests. It never touches a partition of
+/// another loop.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica;

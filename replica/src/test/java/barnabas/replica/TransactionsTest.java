@@ -207,7 +207,7 @@ class TransactionsTest {
     }
     assertThat(answers.heard).containsExactly("100 REQUEST_TIMED_OUT");
 
-    run(partition::stopped);
+    run(partition.replica()::stopped);
     answer(new Verified(null, 10));
 
     assertThat(answers.heard).hasSize(101).endsWith("99 NOT_LEADER_OR_FOLLOWER");

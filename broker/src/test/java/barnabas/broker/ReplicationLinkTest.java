@@ -1,0 +1,154 @@
+package barnabas.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.link.Link;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.link.Service;
+import barnabas.replica.Delivery;
+import barnabas.replica.Partition;
+import barnabas.replica.Poll;
+import barnabas.replica.ReplicationMessage;
+import barnabas.sim.ports.SimNode;
+import barnabas.wire.Reader;
+import barnabas.wire.Uuid;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The test speaks for broker 3, whose own link to the leader is cut, while a record waits for it.
+class ReplicationLinkTest {
+  private final ThreeReplicas three = new ThreeReplicas();
+  private final SimNode machine = three.world.node("follower");
+  private final Loop loop = machine.loop("loop");
+  private final List<Delivery.Part> parts = new ArrayList<>();
+  private final List<Delivery.Correction> corrections = new ArrayList<>();
+  private final Poll poll =
+      Poll.DEFAULT
+          .withBrokerEpoch(three.nodes.image().brokers().get(3).epoch())
+          .withWindowBytes(1 << 20);
+  private final Poll.Open empty =
+      Poll.Open.DEFAULT
+          .withStream(1_000)
+          .withTopicId(three.nodes.image().topic(ThreeReplicas.TOPIC).id())
+          .withLastEpoch(-1)
+          .withPartBytesMax(1);
+  private final Poll.Open complete = empty.withLastEpoch(0).withSafeOffset(1).withEndOffset(1);
+  private Link link;
+
+  ReplicationLinkTest() {
+    three.cut(1, 3);
+    three.send(1, 1, "a");
+    dial(1);
+  }
+
+  @Test
+  void onlyWhatIsReportedAsSafeCounts() {
+    open(complete.withSafeOffset(0));
+    assertThat(highWatermark()).isZero();
+
+    send(poll.withReports(List.of(new Poll.Report(1_000, 0, 1, List.of()))));
+    assertThat(highWatermark()).isEqualTo(1);
+  }
+
+  @Test
+  void anotherEpochTopicOrProcessAndALateStreamCountForNothing() {
+    open(complete.withLeaderEpoch(1));
+    open(complete.withStream(1_001).withTopicId(new Uuid(1, 1)));
+    open(complete.withStream(0));
+    dial(1);
+    send(poll.withBrokerEpoch(poll.brokerEpoch() - 1).withOpens(List.of(complete)));
+
+    assertThat(highWatermark()).isZero();
+    assertThat(parts).isEmpty();
+  }
+
+  @Test
+  void aDivergingLogCountsForNothing() {
+    open(complete.withSafeOffset(5).withEndOffset(5));
+    send(poll.withReports(List.of(new Poll.Report(1_000, 0, 5, List.of()))));
+
+    assertThat(highWatermark()).isZero();
+    assertThat(corrections).containsExactly(new Delivery.Correction(1_000, 0, 1, -1, List.of()));
+  }
+
+  @Test
+  void aStreamIsHeldUntilItsLeaderKnowsOfTheEpoch() {
+    three.cut(2, 3);
+    dial(2);
+    open(empty.withLeaderEpoch(1));
+    assertThat(parts).isEmpty();
+
+    three.nodes.stop(1);
+    three.awaitIsr(2, 3);
+
+    assertThat(parts.getFirst().records().size()).isPositive();
+  }
+
+  @Test
+  void nothingIsSentBeyondTheWindow() {
+    three.send(1, 1, "b");
+    Poll narrow = poll.withWindowBytes(10);
+
+    send(narrow.withOpens(List.of(empty)));
+    assertThat(parts).hasSize(1);
+
+    send(narrow.withReceived(1));
+    assertThat(parts).hasSize(2);
+  }
+
+  @Test
+  void aSenselessPollCostsOnlyItsLink() {
+    for (Poll senseless :
+        List.of(
+            poll.withReceived(1),
+            poll.withCloses(List.of(7L)),
+            poll.withReports(List.of(Poll.Report.DEFAULT)),
+            poll.withOpens(List.of(empty, empty)))) {
+      dial(1);
+      send(senseless);
+      assertThat(link.isOpen()).isFalse();
+    }
+
+    dial(1);
+    open(empty.withPartition(-1));
+    open(complete.withStream(1_001).withEndOffset(-9).withDamaged(true));
+    open(complete.withStream(1_002).withLastEpoch(-9).withPartBytesMax(-1).withSafeOffset(0));
+    open(complete.withStream(1_003));
+    assertThat(highWatermark()).isEqualTo(1);
+  }
+
+  private long highWatermark() {
+    return three.look(1, Partition::highWatermark);
+  }
+
+  private void open(Poll.Open stream) {
+    send(poll.withOpens(List.of(stream)));
+  }
+
+  private void send(Poll message) {
+    loop.post(() -> link.send(message::write));
+    three.world.runFor(20);
+  }
+
+  private void dial(int leader) {
+    Links links = new Links(loop, machine.network(), 3);
+    links.join(three.nodes.image().clusterId());
+    Peer peer = new Peer(leader, new Network.Address(Nodes.host(leader), 9092));
+    loop.post(
+        () ->
+            link =
+                links.dial(
+                    peer,
+                    Service.REPLICATION,
+                    (_, message) -> {
+                      var delivery = (Delivery) ReplicationMessage.read(new Reader(message));
+                      parts.addAll(delivery.parts());
+                      corrections.addAll(delivery.corrections());
+                    }));
+    three.world.runFor(20);
+  }
+}

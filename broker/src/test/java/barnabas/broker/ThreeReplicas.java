@@ -1,0 +1,170 @@
+package barnabas.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.metadata.CreateTopics;
+import barnabas.metadata.PartitionState;
+import barnabas.replica.Partition;
+import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimTuning;
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ProduceResponse;
+import barnabas.world.Outcome;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Assertions;
+
+/// One partition on brokers 1, 2 and 3, led by 1 at first, with `min.insync.replicas` 2.
+final class ThreeReplicas {
+  static final String TOPIC = "flights";
+
+  final SimWorld world = new SimWorld(1, SimTuning.CALM);
+  final Nodes nodes;
+
+  ThreeReplicas() {
+    this(3, Map.of());
+  }
+
+  /// @param count of nodes; all vote
+  ThreeReplicas(int count, Map<String, String> settings) {
+    nodes = new Nodes(world, count, count, settings);
+    create();
+  }
+
+  void create() {
+    var assignment = new TreeMap<>(Map.of(0, List.of(1, 2, 3)));
+    nodes.submit(
+        new CreateTopics(
+            List.of(new CreateTopics.Wanted(TOPIC, -1, -1, assignment, List.of())), false));
+    world.runFor(200);
+  }
+
+  PartitionState state() {
+    return nodes.state(TOPIC, 0);
+  }
+
+  int leader() {
+    return state().leader();
+  }
+
+  void commit(String... values) {
+    assertThat(nodes.produce(TOPIC, 0, values)).isEqualTo(ErrorCode.NONE);
+  }
+
+  /// Sends a batch, and gives it a moment to arrive.
+  Sent send(int broker, int acks, ByteBuffer batch) {
+    Caller caller = nodes.caller(broker);
+    int id = caller.send(OneNode.produce(TOPIC, 0, (short) acks, batch), 9);
+    world.runFor(20);
+    return new Sent(caller, id);
+  }
+
+  Sent send(int broker, int acks, String... values) {
+    return send(broker, acks, OneNode.batch(values));
+  }
+
+  /// Cuts two brokers' links for replication, but not those of the quorum.
+  void cut(int one, int other) {
+    world.wires().cutDirection(Nodes.host(one), Nodes.host(other), 9092);
+    world.wires().cutDirection(Nodes.host(other), Nodes.host(one), 9092);
+  }
+
+  SimMedium disk(int broker) {
+    return nodes.machine(broker).medium("data");
+  }
+
+  void freezeDisk(int broker, long ms) {
+    disk(broker).freezeUntil(world.nanos() + ms * 1_000_000);
+  }
+
+  <T> T look(int broker, Function<Partition, T> look) {
+    return nodes.look(broker, TOPIC, 0, look);
+  }
+
+  /// Puts a question to a replica. The list gets the answer when it comes.
+  <T> List<T> ask(int broker, BiConsumer<Partition, Consumer<T>> question) {
+    List<T> answers = new ArrayList<>();
+    return look(
+        broker,
+        partition -> {
+          question.accept(partition, answers::add);
+          return answers;
+        });
+  }
+
+  /// Gives the milliseconds that it took.
+  long awaitIsr(Integer... members) {
+    long began = world.nanos();
+    nodes.await("the ISR is " + List.of(members), () -> state().isr().equals(List.of(members)));
+    long tookMs = (world.nanos() - began) / 1_000_000;
+    world.runFor(20);
+    return tookMs;
+  }
+
+  /// Waits until all are in sync, and compares their logs byte for byte.
+  void assertAllHave(long endOffset) {
+    awaitIsr(1, 2, 3);
+    world.runFor(500);
+    for (int broker = 1; broker <= 3; broker++) {
+      assertThat(look(broker, Partition::knownHighWatermark)).isEqualTo(endOffset);
+      assertThat(bytes(broker)).isEqualTo(bytes(leader()));
+    }
+  }
+
+  private byte[] bytes(int broker) {
+    Shard shard = nodes.node(broker).shards().getFirst().owner(nodes.image().topic(TOPIC).id(), 0);
+    PartitionLog log = look(broker, Partition::log);
+    var all = new ByteArrayOutputStream();
+    for (long[] next = {log.startOffset()}; next[0] < log.endOffset(); ) {
+      List<ByteBuffer> loaded =
+          ask(
+              broker,
+              (_, answer) ->
+                  log.read(
+                      next[0],
+                      1 << 20,
+                      Long.MAX_VALUE,
+                      true,
+                      result -> {
+                        var batches = (ReadResult.Batches) result;
+                        next[0] = batches.nextOffset();
+                        shard
+                            .logs()
+                            .load(
+                                log.id(),
+                                batches.payload(),
+                                Outcome.of(answer::accept, Assertions::fail));
+                      }));
+      nodes.await("a read", () -> !loaded.isEmpty());
+      all.writeBytes(
+          ByteBuffer.allocate(loaded.getFirst().remaining()).put(loaded.getFirst()).array());
+    }
+    return all.toByteArray();
+  }
+
+  /// A produce request under way.
+  record Sent(Caller caller, int id) {
+    boolean isAnswered() {
+      return caller.hasFrame();
+    }
+
+    ProduceResponse.PartitionProduceResponse answer() {
+      return OneNode.only((ProduceResponse) caller.await(ApiKey.PRODUCE, 9, id));
+    }
+
+    ErrorCode error() {
+      return ErrorCode.of(answer().errorCode());
+    }
+  }
+}
