@@ -98,7 +98,7 @@ final class Administrator extends Life {
     stage.witness().topic(name, true, false);
     tell(
         new Change.Created(name, partitions),
-        admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1))).all(),
+        admin.createTopics(List.of(new NewTopic(name, partitions, stage.replicas()))).all(),
         TopicExistsException.class);
   }
 

@@ -11,12 +11,19 @@ import java.nio.file.StandardOpenOption;
 record Ballast(Path file) {
   private static final int PIECE_BYTES = 1 << 16;
 
+  /// The rest is only allocated, which takes no time.
+  private static final int WRITTEN_BYTES_MAX = 64 << 20;
+
   /// Takes all room of the folder's disk but for some bytes.
-  static Ballast put(Path folder, long leave) throws IOException {
+  static Ballast put(Path folder, long leave) throws IOException, InterruptedException {
     Path file = folder.resolve("ballast");
+    long bulk = Files.getFileStore(folder).getUsableSpace() - leave - WRITTEN_BYTES_MAX;
+    if (bulk > 0) {
+      Command.run("fallocate", "--length", "" + bulk, "" + file);
+    }
     ByteBuffer zeros = ByteBuffer.allocate(PIECE_BYTES);
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       while (Files.getFileStore(folder).getUsableSpace() > leave) {
         channel.write(zeros.clear());
       }

@@ -1,9 +1,9 @@
 package barnabas.ruin;
 
+import barnabas.sim.check.Violation;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -24,24 +24,24 @@ final class BrokerProcess implements AutoCloseable {
 
   private final List<String> command;
   private final Path output;
-  private final int port;
+  private final InetSocketAddress address;
   private Process process;
   private long launchedNanos;
   private long outputBefore;
+  private long newsFrom;
 
-  /// @param home the folder of the launcher
-  /// @param port where it listens
-  /// @param told where clients are told that it listens
+  /// @param launcher the command up to `start`
+  /// @param address where it listens for clients
+  /// @param settings as `key=value`
   /// @param output the file that takes what it prints
-  BrokerProcess(Path home, Path data, int port, int told, List<String> overrides, Path output)
+  BrokerProcess(
+      List<String> launcher, InetSocketAddress address, List<String> settings, Path output)
       throws IOException {
-    this.port = port;
+    this.address = address;
     this.output = output;
-    List<String> words = new ArrayList<>(List.of(home.resolve("barnabas").toString(), "start"));
-    List<String> settings = new ArrayList<>(overrides);
-    settings.add("listeners=PLAINTEXT://127.0.0.1:" + port);
-    settings.add("advertised.listeners=PLAINTEXT://127.0.0.1:" + told);
-    settings.add("log.dirs=" + data);
+    this.newsFrom = output.toFile().length();
+    List<String> words = new ArrayList<>(launcher);
+    words.add("start");
     settings.forEach(setting -> words.addAll(List.of("--override", setting)));
     this.command = List.copyOf(words);
     this.process = launch();
@@ -62,9 +62,20 @@ final class BrokerProcess implements AutoCloseable {
 
   /// What it has printed since it was launched.
   String said() throws IOException {
+    return printed(outputBefore, output.toFile().length());
+  }
+
+  /// What it has printed since the last call, over all its launches.
+  String news() throws IOException {
+    long from = newsFrom;
+    newsFrom = output.toFile().length();
+    return printed(from, newsFrom);
+  }
+
+  private String printed(long from, long to) throws IOException {
     try (RandomAccessFile open = new RandomAccessFile(output.toFile(), "r")) {
-      byte[] said = new byte[(int) (open.length() - outputBefore)];
-      open.seek(outputBefore);
+      byte[] said = new byte[(int) (to - from)];
+      open.seek(from);
       open.readFully(said);
       return new String(said, StandardCharsets.UTF_8);
     }
@@ -83,8 +94,14 @@ final class BrokerProcess implements AutoCloseable {
     return one && !trace ? lines.getLast() : null;
   }
 
-  boolean isAlive() {
-    return process.isAlive();
+  void requireAlive() throws IOException {
+    if (!process.isAlive()) {
+      String last = said().lines().reduce("", (_, line) -> line);
+      throw new Violation(
+          "the broker stays up",
+          "it ended with %d; %s says: %s"
+              .formatted(process.exitValue(), output.getFileName(), last));
+    }
   }
 
   /// Waits until it ends by itself.
@@ -115,8 +132,7 @@ final class BrokerProcess implements AutoCloseable {
     ByteBuffer request = ByteBuffer.allocate(14);
     request.putInt(10).putShort((short) 18).putShort((short) 0).putInt(1).putShort((short) -1);
     try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_TIMEOUT_MS);
+      socket.connect(address, PROBE_TIMEOUT_MS);
       socket.setSoTimeout(PROBE_TIMEOUT_MS);
       socket.getOutputStream().write(request.array());
       DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -131,16 +147,21 @@ final class BrokerProcess implements AutoCloseable {
     process.destroyForcibly().waitFor();
   }
 
-  /// Asks it to end with SIGTERM.
-  ///
-  /// @return its exit code, or -1 if it was still there after a minute and had to be killed
-  int stop() throws InterruptedException {
+  /// SIGTERM.
+  void askToStop() {
     process.destroy();
+  }
+
+  /// Asks it to end, and waits for that.
+  ///
+  /// @return its exit code
+  int stop() throws InterruptedException {
+    askToStop();
     if (process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
       return process.exitValue();
     }
     kill();
-    return -1;
+    throw new Violation("SIGTERM ends it", "it was still there after a minute");
   }
 
   /// SIGSTOP: it gets no time until [#resume].

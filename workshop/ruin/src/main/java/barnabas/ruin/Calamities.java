@@ -17,18 +17,12 @@ final class Calamities {
   private final Wiretap wiretap;
   private final Witness witness;
   private final Figures figures;
-  private final String bootstrap;
   private final SplittableRandom chance;
   private int floods;
 
   Calamities(
-      Killer killer,
-      Wiretap wiretap,
-      Witness witness,
-      Figures figures,
-      String bootstrap,
-      SplittableRandom chance) {
-    this.bootstrap = bootstrap;
+      Killer killer, Wiretap wiretap, Witness witness, Figures figures, SplittableRandom chance) {
+
     this.killer = killer;
     this.wiretap = wiretap;
     this.witness = witness;
@@ -61,7 +55,7 @@ final class Calamities {
   private void flood() throws IOException, InterruptedException {
     String topic = "flood-" + ++floods;
     witness.ruin(topic + " takes all room");
-    try (Flood flood = new Flood(bootstrap, topic)) {
+    try (Flood flood = new Flood(wiretap.bootstrap(), topic)) {
       long records = flood.rise();
       witness.ruin(topic + " has taken " + records + " records, and is deleted");
       figures.count("times that a topic filled the disk and was deleted");

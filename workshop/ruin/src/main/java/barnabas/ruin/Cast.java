@@ -69,7 +69,7 @@ final class Cast {
 
   private void create(String topic, int partitions, Map<String, String> configs)
       throws InterruptedException {
-    NewTopic made = new NewTopic(topic, partitions, (short) 1).configs(configs);
+    NewTopic made = new NewTopic(topic, partitions, stage.replicas()).configs(configs);
     try {
       look.admin().createTopics(List.of(made)).all().get();
     } catch (ExecutionException e) {

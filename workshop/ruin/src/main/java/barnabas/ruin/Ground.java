@@ -17,6 +17,13 @@ sealed interface Ground extends AutoCloseable {
   @Override
   void close() throws IOException;
 
+  /// Copies the data into a folder, if its disk is going to be unmounted.
+  default void keep(Path folder) throws IOException, InterruptedException {
+    if (!(this instanceof Folder)) {
+      Command.run("cp", "-a", "" + data(), "" + folder.resolve("kept"));
+    }
+  }
+
   /// A folder on the machine's own disk.
   record Folder(Path data) implements Ground {
     @Override
@@ -62,11 +69,22 @@ sealed interface Ground extends AutoCloseable {
         fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), EXT4_IOC_SHUTDOWN, struct.pack("I", NOLOGFLUSH))
         """;
 
+    /// Thaws at the end of its input, so also if this process is killed. Without the test for a
+    /// mount point, it could freeze the machine's own disk.
+    private static final String FREEZE =
+        """
+        trap '' HUP INT TERM PIPE
+        cd "$0" && mountpoint -q . && fsfreeze --freeze . || exit
+        echo
+        read -r line
+        fsfreeze --unfreeze .
+        """;
+
     static PoweredDisk make(Path folder, int mebibytes) throws IOException, InterruptedException {
       Path image = folder.resolve("powered.img");
       PoweredDisk disk = new PoweredDisk(image, Files.createDirectories(folder.resolve(POWERED)));
       Command.run("truncate", "-s", mebibytes + "M", "" + image);
-      Command.run("mkfs.ext4", "-q", "-F", "" + image);
+      Command.run("mkfs.ext4", "-q", "-F", "-m", "0", "" + image);
       disk.mountIt();
       return disk;
     }
@@ -78,6 +96,25 @@ sealed interface Ground extends AutoCloseable {
     /// The file system takes and gives nothing from here on, and has forgotten what was not synced.
     void cutPower() throws IOException, InterruptedException {
       Command.run(ClientProcess.PYTHON, "-c", CUT, "" + mount);
+    }
+
+    /// Every write hangs from here on.
+    Repair freeze() throws IOException {
+      Process freezer = new ProcessBuilder("sh", "-c", FREEZE, "" + mount).start();
+      if (freezer.getInputStream().read() < 0) {
+        throw new IOException("can't freeze " + mount);
+      }
+      return () -> {
+        freezer.getOutputStream().close();
+        if (freezer.waitFor() != 0) {
+          throw new IOException("can't thaw " + mount);
+        }
+      };
+    }
+
+    /// Whether that process keeps a disk frozen: if it is killed, nobody thaws it.
+    static boolean isFreezer(ProcessHandle process) {
+      return process.info().commandLine().orElse("").contains("fsfreeze");
     }
 
     /// The power is back: what the disk holds is mounted again.

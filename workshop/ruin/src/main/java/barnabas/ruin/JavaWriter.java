@@ -33,8 +33,12 @@ final class JavaWriter extends Life {
   @Override
   void live(String session) {
     long end = lifeEndNanos(3_000, 40_000);
-    KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(settings(stage.bootstrap(), session, idempotent, chance));
+    Map<String, Object> settings = settings(stage.bootstrap(), session, idempotent, chance);
+    if (stage.replicas() > 1) {
+      // What only the leader has acknowledged may go with it.
+      settings.put("acks", "all");
+    }
+    KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings);
     open = new AtomicLong();
     try {
       while (!isOver(end)) {

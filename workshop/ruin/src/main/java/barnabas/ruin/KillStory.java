@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// A broker is killed and started again, and suffers what may happen on its ground, while clients
-/// of all kinds use it; then they come to an end, all that the broker shows is held against what
-/// they saw, and once more after a last restart. Owned by the campaign.
+/// A broker or a cluster suffers calamities while clients of all kinds use it; then they come to an
+/// end, all that it shows is held against what they saw, and once more after a last restart. Owned
+/// by the campaign.
 record KillStory(
     Stage stage,
     Cast cast,
-    Killer killer,
+    Target target,
     List<Calamity> calamities,
     LastLook look,
     SplittableRandom chance)
@@ -20,7 +20,7 @@ record KillStory(
   @Override
   public void play(long seconds, int restMs) throws IOException, InterruptedException {
     cast.start();
-    killer.play(calamities, System.nanoTime() + seconds * 1_000_000_000, restMs);
+    target.play(calamities, System.nanoTime() + seconds * 1_000_000_000, restMs);
     cast.drain();
     if (stage.witness().violation() == null) {
       lastLook();
@@ -39,12 +39,13 @@ record KillStory(
     cast.ledger().audit();
     boolean clean = chance.nextInt(4) == 0;
     if (clean) {
-      killer.stopAndStart();
+      target.stopAndStart();
     } else {
-      killer.killQuietly();
+      target.killQuietly();
     }
     stage.witness().restarted(clean ? "stopped" : "killed", before, look.take(cast.groups()));
     cast.ledger().audit();
+    target.compareReplicas();
     look.tidy(cast.groups(), cast.ledger().name());
   }
 }

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 
 /// Who ends the broker's process at random moments, and starts it again: SIGKILL while it serves,
 /// while it starts and while it is paused; SIGTERM; pauses by SIGSTOP. Owned by the story.
-final class Killer {
+final class Killer implements Target {
   static final String KILLS = "kills";
   static final String KILLS_IN_START = "kills, of them while it started";
   static final String STARTS = "starts";
@@ -30,47 +30,32 @@ final class Killer {
     this.chance = chance;
   }
 
-  /// Does one thing after the other; the broker serves when it is over.
-  ///
-  /// @param restMs how long it leaves the broker alone, on average
-  void play(List<Calamity> calamities, long untilNanos, int restMs)
+  @Override
+  public void play(List<Calamity> calamities, long untilNanos, int restMs)
       throws IOException, InterruptedException {
-    int weight = calamities.stream().mapToInt(Calamity::weight).sum();
+
     while (System.nanoTime() < untilNanos && witness.violation() == null) {
       Pause.ms(chance.nextInt(10) == 0 ? 0 : chance.nextInt(2 * restMs));
-      requireAlive();
-      int draw = chance.nextInt(weight);
-      for (Calamity calamity : calamities) {
-        draw -= calamity.weight();
-        if (draw < 0) {
-          calamity.deed().strike();
-          break;
-        }
-      }
+      broker.requireAlive();
+      Calamity.draw(calamities, chance).deed().strike();
     }
   }
 
-  private void requireAlive() throws IOException, InterruptedException {
-    if (!broker.isAlive()) {
-      String last = broker.said().lines().reduce("", (_, line) -> line);
-      throw new Violation(
-          "the broker stays up", "it ended with " + broker.awaitEnd(0) + ": " + last);
-    }
-  }
-
-  void killAndStart() throws IOException, InterruptedException {
+  @Override
+  public void killAndStart() throws IOException, InterruptedException {
     long begunNanos = System.nanoTime();
     killQuietly();
     awaitAcknowledged(TO_ACKNOWLEDGE, begunNanos);
   }
 
   /// Kills it, a third of the times also while it starts, and lets it start.
-  void killQuietly() throws IOException, InterruptedException {
+  @Override
+  public void killQuietly() throws IOException, InterruptedException {
     kill();
     while (chance.nextInt(100) < 35) {
       launch();
       Pause.ms(chance.nextLong(2 * figures.median(TO_ANSWER, START_GUESS_MS)));
-      requireAlive();
+      broker.requireAlive();
       figures.count(KILLS_IN_START);
       kill();
     }
@@ -83,7 +68,8 @@ final class Killer {
     broker.kill();
   }
 
-  void stopAndStart() throws IOException, InterruptedException {
+  @Override
+  public void stopAndStart() throws IOException, InterruptedException {
     stop();
     serve();
   }
@@ -91,11 +77,7 @@ final class Killer {
   void stop() throws InterruptedException {
     say("SIGTERM");
     figures.count("clean stops");
-    int code = broker.stop();
-    if (code < 0) {
-      throw new Violation("SIGTERM ends it", "it was still there after a minute");
-    }
-    figures.count("clean stops that ended with " + code);
+    figures.count("clean stops that ended with " + broker.stop());
   }
 
   void pause() throws IOException, InterruptedException {
@@ -141,7 +123,8 @@ final class Killer {
     awaitServing();
   }
 
-  void awaitServing() throws InterruptedException {
+  @Override
+  public void awaitServing() throws InterruptedException {
     long ms = broker.awaitServing(START_TIMEOUT_MS);
     if (ms < 0) {
       throw new Violation("it starts again", "no answer after " + START_TIMEOUT_MS + " ms");
@@ -158,7 +141,7 @@ final class Killer {
     long passedMs = 0;
     while (witness.batchesAcknowledged() == before && witness.violation() == null) {
       Pause.ms(5);
-      requireAlive();
+      broker.requireAlive();
       passedMs = (System.nanoTime() - begunNanos) / 1_000_000;
       if (passedMs > ACKNOWLEDGE_TIMEOUT_MS) {
         throw new Violation("it serves again", "nothing acknowledged for " + passedMs + " ms");

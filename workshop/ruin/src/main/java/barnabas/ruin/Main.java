@@ -4,6 +4,7 @@ import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
@@ -13,9 +14,10 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 /// long.
 ///
 /// `-Dbarnabas.home` names the folder of the launcher, `-Druin.folder` where everything is kept
-/// (`-Druin.keep=true` also if all held), `-Druin.only` the one kind of story to play,
-/// `-Druin.story` how many seconds a story takes, `-Druin.rest` how many ms the broker is left
-/// alone on average, `-Druin.pause` how many ms a writer rests between bursts.
+/// (`-Druin.keep=true` also if all held), `-Druin.only` the kinds of story to play, `-Druin.nodes`
+/// the size of clusters, `-Druin.faults` parts of the names of their faults, `-Druin.story` how
+/// many seconds a story takes, `-Druin.rest` how many ms the broker is left alone on average,
+/// `-Druin.pause` how many ms a writer rests between bursts.
 public final class Main {
   private Main() {}
 
@@ -37,6 +39,8 @@ public final class Main {
         folder(),
         seed,
         System.getProperty("ruin.only", ""),
+        Integer.getInteger("ruin.nodes", 0),
+        System.getProperty("ruin.faults", ""),
         (long) (minutes * 60),
         Long.getLong("ruin.story", 150),
         Integer.getInteger("ruin.rest", 4_000),
@@ -57,7 +61,7 @@ public final class Main {
     long seconds = (System.nanoTime() - begun) / 1_000_000_000;
     System.out.printf("%,12d  seconds, of %.0f minutes wanted%n", seconds, minutes);
     campaign.figures().lines().forEach(System.out::println);
-    errors(plan.folder().resolve("broker.log"));
+    errors(plan.folder());
     System.out.println(
         "clients: kafka-clients " + AppInfoParser.getVersion() + ", " + librdkafka());
     if (violation == null) {
@@ -70,12 +74,17 @@ public final class Main {
   }
 
   /// Lines at ERROR that the broker printed; to many a ruin they are the right answer.
-  private static void errors(Path printed) throws IOException {
-    try (Stream<String> lines = Files.lines(printed)) {
-      List<String> errors = lines.filter(line -> line.contains(" ERROR ")).toList();
-      System.out.printf("%,12d  lines at ERROR of the broker%n", errors.size());
-      errors.stream().limit(5).forEach(line -> System.out.println("              " + line));
+  private static void errors(Path folder) throws IOException {
+    List<String> errors = new ArrayList<>();
+    try (var logs = Files.newDirectoryStream(folder, "broker*.log")) {
+      for (Path log : logs) {
+        try (Stream<String> lines = Files.lines(log)) {
+          lines.filter(line -> line.contains(" ERROR ")).forEach(errors::add);
+        }
+      }
     }
+    System.out.printf("%,12d  lines at ERROR of the broker%n", errors.size());
+    errors.stream().limit(5).forEach(line -> System.out.println("              " + line));
   }
 
   private static String librdkafka() throws IOException, InterruptedException {

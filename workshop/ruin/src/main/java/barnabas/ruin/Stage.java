@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /// What the players of a story share.
 ///
 /// @param bootstrap where the broker is reached
+/// @param replicas the replication factor of all topics
 /// @param folder takes what clients print
 /// @param pauseMs how long writers rest between bursts, on average
 record Stage(
@@ -17,6 +18,7 @@ record Stage(
     Figures figures,
     String bootstrap,
     List<Topic> topics,
+    short replicas,
     Path folder,
     int pauseMs) {
   private static final long AWAIT_TIMEOUT_MS = 120_000;

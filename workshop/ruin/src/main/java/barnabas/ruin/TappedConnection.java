@@ -47,6 +47,7 @@ final class TappedConnection {
   private final long number;
   private final Socket client;
   private final Socket broker;
+  private final String brokerName;
   private final Witness witness;
   private final Dialect dialect;
   private final FetchSession session = new FetchSession();
@@ -58,6 +59,7 @@ final class TappedConnection {
     this.number = number;
     this.client = client;
     this.broker = broker;
+    this.brokerName = broker.getInetAddress().getHostAddress() + ":" + broker.getPort();
     this.witness = witness;
     this.dialect = dialect;
   }
@@ -162,7 +164,9 @@ final class TappedConnection {
   private Asked leaves(Asked request, RequestMessage body) {
     long now =
         witness.exchanged(
-            () -> "%s > %s %s".formatted(request.client, request.words(), Words.of(body)),
+            () ->
+                "%s > %s %s %s"
+                    .formatted(request.client, brokerName, request.words(), Words.of(body)),
             nanos -> exchange(request, nanos, nanos, body, null));
     return new Asked(
         request.client,
@@ -213,7 +217,7 @@ final class TappedConnection {
     return new Exchange(
         number,
         request.client,
-        "b0",
+        brokerName,
         request.correlationId,
         sentNanos,
         nowNanos,

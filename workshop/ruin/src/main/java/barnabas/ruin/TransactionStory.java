@@ -27,7 +27,7 @@ final class TransactionStory implements Story {
   private static final long END_TIMEOUT_MS = 120_000;
 
   private final Stage stage;
-  private final Killer killer;
+  private final Target target;
   private final List<Calamity> calamities;
   private final LastLook look;
   private final TransactionEnds ends;
@@ -40,13 +40,13 @@ final class TransactionStory implements Story {
 
   TransactionStory(
       Stage stage,
-      Killer killer,
+      Target target,
       List<Calamity> calamities,
       LastLook look,
       TransactionEnds ends,
       SplittableRandom chance) {
     this.stage = stage;
-    this.killer = killer;
+    this.target = target;
     this.calamities = new ArrayList<>(calamities);
     this.look = look;
     this.ends = ends;
@@ -68,7 +68,7 @@ final class TransactionStory implements Story {
   @Override
   public void play(long seconds, int restMs) throws IOException, InterruptedException {
     start();
-    killer.play(calamities, System.nanoTime() + seconds * 1_000_000_000, restMs);
+    target.play(calamities, System.nanoTime() + seconds * 1_000_000_000, restMs);
     if (stage.witness().violation() != null) {
       return;
     }
@@ -80,13 +80,14 @@ final class TransactionStory implements Story {
     read.requireAllEnded();
     stage.await("readers have read all", () -> areDone(readers, behindLastRecords(before)));
     end(readers);
-    killer.killQuietly();
+    target.killQuietly();
     var after = read.of(stage.topics());
     judged = history.judge(after);
     if (!after.equals(before)
         || !offsets.equals(look.committed(TransactionalPlayer.group(stage)))) {
       throw new Violation("state survives a restart", "records or the copiers' offsets differ");
     }
+    target.compareReplicas();
     stage.figures().countAll(judged);
     List<String> names = stage.topics().stream().map(Stage.Topic::name).toList();
     LastLook.got(look.admin().deleteTopics(names).all());
@@ -94,7 +95,8 @@ final class TransactionStory implements Story {
 
   private void start() throws InterruptedException {
     for (Stage.Topic topic : stage.topics()) {
-      var made = new NewTopic(topic.name(), topic.partitions(), (short) 1).configs(topic.configs());
+      var made =
+          new NewTopic(topic.name(), topic.partitions(), stage.replicas()).configs(topic.configs());
       LastLook.got(look.admin().createTopics(List.of(made)).all());
     }
     // The names, and so the transactional ids, are the same in each story: they grow old too.
@@ -117,7 +119,7 @@ final class TransactionStory implements Story {
       stage.figures().count("kills, of them right after an EndTxn");
       LockSupport.parkNanos(chance.nextInt(AIMED_NANOS_MAX));
     }
-    killer.killAndStart();
+    target.killAndStart();
   }
 
   /// Writers are killed for good, with what they have open; copiers when they have copied all.

@@ -55,6 +55,11 @@ final class Witness implements AutoCloseable {
     this.schedule = schedule;
   }
 
+  /// The story has a cluster.
+  synchronized void replicated() {
+    topics.replicate();
+  }
+
   /// A producer of librdkafka begins.
   synchronized void librdkafka(String session) {
     raised.add(session);

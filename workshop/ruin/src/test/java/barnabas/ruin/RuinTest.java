@@ -30,11 +30,20 @@ class RuinTest {
     assertThat(figures.counted(TransactionEnds.OLDER)).isPositive();
   }
 
+  @Test
+  void aClusterGoesOnWithoutAKilledNodeAndItsReplicasEndTheSame() throws Exception {
+    Figures figures = holds("CLUSTER", 4);
+
+    assertThat(figures.counted(Cluster.FENCINGS)).isPositive();
+    assertThat(figures.counted(Replicas.COMPARED)).isPositive();
+  }
+
   private static Figures holds(String kind, int seconds) throws Exception {
     Files.createDirectories(TARGET);
     Path folder = Files.createTempDirectory(TARGET.toAbsolutePath(), "ruin");
     var plan =
-        new Campaign.Plan(HOME, folder, Long.getLong("ruin.seed", 3), kind, 1, seconds, 1_500, 60);
+        new Campaign.Plan(
+            HOME, folder, Long.getLong("ruin.seed", 3), kind, 3, "SIGKILL", 1, seconds, 1_500, 60);
     var campaign = new Campaign(plan, System.out);
 
     var violation = campaign.play();
