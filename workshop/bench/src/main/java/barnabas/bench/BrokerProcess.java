@@ -33,6 +33,11 @@ final class BrokerProcess implements AutoCloseable {
         throw new IOException(command + " ended with " + code);
       }
     }
+    return startAgain(contender, folder);
+  }
+
+  /// In a folder that it has used before.
+  static BrokerProcess startAgain(Contender contender, Path folder) throws IOException {
     long started = System.nanoTime();
     return new BrokerProcess(launch(contender.start(), folder.resolve("broker.log")), started);
   }

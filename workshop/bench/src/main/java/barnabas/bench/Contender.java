@@ -31,45 +31,45 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
   /// @throws IllegalArgumentException if there is none of that name
   static Contender named(String name, Options options, Path folder) throws IOException {
     int port = options.portOf(name);
+    return node(
+        name,
+        options,
+        folder,
+        name.equals("kafka")
+            ? loneKafka(port, folder)
+            : List.of(
+                "listeners=PLAINTEXT://127.0.0.1:" + port, "log.dirs=" + folder.resolve("data")));
+  }
+
+  /// The same with given settings, each as `key=value`.
+  static Contender node(String name, Options options, Path folder, List<String> settings)
+      throws IOException {
     return switch (name) {
-      case "kafka" -> kafka(options, port, folder);
-      case "barnabas" -> barnabas("Barnabas", options.launcher(), port, folder);
-      case "before" -> barnabas(BEFORE, options.before(), port, folder);
+      case "kafka" -> kafka(options, folder, settings);
+      case "barnabas" -> barnabas("Barnabas", true, options.launcher(), settings);
+      case "before" -> barnabas(BEFORE, true, options.before(), settings);
       case "relaxed" ->
           barnabas(
               "Barnabas, relaxed",
+              false,
               options.launcher(),
-              port,
-              folder,
-              "--override",
-              "log.flush.interval.messages=" + Long.MAX_VALUE);
+              with(settings, "log.flush.interval.messages=" + Long.MAX_VALUE));
       default -> throw new IllegalArgumentException("no contender is called " + name);
     };
   }
 
-  /// Barnabas as its launcher starts it, with settings that stop its syncs or none.
+  /// Barnabas as its launcher starts it.
   private static Contender barnabas(
-      String name, String launcher, int port, Path folder, String... more) {
-    var start =
-        new ArrayList<>(
-            List.of(
-                launcher,
-                "start",
-                "--override",
-                "listeners=PLAINTEXT://127.0.0.1:" + port,
-                "--override",
-                "log.dirs=" + folder.resolve("data")));
-    start.addAll(List.of(more));
-    return new Contender(name, more.length == 0, List.of(), start);
+      String name, boolean isSynced, String launcher, List<String> settings) {
+    var start = new ArrayList<>(List.of(launcher, "start"));
+    settings.forEach(setting -> start.addAll(List.of("--override", setting)));
+    return new Contender(name, isSynced, List.of(), start);
   }
 
   /// Apache Kafka with its defaults: acknowledged records lie in the page cache. Only deleted files
   /// go sooner, so that this falls between two rounds.
-  private static Contender kafka(Options options, int port, Path folder) throws IOException {
-    Path properties = folder.resolve("server.properties");
-    Files.writeString(
-        properties,
-        """
+  private static List<String> loneKafka(int port, Path folder) {
+    return """
         process.roles=broker,controller
         node.id=1
         controller.quorum.voters=1@127.0.0.1:%2$d
@@ -85,7 +85,14 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
         share.coordinator.state.topic.replication.factor=1
         share.coordinator.state.topic.min.isr=1
         """
-            .formatted(port, port + 1, folder.resolve("data")));
+        .formatted(port, port + 1, folder.resolve("data"))
+        .lines()
+        .toList();
+  }
+
+  private static Contender kafka(Options options, Path folder, List<String> settings)
+      throws IOException {
+    Path properties = Files.write(folder.resolve("server.properties"), settings);
     var java = new ArrayList<>(List.of(options.jdk().resolve("bin/java").toString()));
     java.addAll(KAFKA_FLAGS);
     java.addAll(List.of("-cp", options.kafka().resolve("*").toString()));

@@ -85,14 +85,25 @@ final class Load implements AutoCloseable {
 
   /// Warms up, and measures what comes then.
   Shown measure(Stage stage) throws IOException, InterruptedException {
-    run(stage.warmSeconds());
+    return measure(List.of(stage.broker()), stage.warmSeconds(), stage.seconds());
+  }
+
+  /// The same with the CPU time of several brokers.
+  Shown measure(List<BrokerProcess> brokers, double warmSeconds, double wantedSeconds)
+      throws IOException, InterruptedException {
+    run(warmSeconds);
     long requestsBefore = links.stream().mapToLong(Link::answered).sum();
     long bytesBefore = links.stream().mapToLong(Link::answeredBytes).sum();
-    stage.broker().beginMeasuring();
+    for (BrokerProcess broker : brokers) {
+      broker.beginMeasuring();
+    }
     long began = System.nanoTime();
-    run(stage.seconds());
+    run(wantedSeconds);
     double seconds = (System.nanoTime() - began) / 1e9;
-    double cpuSeconds = stage.broker().endMeasuring();
+    double cpuSeconds = 0;
+    for (BrokerProcess broker : brokers) {
+      cpuSeconds += broker.endMeasuring();
+    }
     return new Shown(
         links.stream().mapToLong(Link::answered).sum() - requestsBefore,
         links.stream().mapToLong(Link::answeredBytes).sum() - bytesBefore,

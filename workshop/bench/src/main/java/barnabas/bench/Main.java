@@ -17,14 +17,14 @@ public final class Main {
   public static void main(String[] args) throws IOException, InterruptedException {
     if (List.of(args).containsAll(List.of("--rows", "list"))) {
       Row.all().forEach(row -> System.out.println(row.name()));
+      ClusterRow.all().forEach(row -> System.out.println("with --nodes 3: " + row.name()));
       return;
     }
     Options options;
     try {
       options = Options.parse(args);
-      for (String contender : options.only()) {
-        requireFree(options.portOf(contender));
-        requireFree(options.portOf(contender) + 1);
+      for (int i = 0; i < options.ports(); i++) {
+        requireFree(options.port() + i);
       }
     } catch (IllegalArgumentException wrong) {
       System.err.println("bench: " + wrong.getMessage() + "; --help tells more");
@@ -34,7 +34,11 @@ public final class Main {
     Path scratch = Files.createTempDirectory("barnabas-bench");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> leaveNothing(scratch)));
     var results = new Results();
-    new Rounds(options, scratch, results).run();
+    if (options.clusterRows().isEmpty()) {
+      new Rounds(options, scratch, results).run();
+    } else {
+      new ClusterRounds(options, scratch, results).run();
+    }
     results.print(System.out);
     Path picture = options.curves();
     if (picture != null && results.isComplete()) {

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param launcher of Barnabas
 /// @param kafka folder of Apache Kafka's jars
 /// @param before launcher of another build of Barnabas; without one, the same once more
+/// @param clusterRows measured in place of `rows`, if there are any
+/// @param kills how often each row with a kill is measured
 /// @param only names of the contenders
 /// @param profile file for a recording of Barnabas
 /// @param curves file for the picture of the curves, which are measured in place of the table
@@ -27,6 +29,8 @@ record Options(
     double warmSeconds,
     double seconds,
     List<Row> rows,
+    List<ClusterRow> clusterRows,
+    int kills,
     List<String> only,
     int port,
     @Nullable Path profile,
@@ -48,10 +52,16 @@ record Options(
           "port",
           "profile",
           "curves",
-          "soak");
+          "soak",
+          "nodes",
+          "kills");
 
   /// @throws IllegalArgumentException with a line for the user
   static Options parse(String[] args) {
+    return of(given(args));
+  }
+
+  private static Map<String, String> given(String[] args) {
     var given = new HashMap<String, String>();
     for (int i = 0; i < args.length; i += 2) {
       String name = args[i].replaceFirst("^--", "");
@@ -66,11 +76,16 @@ record Options(
       }
       given.put(name, args[i + 1]);
     }
+    return given;
+  }
+
+  private static Options of(Map<String, String> given) {
     String launcher = given.getOrDefault("launcher", "barnabas");
     String profile = given.get("profile");
     String curves = given.get("curves");
     boolean soak = given.containsKey("soak");
-    List<Row> rows = rows(given);
+    List<ClusterRow> clusterRows = clusterRows(given);
+    List<Row> rows = clusterRows.isEmpty() ? rows(given) : List.of();
     if (profile != null && rows.size() != 1) {
       throw new IllegalArgumentException("--profile wants one row, not " + rows.size());
     }
@@ -97,10 +112,17 @@ record Options(
         time("warm", given.getOrDefault("warm", "5")),
         time("seconds", given.getOrDefault("seconds", profile == null ? "5" : "20")),
         rows,
+        clusterRows,
+        count("kills", given.getOrDefault("kills", "10")),
         only,
         count("port", given.getOrDefault("port", "29092")),
         profile == null ? null : output(profile),
         curves == null ? null : output(curves));
+  }
+
+  /// How many ports are needed, from `port` on.
+  int ports() {
+    return 2 * (clusterRows.isEmpty() ? only.size() : Cluster.NODES);
   }
 
   /// Each contender has this port and the next one.
@@ -156,14 +178,34 @@ record Options(
     return given.containsKey("curves") ? Curve.rows() : named(given.getOrDefault("rows", ""));
   }
 
+  private static List<ClusterRow> clusterRows(Map<String, String> given) {
+    int nodes = count("nodes", given.getOrDefault("nodes", "1"));
+    if (nodes == 1 && !given.containsKey("kills")) {
+      return List.of();
+    }
+    if (nodes != Cluster.NODES) {
+      throw new IllegalArgumentException("--nodes is 1 or 3, and 3 with --kills");
+    }
+    if (Stream.of("profile", "curves", "soak").anyMatch(given::containsKey)) {
+      throw new IllegalArgumentException("--profile, --curves and --soak are for one node");
+    }
+    return chosen(ClusterRow.all(), ClusterRow::name, given.getOrDefault("rows", ""));
+  }
+
   private static List<Row> named(String text) {
-    List<String> parts = List.of(text.split("\\|"));
-    Predicate<Row> named = row -> parts.stream().anyMatch(row.name()::contains);
-    List<Row> among = Row.all().stream().anyMatch(named) ? Row.all() : Curve.rows();
-    List<Row> chosen = among.stream().filter(named).toList();
+    boolean inTable = Row.all().stream().anyMatch(row -> matches(row.name(), text));
+    return chosen(inTable ? Row.all() : Curve.rows(), Row::name, text);
+  }
+
+  private static <R> List<R> chosen(List<R> among, Function<R, String> name, String text) {
+    List<R> chosen = among.stream().filter(row -> matches(name.apply(row), text)).toList();
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException("no row's name contains \"" + text + "\"");
     }
     return chosen;
+  }
+
+  private static boolean matches(String name, String text) {
+    return Stream.of(text.split("\\|")).anyMatch(name::contains);
   }
 }

@@ -51,21 +51,26 @@ record ProduceRow(
     }
   }
 
-  private Map<String, Double> small(Load.Shown shown, Stage stage) {
+  static Map<String, Double> small(Load.Shown shown) {
     var figures = new LinkedHashMap<String, Double>();
     figures.put("requests/s", shown.requests() / shown.seconds());
     figures.put(CPU_PER_REQUEST, shown.cpuSeconds() * 1e6 / shown.requests());
     figures.put("p50 µs", shown.p50Micros());
+    figures.put("p99 µs", shown.p99Micros());
+    return figures;
+  }
+
+  private Map<String, Double> small(Load.Shown shown, Stage stage) {
+    Map<String, Double> figures = small(shown);
     if (connections == 1 && stage.contender().isSynced()) {
       figures.put(
           "p50 above the disk's own sync, µs",
           shown.p50Micros() - stage.machine().getOrDefault(Machine.SYNCED_4_KIB, Double.NaN));
     }
-    figures.put("p99 µs", shown.p99Micros());
     return figures;
   }
 
-  private static Map<String, Double> large(Load.Shown shown, int requestBytes) {
+  static Map<String, Double> large(Load.Shown shown, int requestBytes) {
     double bytes = (double) shown.requests() * requestBytes;
     var figures = new LinkedHashMap<String, Double>();
     figures.put("MB/s", bytes / 1e6 / shown.seconds());

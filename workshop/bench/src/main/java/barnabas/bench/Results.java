@@ -65,8 +65,10 @@ final class Results {
   }
 
   void print(PrintStream out) {
-    print(out, List.of(MACHINE), machine);
-    out.println();
+    if (!machine.isEmpty()) {
+      print(out, List.of(MACHINE), machine);
+      out.println();
+    }
     print(out, contenders(), rows);
   }
 

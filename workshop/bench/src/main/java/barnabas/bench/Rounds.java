@@ -148,17 +148,20 @@ final class Rounds {
     } while (isDeleting(all));
   }
 
-  /// Both brokers rename the folder of a partition before they delete it.
   private static boolean isDeleting(List<Running> all) throws IOException {
     for (Running running : all) {
-      try (Stream<Path> folders = Files.list(running.folder.resolve("data"))) {
-        if (running.broker.isAlive()
-            && folders.anyMatch(folder -> folder.toString().matches(".*[-.]deleted?"))) {
-          return true;
-        }
+      if (running.broker.isAlive() && isDeleting(running.folder)) {
+        return true;
       }
     }
     return false;
+  }
+
+  /// Both brokers rename the folder of a partition before they delete it.
+  static boolean isDeleting(Path brokerFolder) throws IOException {
+    try (Stream<Path> folders = Files.list(brokerFolder.resolve("data"))) {
+      return folders.anyMatch(folder -> folder.toString().matches(".*[-.]deleted?"));
+    }
   }
 
   static void wipe(Path folder) throws IOException {

@@ -3,8 +3,10 @@ package barnabas.bench;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ final class SteadyProducer implements AutoCloseable {
   private volatile boolean ends;
   private volatile long endNanos;
   private long sent;
+  private ObjLongConsumer<RecordMetadata> watcher = (place, due) -> {};
 
   SteadyProducer(String bootstrapServers, String topic, int recordsPerSecond) {
     this(bootstrapServers, topic, recordsPerSecond, 0);
@@ -58,14 +61,22 @@ final class SteadyProducer implements AutoCloseable {
       ByteBuffer.wrap(value).putLong(due);
       byte[] key = keys == 0 ? null : ByteBuffer.allocate(Long.BYTES).putLong(sent % keys).array();
       producer.send(
-          new ProducerRecord<>(topic, key, value), (place, failed) -> acknowledged(due, failed));
+          new ProducerRecord<>(topic, key, value),
+          (place, failed) -> acknowledged(place, due, failed));
       sent++;
     }
   }
 
-  private synchronized void acknowledged(long due, @Nullable Exception failed) {
+  /// From now on, tells of each acknowledged record and the time at which it was due.
+  synchronized void watch(ObjLongConsumer<RecordMetadata> wanted) {
+    watcher = wanted;
+  }
+
+  private synchronized void acknowledged(
+      RecordMetadata place, long due, @Nullable Exception failed) {
     if (failed == null) {
       latencies.add(System.nanoTime() - due);
+      watcher.accept(place, due);
     } else {
       failure = failed;
     }

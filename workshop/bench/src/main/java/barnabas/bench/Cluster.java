@@ -1,0 +1,196 @@
+package barnabas.bench;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+/// Three running nodes of one contender, each a broker and a voter. Their ids begin at 1.
+final class Cluster implements AutoCloseable {
+  static final int NODES = 3;
+
+  private static final double AWAIT_SECONDS_MAX = 180;
+  private static final double RETRY_SECONDS = 0.2;
+
+  private final Options options;
+  private final Path folder;
+  private final List<Contender> contenders = new ArrayList<>();
+  private final List<BrokerProcess> processes = new ArrayList<>();
+  private final Admin admin;
+
+  /// @param name of the contender, as on the command line
+  /// @param folder empty, for all that the nodes write
+  Cluster(String name, Options options, Path folder) throws IOException, InterruptedException {
+    this.options = options;
+    this.folder = folder;
+    for (int id = 1; id <= NODES; id++) {
+      Path own = Files.createDirectory(folder(id));
+      contenders.add(Contender.node(name, options, own, settings(id)));
+      processes.add(BrokerProcess.start(contenders.getLast(), own));
+    }
+    this.admin = Admin.create(clientSettings());
+  }
+
+  /// The same for all contenders. No timeout that bears on a fail-over is among them.
+  private List<String> settings(int id) {
+    int port = address(id).getPort();
+    return List.of(
+        "process.roles=broker,controller",
+        "node.id=" + id,
+        "controller.quorum.voters="
+            + joined(voter -> voter + "@127.0.0.1:" + (address(voter).getPort() + 1)),
+        "controller.listener.names=CONTROLLER",
+        "listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d".formatted(port, port + 1),
+        "log.dirs=" + folder(id).resolve("data"),
+        "log.segment.delete.delay.ms=1000",
+        "group.initial.rebalance.delay.ms=0",
+        "min.insync.replicas=2");
+  }
+
+  private static String joined(IntFunction<String> ofNode) {
+    return IntStream.rangeClosed(1, NODES).mapToObj(ofNode).collect(Collectors.joining(","));
+  }
+
+  Path folder(int id) {
+    return folder.resolve("node" + id);
+  }
+
+  InetSocketAddress address(int id) {
+    return new InetSocketAddress("127.0.0.1", options.port() + 2 * (id - 1));
+  }
+
+  String bootstrapServers() {
+    return joined(id -> "127.0.0.1:" + address(id).getPort());
+  }
+
+  /// For a client with its defaults; more may be added.
+  Map<String, Object> clientSettings() {
+    return new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
+  }
+
+  String name() {
+    return contenders.getFirst().name();
+  }
+
+  Admin admin() {
+    return admin;
+  }
+
+  List<BrokerProcess> processes() {
+    return List.copyOf(processes);
+  }
+
+  int controller() throws InterruptedException, ExecutionException {
+    return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+  }
+
+  /// Makes a topic with a replica on every node, and waits until each partition takes records.
+  ///
+  /// @param each how many partitions a node leads: node 1 the first ones, and so on
+  void create(String topic, int each) throws IOException, InterruptedException, ExecutionException {
+    var assignment = new HashMap<Integer, List<Integer>>();
+    for (int partition = 0; partition < NODES * each; partition++) {
+      var replicas = new ArrayList<>(IntStream.rangeClosed(1, NODES).boxed().toList());
+      Collections.rotate(replicas, -(partition / each));
+      Collections.rotate(replicas.subList(1, NODES), partition);
+      assignment.put(partition, replicas);
+    }
+    admin.createTopics(List.of(new NewTopic(topic, assignment))).all().get();
+    for (int id = 1; id <= NODES; id++) {
+      InetSocketAddress leader = address(id);
+      ByteBuffer request = Requests.produce(topic, (id - 1) * each, each, Requests.batch(1, 100));
+      await(
+          "the leaders of " + topic,
+          () -> {
+            Load.exchange(leader, request, 1, Answers::produced);
+            return true;
+          });
+    }
+  }
+
+  /// Deletes a topic, and waits until the disk is through with that.
+  void delete(String topic) throws IOException, InterruptedException, ExecutionException {
+    admin.deleteTopics(List.of(topic)).all().get();
+    Stage.pause(1);
+    for (int id = 1; id <= NODES; id++) {
+      Path own = folder(id);
+      await("the deletion of " + topic, () -> !Rounds.isDeleting(own));
+    }
+    Stage.settle();
+  }
+
+  /// SIGKILL.
+  void kill(int id) {
+    processes.get(id - 1).close();
+  }
+
+  /// Starts the nodes that are down, and waits until all replicas are in sync and the preferred
+  /// ones lead.
+  void makeWhole() throws IOException, InterruptedException {
+    for (int id = 1; id <= NODES; id++) {
+      if (!processes.get(id - 1).isAlive()) {
+        processes.set(id - 1, BrokerProcess.startAgain(contenders.get(id - 1), folder(id)));
+      }
+    }
+    await("all brokers", () -> admin.describeCluster().nodes().get().size() == NODES);
+    await("replicas in sync", () -> partitions().allMatch(each -> each.isr().size() == NODES));
+    await(
+        "the preferred leaders",
+        () -> {
+          admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+          return partitions().allMatch(each -> each.replicas().getFirst().equals(each.leader()));
+        });
+  }
+
+  private Stream<TopicPartitionInfo> partitions() throws InterruptedException, ExecutionException {
+    Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    return admin.describeTopics(names).allTopicNames().get().values().stream()
+        .flatMap(topic -> topic.partitions().stream());
+  }
+
+  /// Asks until the answer is yes. A refusal counts as no.
+  static void await(String what, Condition condition) throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    String last = "";
+    while (System.nanoTime() - began < AWAIT_SECONDS_MAX * 1e9) {
+      try {
+        if (condition.holds()) {
+          return;
+        }
+      } catch (IOException | ExecutionException | IllegalStateException notYet) {
+        last = ": " + notYet;
+      }
+      Stage.pause(RETRY_SECONDS);
+    }
+    throw new IOException("waited in vain for " + what + last);
+  }
+
+  @Override
+  public void close() {
+    admin.close(Duration.ZERO);
+    processes.forEach(BrokerProcess::close);
+  }
+
+  /// What may turn true while one waits.
+  interface Condition {
+    boolean holds() throws IOException, InterruptedException, ExecutionException;
+  }
+}

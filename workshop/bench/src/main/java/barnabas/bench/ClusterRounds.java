@@ -1,0 +1,77 @@
+package barnabas.bench;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
+
+/// Puts a cluster of each contender through the rows, one cluster after the other: three idle nodes
+/// would take CPU time from those that are measured. Loads come first, after a round that does not
+/// count, because a node that was killed begins cold.
+record ClusterRounds(Options options, Path scratch, Results results) {
+  private static final int LOG_LINES = 30;
+
+  void run() throws IOException, InterruptedException {
+    for (String name : options.only()) {
+      Path folder = Files.createDirectory(scratch.resolve(name));
+      try (var cluster = new Cluster(name, options, folder)) {
+        run(cluster);
+      }
+      Rounds.wipe(folder);
+      Stage.settle();
+    }
+  }
+
+  private void run(Cluster cluster) throws IOException, InterruptedException {
+    try {
+      List<ClusterRow> loads = rows(ReplicationRow.class);
+      for (int round = 0; round <= options.rounds() && !loads.isEmpty(); round++) {
+        if (round > 0) {
+          results.machine(Machine.measure(scratch, options.seconds() / 10));
+        }
+        measure(cluster, loads, round);
+      }
+      for (int round = 1; round <= options.kills(); round++) {
+        measure(cluster, rows(FailOverRow.class), round);
+      }
+    } catch (IOException broken) {
+      fail(cluster, "all further rows", broken);
+    }
+  }
+
+  private List<ClusterRow> rows(Class<? extends ClusterRow> kind) {
+    return options.clusterRows().stream().filter(kind::isInstance).toList();
+  }
+
+  private void measure(Cluster cluster, List<ClusterRow> rows, int round)
+      throws IOException, InterruptedException {
+    for (ClusterRow row : rows) {
+      cluster.makeWhole();
+      try {
+        Map<String, Double> figures = row.measure(cluster, options, round);
+        if (round > 0) {
+          results.row(row.name(), cluster.name(), figures);
+        }
+      } catch (IOException
+          | UncheckedIOException
+          | IllegalStateException
+          | ExecutionException
+          | KafkaException failed) {
+        fail(cluster, row.name(), failed);
+      }
+    }
+  }
+
+  private void fail(Cluster cluster, String row, Exception cause) throws IOException {
+    results.failure(row, cluster.name(), cause);
+    for (int id = 1; id <= Cluster.NODES; id++) {
+      List<String> lines = Files.readAllLines(cluster.folder(id).resolve("broker.log"));
+      results.say("the last lines of node " + id);
+      lines.stream().skip(Math.max(0, lines.size() - LOG_LINES)).forEach(System.err::println);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package barnabas.bench;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+
+/// One load on a cluster, or one fault of it, and the figures that it shows.
+sealed interface ClusterRow permits ReplicationRow, FailOverRow {
+  /// In the table and for `--rows`.
+  String name();
+
+  /// Measures it once, on a cluster that is whole.
+  ///
+  /// @return what is said of it, by the words of the table, unit included
+  Map<String, Double> measure(Cluster cluster, Options options, int round)
+      throws IOException, InterruptedException, ExecutionException;
+
+  /// All rows, in the order of the table.
+  static List<ClusterRow> all() {
+    return List.of(
+        new ReplicationRow("RF 3, one connection, 100 B", 1, 1, 1, 100),
+        new ReplicationRow(
+            "RF 3, six connections, 15 KiB to each of six partitions", 6, 6, 15, 1015),
+        new ReplicationRow("RF 3, six connections, 900 KiB", 6, 1, 900, 1015),
+        new FailOverRow("SIGKILL of a leader and coordinator", false),
+        new FailOverRow("SIGKILL of one that is also the controller", true));
+  }
+}

@@ -1,0 +1,44 @@
+package barnabas.bench;
+
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/// A thread that runs an errand again and again, until it fails or is closed.
+final class Repeater implements AutoCloseable {
+  private final Errand errand;
+  private final Gap gap = new Gap();
+  private volatile boolean ends;
+  private volatile @Nullable Exception failure;
+
+  Repeater(Errand errand) {
+    this.errand = errand;
+    Thread.ofPlatform().daemon().name("repeater").start(this::repeat);
+  }
+
+  private void repeat() {
+    try (errand) {
+      for (int number = 1; !ends; number++) {
+        long asked = System.nanoTime();
+        errand.run(number);
+        gap.acknowledged(asked);
+      }
+    } catch (InterruptedException | ExecutionException | RuntimeException failed) {
+      failure = failed;
+    }
+  }
+
+  /// @throws KafkaException if the client has handed an error to its application
+  Gap gap() {
+    Exception failed = failure;
+    if (failed != null) {
+      throw new KafkaException(errand.getClass().getSimpleName() + ": " + failed, failed);
+    }
+    return gap;
+  }
+
+  @Override
+  public void close() {
+    ends = true;
+  }
+}
