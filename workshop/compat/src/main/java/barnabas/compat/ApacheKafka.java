@@ -65,9 +65,13 @@ public final class ApacheKafka implements Broker {
         group.initial.rebalance.delay.ms=0
         """
             .formatted(port, freePort(), folder);
-    Path file = Files.writeString(folder.resolve("server.properties"), settings);
+    format(Files.writeString(folder.resolve("server.properties"), settings));
+  }
+
+  /// Prepares the data folder that a file of settings names.
+  static void format(Path file) {
     Program.mustRun(
-        folder,
+        file.getParent(),
         command(
             "kafka.tools.StorageTool",
             "format",
@@ -85,7 +89,7 @@ public final class ApacheKafka implements Broker {
         .start();
   }
 
-  private static List<String> command(String main, String... arguments) {
+  static List<String> command(String main, String... arguments) {
     Path jars = BuiltBroker.TARGET.resolve("apache-kafka").toAbsolutePath();
     Suites.jars(BuiltBroker.ROOT.resolve("workshop/bench/kafka"), jars).prepare();
     var command = new ArrayList<>(Suites.jvm(jars + "/*", main));

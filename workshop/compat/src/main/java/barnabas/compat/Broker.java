@@ -10,7 +10,12 @@ public sealed interface Broker extends AutoCloseable permits ApacheKafka, BuiltB
 
   /// Starts another broker of the kind that this program is played against, for it to kill.
   static Broker startAnother() throws IOException, InterruptedException {
-    return Main.KAFKA.equals(System.getenv(VARIABLE)) ? ApacheKafka.start() : BuiltBroker.start();
+    return isKafka() ? ApacheKafka.start() : BuiltBroker.start();
+  }
+
+  /// Whether this program is played against Apache Kafka.
+  static boolean isKafka() {
+    return Main.KAFKA.equals(System.getenv(VARIABLE));
   }
 
   String address();

@@ -53,7 +53,7 @@ final class JavaProcess {
     Runtime.getRuntime().addShutdownHook(new Thread(deed));
   }
 
-  private static void delete(Path folder) {
+  static void delete(Path folder) {
     try (Stream<Path> files = Files.walk(folder)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     } catch (IOException e) {

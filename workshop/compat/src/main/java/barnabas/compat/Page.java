@@ -19,8 +19,8 @@ final class Page {
       """
       # Tested clients
 
-      `./check clients` runs the same scenarios against Barnabas and Apache Kafka %s, each with one broker and \
-      default settings, and writes this page. `./barnabas test` runs the quick ones.
+      `./check clients` runs the same scenarios against Barnabas and Apache Kafka %s, each with default settings and, \
+      unless the table says otherwise, one broker, and writes this page. `./barnabas test` runs the quick ones.
 
       Another test sends both brokers the same requests, in every version of every API that both support, and compares \
       the answers field by field. \

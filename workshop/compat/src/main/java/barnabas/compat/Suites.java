@@ -16,7 +16,7 @@ final class Suites {
       "npm_config_nodedir=$(dirname \"$(dirname \"$(command -v node)\")\")"
           + " npm --prefix \"$0\" --loglevel error ci";
 
-  private static final Path CLIENTS = BuiltBroker.ROOT.resolve("workshop/compat/clients");
+  static final Path CLIENTS = BuiltBroker.ROOT.resolve("workshop/compat/clients");
 
   /// All of them, in the order of the page that tells of them.
   static List<Suite> all() {
@@ -27,6 +27,8 @@ final class Suites {
         springKafka(),
         springCloudStream(),
         kafkaTools(),
+        clusterTools(),
+        failOver(),
         copier(),
         librdkafka(),
         kcat(),
@@ -63,6 +65,28 @@ final class Suites {
         Pace.QUICK,
         "kafka-tools",
         "barnabas.compat.KafkaToolScenarios");
+  }
+
+  /// On a cluster that the program starts.
+  private static Suite clusterTools() {
+    return java(
+        "cluster-tools",
+        "Kafka's command-line tools on three nodes",
+        "4.3.1",
+        Pace.QUICK,
+        "kafka-tools",
+        "barnabas.compat.ClusterToolScenarios");
+  }
+
+  /// On a cluster that the program starts.
+  private static Suite failOver() {
+    return java(
+        "fail-over",
+        "librdkafka and kafkajs on three nodes",
+        "",
+        Pace.LONG,
+        "java-4.4.0",
+        "barnabas.compat.FailOverScenarios");
   }
 
   private static Suite copier() {
@@ -143,7 +167,7 @@ final class Suites {
         List.of("sh", "play.sh", "sarama", "golang-github-shopify-sarama-dev"));
   }
 
-  private static Suite kafkajs() {
+  static Suite kafkajs() {
     return node(
         "kafkajs", "kafkajs (Node.js)", "2.2.4", "kafkajs-lz4", List.of("node", "scenario.mjs"));
   }

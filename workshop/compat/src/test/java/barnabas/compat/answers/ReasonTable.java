@@ -24,6 +24,8 @@ final class ReasonTable {
         ApiVersions | * | apiKeys[8].minVersion or apiKeys[19].minVersion or apiKeys[32].minVersion | * | *
       Barnabas is at one level of metadata, and can't go below it.
         ApiVersions | * | supportedFeatures[metadata.version].minVersion | 7 | 33
+      Barnabas has a level of its own features.
+        ApiVersions | * | *Features[barnabas.version] | absent | there
       This Apache Kafka names its voter without the directory.
         DescribeQuorum | cluster: quorum | *.currentVoters[1].replicaDirectoryId | none | an id
       Barnabas acknowledges what is synced, unless a topic is set otherwise.
