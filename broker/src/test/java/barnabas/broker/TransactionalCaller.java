@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.metadata.TopicNames;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimNode;
 import barnabas.wire.AddOffsetsToTxnRequest;
@@ -23,6 +24,7 @@ import barnabas.wire.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
 import barnabas.wire.TxnOffsetCommitResponse;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /// A transactional producer that sends single requests, for the topic `flights` and the group `g`.
 final class TransactionalCaller {
@@ -33,13 +35,34 @@ final class TransactionalCaller {
   int timeoutMs = 60_000;
   private final boolean raisesEpoch;
 
+  /// A connection to the leader of a partition.
+  private final BiFunction<String, Integer, Caller> leaders;
+
   /// @param raisesEpoch whether it speaks transaction.version 2
   TransactionalCaller(OneNode node, String id, boolean raisesEpoch) {
     this.id = id;
     this.raisesEpoch = raisesEpoch;
     caller = node.caller();
+    leaders = (_, _) -> caller;
     find(0, "g");
     find(1, id);
+  }
+
+  /// For a cluster whose internal topics have one partition each.
+  TransactionalCaller(Nodes nodes, String id, boolean raisesEpoch) {
+    this.id = id;
+    this.raisesEpoch = raisesEpoch;
+    caller = nodes.caller(1);
+    leaders = (topic, partition) -> nodes.caller(nodes.state(topic, partition).leader());
+    find(0, "g");
+    find(1, id);
+    nodes.world.runFor(100);
+    reconnect();
+  }
+
+  /// Goes to the broker that is its coordinator now.
+  void reconnect() {
+    caller = leaders.apply(TopicNames.TRANSACTION_STATE, 0);
   }
 
   private void find(int keyType, String key) {
@@ -84,8 +107,10 @@ final class TransactionalCaller {
   }
 
   ErrorCode produce(ProduceRequest request) {
+    Caller leader =
+        leaders.apply("flights", request.topicData().getFirst().partitionData().getFirst().index());
     return ErrorCode.of(
-        OneNode.only(caller.call(request, raisesEpoch ? 12 : 9, ProduceResponse.class))
+        OneNode.only(leader.call(request, raisesEpoch ? 12 : 9, ProduceResponse.class))
             .errorCode());
   }
 
@@ -105,11 +130,21 @@ final class TransactionalCaller {
             .withPartitions(
                 List.of(TxnOffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset)));
     var answer =
-        caller.call(
-            new TxnOffsetCommitRequest(
-                id, "g", producerId, epoch, generation, member, null, List.of(topic), List.of()),
-            raisesEpoch ? 5 : 3,
-            TxnOffsetCommitResponse.class);
+        leaders
+            .apply(TopicNames.CONSUMER_OFFSETS, 0)
+            .call(
+                new TxnOffsetCommitRequest(
+                    id,
+                    "g",
+                    producerId,
+                    epoch,
+                    generation,
+                    member,
+                    null,
+                    List.of(topic),
+                    List.of()),
+                raisesEpoch ? 5 : 3,
+                TxnOffsetCommitResponse.class);
     return ErrorCode.of(answer.topics().getFirst().partitions().getFirst().errorCode());
   }
 

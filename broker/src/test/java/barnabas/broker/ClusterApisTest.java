@@ -1,0 +1,230 @@
+package barnabas.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.broker.measure.PartitionReading;
+import barnabas.metadata.CreateTopics;
+import barnabas.metadata.TopicNames;
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.AddRaftVoterRequest;
+import barnabas.wire.DescribeClusterRequest;
+import barnabas.wire.DescribeClusterResponse;
+import barnabas.wire.DescribeQuorumRequest;
+import barnabas.wire.DescribeQuorumResponse;
+import barnabas.wire.ElectLeadersRequest;
+import barnabas.wire.ElectLeadersResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchRequest;
+import barnabas.wire.FetchResponse;
+import barnabas.wire.MetadataRequest;
+import barnabas.wire.MetadataResponse;
+import barnabas.wire.ProduceRequest;
+import barnabas.wire.ProduceResponse;
+import barnabas.wire.RemoveRaftVoterRequest;
+import barnabas.wire.RequestMessage;
+import barnabas.wire.ResponseMessage;
+import barnabas.wire.UnregisterBrokerRequest;
+import barnabas.wire.UnregisterBrokerResponse;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// What clients and administrators are told by one broker of several. Node 4 has no vote.
+class ClusterApisTest {
+  private final Nodes nodes = new Nodes(new SimWorld(1), 4);
+
+  @Test
+  void aTopicIsKnownEverywhereOnceItIsCreated() {
+    Caller other = nodes.caller(4);
+
+    OneNode.createTopic(nodes.caller(nodes.controller()), "flights", 1);
+
+    MetadataResponse told = metadata(other);
+    assertThat(told.topics()).hasSize(1);
+    assertThat(told.controllerId()).isEqualTo(nodes.controller());
+  }
+
+  @Test
+  void aBrokerThatDoesNotLeadNamesTheLeaderOnTheSameListener() {
+    Uuid id = nodes.createTopic("flights", 1);
+    int leader = nodes.state("flights", 0).leader();
+    FetchRequest byName = OneNode.fetch("flights", 0, 0);
+    FetchRequest fetch = byName.withTopics(List.of(byName.topics().getFirst().withTopicId(id)));
+    ProduceRequest produce = OneNode.produce("flights", 0, OneNode.batch("a"));
+
+    for (int other : IntStream.rangeClosed(1, 4).filter(each -> each != leader).toArray()) {
+      Caller caller = nodes.outsideCaller(other);
+      var produced = caller.call(produce, 12, ProduceResponse.class);
+      var fetched = caller.call(fetch, FetchResponse.class);
+
+      assertThat(OneNode.only(produced).currentLeader().leaderId()).isEqualTo(leader);
+      assertThat(OneNode.only(fetched).currentLeader().leaderId()).isEqualTo(leader);
+      assertThat(produced.nodeEndpoints().getFirst().port()).isEqualTo(9094);
+      assertThat(fetched.nodeEndpoints().getFirst().host()).isEqualTo(Nodes.host(leader));
+      assertThat(OneNode.only(caller.call(produce, 3, ProduceResponse.class)).errorCode())
+          .isEqualTo(OneNode.only(caller.call(byName, 4, FetchResponse.class)).errorCode())
+          .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+    }
+  }
+
+  @Test
+  void aFencedBrokerIsLeftOutAndItsReplicasAreOffline() {
+    create("alone", 4);
+    create("flights", 4, 1, 2);
+
+    nodes.kill(4);
+    nodes.world.runFor(1_000);
+
+    MetadataResponse told = metadata(nodes.caller(3));
+    var alone = told.topics().getFirst().partitions().getFirst();
+    assertThat(told.brokers()).extracting(each -> each.nodeId()).containsExactly(1, 2, 3);
+    assertThat(alone.errorCode()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE.code());
+    assertThat(alone.leaderId()).isEqualTo(-1);
+    assertThat(told.topics().getLast().partitions().getFirst().offlineReplicas())
+        .containsExactly(4);
+    assertThat(fenced()).containsExactly(false, false, false, true);
+    assertThat(nodes.survey(3).cluster().leaderlessPartitions()).isOne();
+    assertThat(
+            Stream.of(1, 2, 3)
+                .flatMap(each -> nodes.survey(each).shards().stream())
+                .flatMap(each -> each.partitions().stream())
+                .filter(PartitionReading::atMinIsr))
+        .hasSize(1);
+  }
+
+  @Test
+  void aBrokerThatIsGoneCanBeUnregistered() {
+    nodes.stop(4);
+
+    var answer =
+        nodes
+            .caller(1)
+            .call(new UnregisterBrokerRequest(4, List.of()), UnregisterBrokerResponse.class);
+
+    assertThat(answer.errorCode()).isZero();
+    assertThat(fenced()).hasSize(3);
+  }
+
+  @Test
+  void thePreferredLeaderIsElectedOnceItIsInSync() {
+    create("flights", 4, 1, 2);
+    nodes.stop(4);
+    assertThat(elect()).isEqualTo(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
+
+    nodes.start(4);
+    nodes.await("in sync", () -> nodes.state("flights", 0).isr().size() == 3);
+
+    assertThat(elect()).isEqualTo(ErrorCode.NONE);
+    assertThat(nodes.state("flights", 0).leader()).isEqualTo(4);
+    assertThat(elect()).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED);
+  }
+
+  @Test
+  void aVoterIsRemovedAndAddedThroughAnyBroker() {
+    var voter = quorum().currentVoters().get(nodes.controller() % 3);
+    var remove =
+        new RemoveRaftVoterRequest(null, voter.replicaId(), voter.replicaDirectoryId(), List.of());
+    var listener =
+        new AddRaftVoterRequest.Listener(
+            "CONTROLLER", Nodes.host(voter.replicaId()), 9093, List.of());
+    var add =
+        new AddRaftVoterRequest(
+            null,
+            10_000,
+            voter.replicaId(),
+            voter.replicaDirectoryId(),
+            List.of(listener),
+            true,
+            List.of());
+
+    assertThat(errors(remove.withClusterId("another")))
+        .containsExactly(ErrorCode.INCONSISTENT_CLUSTER_ID);
+    assertThat(errors(add)).containsExactly(ErrorCode.DUPLICATE_VOTER);
+    assertThat(errors(remove)).isEmpty();
+    nodes.world.runFor(2_000);
+    assertThat(quorum().observers()).hasSize(2);
+    assertThat(errors(add.withListeners(List.of()))).containsExactly(ErrorCode.INVALID_REQUEST);
+    assertThat(errors(add)).isEmpty();
+    assertThat(quorum().currentVoters()).hasSize(3);
+  }
+
+  @Test
+  void withoutAQuorumABrokerStillTellsWhatItKnows() {
+    create("flights", 4);
+    Caller caller = nodes.caller(4);
+    nodes.isolate(4);
+    metadata(caller);
+    long beganNanos = nodes.world.nanos();
+
+    assertThat(metadata(caller).topics()).hasSize(1);
+    assertThat(nodes.world.nanos() - beganNanos).isLessThan(50_000_000L);
+    assertThat(quorum().leaderId()).isEqualTo(-1);
+  }
+
+  private void create(String name, Integer... replicas) {
+    nodes.submit(
+        new CreateTopics(
+            List.of(
+                new CreateTopics.Wanted(
+                    name, -1, -1, new TreeMap<>(Map.of(0, List.of(replicas))), List.of())),
+            false));
+    nodes.world.runFor(100);
+  }
+
+  private static MetadataResponse metadata(Caller caller) {
+    return caller.call(MetadataRequest.DEFAULT.withTopics(null), MetadataResponse.class);
+  }
+
+  private List<Boolean> fenced() {
+    return nodes
+        .caller(2)
+        .call(
+            DescribeClusterRequest.DEFAULT.withIncludeFencedBrokers(true),
+            DescribeClusterResponse.class)
+        .brokers()
+        .stream()
+        .map(each -> each.isFenced())
+        .toList();
+  }
+
+  private ErrorCode elect() {
+    var wanted = new ElectLeadersRequest.TopicPartitions("flights", List.of(0), List.of());
+    var answer =
+        nodes
+            .caller(3)
+            .call(
+                ElectLeadersRequest.DEFAULT.withTopicPartitions(List.of(wanted)),
+                ElectLeadersResponse.class);
+    return ErrorCode.of(
+        answer.replicaElectionResults().getFirst().partitionResult().getFirst().errorCode());
+  }
+
+  private DescribeQuorumResponse.PartitionData quorum() {
+    var log =
+        new DescribeQuorumRequest.TopicData(
+            TopicNames.CLUSTER_METADATA,
+            List.of(DescribeQuorumRequest.PartitionData.DEFAULT),
+            List.of());
+    return nodes
+        .caller(4)
+        .call(DescribeQuorumRequest.DEFAULT.withTopics(List.of(log)), DescribeQuorumResponse.class)
+        .topics()
+        .getFirst()
+        .partitions()
+        .getFirst();
+  }
+
+  private List<ErrorCode> errors(RequestMessage request) {
+    List<ErrorCode> errors = new ArrayList<>();
+    nodes
+        .caller(4)
+        .call(request, ResponseMessage.class)
+        .errors(code -> errors.add(ErrorCode.of(code)));
+    return errors;
+  }
+}
