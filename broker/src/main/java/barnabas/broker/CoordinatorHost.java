@@ -42,6 +42,9 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
   /// Whether the partition is led here, and has committed what earlier leaders left.
   private boolean leading;
 
+  /// Whether it was closed for lack of commits, and is not loaded again yet.
+  private boolean stalled;
+
   /// @param make makes the coordinator of a partition, on the loop that it is given
   CoordinatorHost(Shard shard, Partition partition, BiFunction<Partition, Loop, T> make) {
     this.brokerId = shard.links().nodeId();
@@ -89,10 +92,12 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
   /// @param answer hears once
   <A> void ask(
       BiConsumer<T, Consumer<A>> question, Function<ErrorCode, A> refused, Consumer<A> answer) {
-    if (!leading) {
+    if (!leading || stalled) {
+      // Not COORDINATOR_LOAD_IN_PROGRESS: that would keep clients here, though another broker may
+      // have taken over.
       answer.accept(
           refused.apply(
-              shouldServe() ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NOT_COORDINATOR));
+              shouldServe() ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NOT_COORDINATOR));
       return;
     }
     Once<A> once = new Once<>(refused, answer);
@@ -127,6 +132,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
           partition.id().partition(),
           end - 1,
           COMMIT_MS_MAX);
+      stalled = true;
       undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the replicas commit nothing"));
     } else {
       watchCommits();
@@ -156,6 +162,7 @@ final class CoordinatorHost<T extends Coordinator> implements PartitionListener 
     int began = ++loads;
     coordinator.load(
         refusal -> {
+          stalled = false;
           if (refusal != null && loads == began) {
             loop.after(againMs, () -> loadAgain(began, againMs));
           }

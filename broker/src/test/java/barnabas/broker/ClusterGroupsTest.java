@@ -75,7 +75,7 @@ class ClusterGroupsTest {
     assertThat(commit(coordinator(), 2)).isEqualTo(ErrorCode.NONE);
 
     assertThat(ErrorCode.of(fetch(deposed).errorCode())).matches(ErrorCode::retriable);
-    assertThat(commit(deposed, 3)).matches(ErrorCode::retriable);
+    assertThat(commit(deposed, 3)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     assertThat(committed()).isEqualTo(2);
   }
 

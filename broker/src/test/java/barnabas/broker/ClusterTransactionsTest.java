@@ -54,6 +54,24 @@ class ClusterTransactionsTest {
     assertThat(stableOffsets()).containsExactly(2L, 2L, 2L);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeposedCoordinatorNeitherAcknowledgesNorFencesALaterTransaction(boolean raisesEpoch) {
+    var producer = begun(raisesEpoch);
+    producer.end(true);
+    nodes.world.runFor(100);
+    int deposed = coordinator();
+    nodes.isolate(deposed);
+    nodes.world.runFor(5_000);
+    producer.reconnect();
+    assertThat(producer.send(0, raisesEpoch ? 0 : 1)).isEqualTo(ErrorCode.NONE);
+
+    producer.caller = nodes.caller(deposed);
+
+    assertThat(List.of(producer.end(true), producer.end(true)))
+        .containsOnly(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  }
+
   @Test
   void aMarkerFollowsItsPartitionToTheNextLeaderAtOnce() {
     var producer = begun(true);

@@ -18,6 +18,11 @@ public interface EventLog<E> {
   /// committed.
   void replay(Replay<E> replay);
 
+  /// Whether another replica may have taken the lead without this one knowing it yet.
+  default boolean isReplicated() {
+    return false;
+  }
+
   /// Who hears a replay. Called on the engine's loop, possibly before [#replay] returns.
   interface Replay<E> {
 

@@ -72,6 +72,11 @@ public final class PartitionEvents<E> implements EventLog<E> {
         });
   }
 
+  @Override
+  public boolean isReplicated() {
+    return partition.leadership().replicas().size() > 1;
+  }
+
   /// Markers move the log's end while it is being read.
   private void replayFrom(long offset, Replay<E> replay) {
     PartitionLog log = partition.log();

@@ -1,6 +1,7 @@
 package barnabas.coordinator.transaction;
 
 import barnabas.coordinator.engine.Coordinator;
+import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.engine.Engine;
 import barnabas.coordinator.engine.EventLog;
 import barnabas.coordinator.engine.MachineCommand;
@@ -40,6 +41,7 @@ public final class TransactionCoordinator implements Coordinator {
 
   private final Loop loop;
   private final Shared shared;
+  private final EventLog<TransactionEvent> log;
   private final Engine<StoredTransactions, TransactionEvent> engine;
   private final TransactionContext context;
   private final MarkerWrites markers;
@@ -70,6 +72,7 @@ public final class TransactionCoordinator implements Coordinator {
       EventLog<TransactionEvent> log) {
     this.loop = loop;
     this.shared = shared;
+    this.log = log;
     engine = new Engine<>(new StoredTransactions(shared.memory()), log, HELD_MAX);
     context = new TransactionContext(name, loop, engine);
     markers = new MarkerWrites(context, shared.destinations(), shared.link(), coordinatorEpoch);
@@ -200,9 +203,10 @@ public final class TransactionCoordinator implements Coordinator {
           // Not before the offset that earlier markers carry, and before that of this
           // transaction's.
           long at = engine.endOffset();
+          AddPartitions add = new AddPartitions(wanted, loop.wallMs());
           submit(
               id,
-              new AddPartitions(wanted, loop.wallMs()),
+              stored -> confirmedIfRefused(add.decide(stored)),
               error -> error,
               error ->
                   answer.accept(error == ErrorCode.NONE ? new Verified(null, at) : refused(error)));
@@ -311,7 +315,11 @@ public final class TransactionCoordinator implements Coordinator {
       LongFunction<MachineCommand<StoredTransactions, TransactionEvent, ProducerAnswer>> command,
       Consumer<ProducerAnswer> answer) {
     if (!needed) {
-      submit(id, command.apply(Transaction.NO_ID), ProducerAnswer::refused, answer);
+      submit(
+          id,
+          stored -> confirmed(command.apply(Transaction.NO_ID).decide(stored)),
+          ProducerAnswer::refused,
+          answer);
       return;
     }
     shared
@@ -323,13 +331,30 @@ public final class TransactionCoordinator implements Coordinator {
                     () ->
                         submit(
                             id,
-                            command.apply(spare.producer().id()),
+                            stored ->
+                                confirmed(command.apply(spare.producer().id()).decide(stored)),
                             ProducerAnswer::refused,
                             answer));
               } else {
                 answer.accept(spare);
               }
             });
+  }
+
+  /// A partition that is verified needs no confirmation: its marker will come, from whichever
+  /// coordinator.
+  private Decision<TransactionEvent, ErrorCode> confirmedIfRefused(
+      Decision<TransactionEvent, ErrorCode> decision) {
+    return decision.answer() == ErrorCode.NONE ? decision : confirmed(decision);
+  }
+
+  /// Makes an answer wait for a commit even if nothing changes. A coordinator that is deposed and
+  /// does not know it would else fence the rightful producer, or take a new commit for a repeated
+  /// one.
+  private <A> Decision<TransactionEvent, A> confirmed(Decision<TransactionEvent, A> decision) {
+    return decision.events().isEmpty() && log.isReplicated()
+        ? Decision.of(List.of(TransactionEvent.NOTHING), decision.answer())
+        : decision;
   }
 
   /// The answer may come inside the call or after it: timers and markers follow in both cases.

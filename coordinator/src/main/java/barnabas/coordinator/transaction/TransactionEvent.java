@@ -5,4 +5,7 @@ import org.jspecify.annotations.Nullable;
 /// One record of `__transaction_state`: a transactional id is as given from now on.
 ///
 /// @param transaction null if the id is removed
-public record TransactionEvent(String transactionalId, @Nullable Transaction transaction) {}
+public record TransactionEvent(String transactionalId, @Nullable Transaction transaction) {
+  /// Changes nothing, since no producer has the empty id.
+  static final TransactionEvent NOTHING = new TransactionEvent("", null);
+}
