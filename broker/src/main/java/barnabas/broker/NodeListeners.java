@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeListeners {
   private final Node node;
   private final World world;
+  private @Nullable ControllerDesk tools;
   private final Map<Integer, Network.Listener> listeners = new TreeMap<>();
   private Network.@Nullable Listener controller;
 
@@ -64,14 +65,17 @@ final class NodeListeners {
       opened.run();
       return;
     }
-    Network.Acceptor nodes = _ -> node.links().accept();
+    ControllerDesk desk = new ControllerDesk(node);
+    tools = desk;
     world
         .network()
         .listen(
             world.quorumLoop(),
             wanted.bind(),
             List.of(world.quorumLoop()),
-            new ForNodes(nodes, nodes),
+            new ForNodes(
+                _ -> node.links().accept(() -> desk.session(wanted.name())),
+                _ -> node.links().accept()),
             Outcome.of(
                 listening -> {
                   controller = listening;
@@ -103,6 +107,9 @@ final class NodeListeners {
   void closeController() {
     if (controller != null) {
       controller.close();
+    }
+    if (tools != null) {
+      tools.close();
     }
   }
 

@@ -7,6 +7,8 @@ import barnabas.metadata.CreateTopics;
 import barnabas.metadata.TopicNames;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.AddRaftVoterRequest;
+import barnabas.wire.ApiVersionsRequest;
+import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeQuorumRequest;
@@ -26,6 +28,7 @@ import barnabas.wire.ResponseMessage;
 import barnabas.wire.UnregisterBrokerRequest;
 import barnabas.wire.UnregisterBrokerResponse;
 import barnabas.wire.Uuid;
+import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +154,24 @@ class ClusterApisTest {
     assertThat(errors(add.withListeners(List.of()))).containsExactly(ErrorCode.INVALID_REQUEST);
     assertThat(errors(add)).isEmpty();
     assertThat(quorum().currentVoters()).hasSize(3);
+  }
+
+  @Test
+  void theControllerListenerDescribesControllersAndServesNoRecords() {
+    Caller caller =
+        new Caller(nodes.world.node("client"), new Network.Address(Nodes.host(2), 9093));
+
+    var versions = caller.call(ApiVersionsRequest.DEFAULT, 2, ApiVersionsResponse.class);
+    var told =
+        caller.call(
+            DescribeClusterRequest.DEFAULT.withEndpointType((byte) 2),
+            DescribeClusterResponse.class);
+    caller.send(OneNode.fetch("flights", 0, 0), 4);
+
+    assertThat(versions.apiKeys()).hasSize(5);
+    assertThat(told.controllerId()).isEqualTo(nodes.controller());
+    assertThat(told.brokers()).extracting(each -> each.port()).containsExactly(9093, 9093, 9093);
+    assertThat(caller.awaitClosed()).isTrue();
   }
 
   @Test

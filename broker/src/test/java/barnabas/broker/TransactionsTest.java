@@ -177,7 +177,7 @@ class TransactionsTest {
   void whoIsNoMemberOfTheGroupCommitsNoOffset(boolean raising) {
     TransactionalCaller producer = begun(raising);
 
-    assertThat(producer.commitOffset(8, "gone", 3)).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+    assertThat(producer.commitOffset(8, "gone", 3)).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     producer.end(true);
 
     assertThat(offset(true)).isEqualTo("7");

@@ -110,6 +110,11 @@ final class LagQuestions {
     if (log == null || !partition.isLeading()) {
       return;
     }
+    if (partition.highWatermark() < question.committed()
+        && question.committed() <= log.endOffset()) {
+      // A new leader has yet to learn how much is committed.
+      return;
+    }
     long nowMs = owner.loop().wallMs();
     OldestUnread oldest =
         found.offset() < log.startOffset() ? OldestUnread.at(log.startOffset()) : found;

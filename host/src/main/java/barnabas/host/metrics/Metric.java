@@ -159,6 +159,7 @@ enum Metric {
       METER_COUNTER, "Times that a loop's logs were read from end to end, to find damage."),
   LOG_SCRUB_READ_BYTES(METER_COUNTER, "Bytes that were read to find damage."),
   LOG_SCRUB_DAMAGES(METER_COUNTER, "Damages that were found on the disk. Must stay 0."),
+  LOG_REPAIRS(METER_COUNTER, "Damaged segments that were replaced by a copy from another replica."),
   BROKER_BUGS(METER_COUNTER, "Bugs that cost no more than a request. Must stay 0.");
 
   private static final String PREFIX = "barnabas_";
