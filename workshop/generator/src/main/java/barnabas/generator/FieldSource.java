@@ -61,7 +61,7 @@ record FieldSource(Schema.Message message, Schema.Field field) {
       case UUID -> "Uuid.ZERO";
       case STRING -> given.isEmpty() ? "\"\"" : given;
       case BYTES -> "Reader.NO_BYTES";
-      case RECORDS -> "Payload.EMPTY";
+      case RECORDS -> "Payload.of(Reader.NO_BYTES)";
     };
   }
 
