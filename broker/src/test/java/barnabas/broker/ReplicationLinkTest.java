@@ -8,6 +8,7 @@ import barnabas.link.Peer;
 import barnabas.link.Service;
 import barnabas.replica.Delivery;
 import barnabas.replica.Partition;
+import barnabas.replica.Placement;
 import barnabas.replica.Poll;
 import barnabas.replica.ReplicationMessage;
 import barnabas.sim.ports.SimNode;
@@ -17,6 +18,7 @@ import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The test speaks for broker 3, whose own link to the leader is cut, while a record waits for it.
@@ -98,6 +100,30 @@ class ReplicationLinkTest {
 
     send(narrow.withReceived(1));
     assertThat(parts).hasSize(2);
+  }
+
+  @Test
+  void partitionsTakeTurns() {
+    Uuid other = three.nodes.createTopic("other", 12);
+    Placement placement = new Placement(2);
+    int neighbour =
+        IntStream.range(0, 12)
+            .filter(index -> three.nodes.state("other", index).leader() == 1)
+            .filter(index -> placement.loopOf(other, index) == placement.loopOf(empty.topicId(), 0))
+            .findFirst()
+            .orElseThrow();
+    for (int i = 0; i < 2; i++) {
+      three.nodes.caller(1).send(OneNode.produce("other", neighbour, OneNode.batch("b")), 9);
+      three.send(1, 1, "b");
+    }
+
+    send(
+        poll.withOpens(
+            List.of(empty, empty.withStream(1_001).withTopicId(other).withPartition(neighbour))));
+
+    assertThat(parts)
+        .extracting(Delivery.Part::stream)
+        .containsExactly(1_000L, 1_001L, 1_000L, 1_001L, 1_000L);
   }
 
   @Test

@@ -2,6 +2,9 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.file.LogId;
+import barnabas.metadata.ClusterDelta;
+import barnabas.metadata.PartitionSet;
 import barnabas.record.BatchBuilder;
 import barnabas.replica.DeletedRecords;
 import barnabas.replica.ListedOffset;
@@ -156,6 +159,18 @@ class ReplicationTest {
   }
 
   @Test
+  void aRefusalAsAFollowerIsNotHeldAgainstAProducerLater() {
+    three.send(2, -1, idempotent(5));
+    three.send(3, -1, idempotent(5));
+    nodes.stop(1);
+    three.awaitIsr(2, 3);
+
+    three.send(three.leader(), -1, idempotent(40)).answer();
+
+    assertThat(three.send(three.leader(), -1, idempotent(40)).error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void aDeletionIsAnsweredOnceItSurvivesTheLeader() {
     three.commit("a", "b", "c");
     three.freezeDisk(2, 1_000);
@@ -220,6 +235,29 @@ class ReplicationTest {
 
     nodes.start(3);
 
+    three.assertAllHave(1);
+  }
+
+  /// No command takes a replica away yet, so its loop is told directly.
+  @Test
+  void aReplicaThatIsNoLongerAssignedIsDeletedAndMayComeBackAtAnyMoment() {
+    three.commit("a");
+    LogId id = three.look(3, Partition::id);
+    Shard shard = nodes.node(3).shards().getFirst().owner(id.topicId(), 0);
+    var others =
+        PartitionSet.DEFAULT
+            .withTopicId(id.topicId())
+            .withReplicas(List.of(1, 2))
+            .withIsr(List.of(1, 2))
+            .withLeader(1);
+    ClusterDelta back = ClusterDelta.whole(0, nodes.image());
+    ClusterDelta away = ClusterDelta.whole(0, nodes.image().with(List.of(others)));
+
+    shard.loop().post(() -> shard.partitions().apply(away));
+    world.runFor(100);
+    assertThat(three.disk(3).exists(id.folderName())).isFalse();
+
+    shard.loop().post(() -> List.of(back, away, back).forEach(shard.partitions()::apply));
     three.assertAllHave(1);
   }
 

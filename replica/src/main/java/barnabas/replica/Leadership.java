@@ -11,13 +11,15 @@ import java.util.List;
 /// @param replicas all brokers that hold it
 /// @param inSync those whose copy is complete
 /// @param eligible those outside the ISR that have all committed records (KIP-966)
+/// @param unclean whether the leader was elected without being known to have them
 public record Leadership(
     int leaderId,
     int leaderEpoch,
     int partitionEpoch,
     List<Integer> replicas,
     List<Integer> inSync,
-    List<Integer> eligible) {
+    List<Integer> eligible,
+    boolean unclean) {
 
   static Leadership of(PartitionState state) {
     return new Leadership(
@@ -26,7 +28,8 @@ public record Leadership(
         state.partitionEpoch(),
         state.replicas(),
         state.isr(),
-        state.elr());
+        state.elr(),
+        state.unclean());
   }
 
   boolean isReplicated() {

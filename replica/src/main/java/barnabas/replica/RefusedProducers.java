@@ -60,6 +60,10 @@ final class RefusedProducers {
     }
   }
 
+  void clear() {
+    firsts.clear();
+  }
+
   private static @Nullable RecordBatch batchIn(ByteBuffer records) {
     try {
       return RecordBatch.at(records);

@@ -38,9 +38,6 @@ final class Replica {
   /// Whether the listeners know of the present leader.
   private boolean announced;
 
-  /// Whether it did not have all committed records when the leader epoch began.
-  private boolean incomplete;
-
   Replica(
       Partition partition,
       Surroundings surroundings,
@@ -153,9 +150,7 @@ final class Replica {
     leadership = next;
     repair();
     if (next.leaderEpoch() > before.leaderEpoch() && !(role() instanceof Role.Offline)) {
-      incomplete =
-          next.partitionEpoch() == before.partitionEpoch() + 1
-              && !before.isComplete(surroundings.brokerId());
+
       resign(firstRole(), Role.Elsewhere.NOT_LEADER);
     } else if (role() instanceof Role.Leading(Leader leader)) {
       partition.counts().isrChanged(before.inSync(), next.inSync());
@@ -281,6 +276,10 @@ final class Replica {
   }
 
   private void lead(PartitionLog open, Role.Opening opening) {
+    if (leadership.isReplicated()) {
+      // What was refused here may have been taken by another leader since.
+      partition.refusedProducers().clear();
+    }
     Loop loop = surroundings.loop();
     LeaderSettings rules = settings.leader();
     var progress =
@@ -306,7 +305,7 @@ final class Replica {
         leadership.leaderEpoch(),
         open.startOffset(),
         open.endOffset());
-    if (incomplete) {
+    if (leadership.unclean()) {
       LOG.warn(
           "{}: leads in epoch {} without having been in sync: committed records from offset {} on may be lost; its log ends at {}",
           name(),
