@@ -70,7 +70,7 @@ final class SwarmDraw extends ClusterActDraw {
                 cut(50 + chance.nextInt(2_000)),
                 20 + chance.nextInt(1_500),
                 2 + chance.nextInt(12)),
-        b -> new Act.Split(b, somePeers() & somePeers(), someMs()),
+        b -> new Act.Split(b, somePeers(), someMs()),
         b -> new Act.SlowPeers(b, somePeers(), chance.upTo(1_500_000_000L), someMs()),
         b -> new Act.DelayConnections(b, 20 + chance.nextInt(81), 2 * someMs()),
         b -> new Act.FreezeDisk(b, someMs()));
