@@ -150,7 +150,7 @@ public record ClusterDelta(
 
     /// Adds what [MinIsr] sees differently, although none of its own configs changed.
     void defaults(ClusterImage before, ClusterImage after) {
-      if (!Objects.equals(MinIsr.ofBrokers(before), MinIsr.ofBrokers(after))) {
+      if (MinIsr.ofBrokers(before) != MinIsr.ofBrokers(after)) {
         configs.add(ConfigResource.ALL_BROKERS);
       }
       for (String name : InternalTopics.NAMES) {

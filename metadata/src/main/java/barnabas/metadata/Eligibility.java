@@ -230,7 +230,9 @@ final class Eligibility {
     if (leader == NO_LEADER ? !isr.isEmpty() : !isr.contains(leader)) {
       throw new IllegalStateException("leader " + leader + " with ISR " + isr + " after " + before);
     }
-    boolean same = !altered && state(before.partitionEpoch()).equals(before);
+    // The first comparison of two records takes milliseconds to link; a fail-over needs none.
+    boolean moved = altered || deposed || isr.size() != before.isr().size();
+    boolean same = !moved && state(before.partitionEpoch()).equals(before);
     return same ? null : state(Math.addExact(before.partitionEpoch(), 1));
   }
 

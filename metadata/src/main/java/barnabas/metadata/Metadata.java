@@ -155,17 +155,22 @@ public final class Metadata {
   /// Has this node's broker give up its leads and leave its ISRs.
   ///
   /// @param done runs once this node's image has that, or it can't be done in time; at once if
-  ///   there is no other broker
+  ///   there is no other active broker
   public void shutDown(int timeoutMs, Runnable done) {
     if (registration == null
         || stopped
-        || !image().hasBrokerBesides(links.nodeId())
+        || !hasSuccessor()
         || !Boolean.parseBoolean(configs.broker(image(), "controlled.shutdown.enable"))) {
       done.run();
     } else {
       new ControlledShutdown(links.loop(), this, done)
           .begin(links.nodeId(), registration.brokerEpoch(), timeoutMs);
     }
+  }
+
+  private boolean hasSuccessor() {
+    return image().brokers().values().stream()
+        .anyMatch(broker -> broker.id() != links.nodeId() && !broker.fenced());
   }
 
   private QuorumStatus ownView() {

@@ -39,7 +39,7 @@ final class MinIsr {
     if (topic.equals(TopicNames.TRANSACTION_STATE)) {
       add(synonyms, largest(image, TRANSACTIONS_KEY));
     }
-    add(synonyms, ofBrokers(image));
+    add(synonyms, largest(image, KEY));
     synonyms.add(new Synonym(KEY, byDefault(replicas), Source.DEFAULT));
     return synonyms;
   }
@@ -48,9 +48,10 @@ final class MinIsr {
     return replicas >= 3 ? "2" : "1";
   }
 
-  /// What the brokers say for topics without a value of their own, or null.
-  static @Nullable Synonym ofBrokers(ClusterImage image) {
-    return largest(image, KEY);
+  /// What the brokers say for topics without a value of their own, or 0.
+  static int ofBrokers(ClusterImage image) {
+    Synonym set = largest(image, KEY);
+    return set == null ? 0 : number(set);
   }
 
   private static @Nullable Synonym largest(ClusterImage image, String key) {

@@ -151,6 +151,15 @@ class FencingTest {
     assertThat(large.newest().image().topic("b").partitions()).allMatch(p -> p.leader() == 1);
   }
 
+  @Test
+  void theLastActiveBrokerStopsAtOnce() {
+    List.of(1, 2, 3).forEach(this::shutDown);
+    houses.world.runFor(100);
+    houses.isolate(4);
+
+    assertThat(shutDown(4)).isZero();
+  }
+
   private long shutDown(int id) {
     boolean[] done = {false};
     houses
