@@ -8,6 +8,7 @@ import barnabas.world.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// A file of groups, open for appending. A value; what it names is written by the disk's tasks, one
@@ -141,13 +142,12 @@ record LogFile(
     requireHeader(path, bytes);
     long salt = bytes.getLong(16);
     List<Group> groups = new ArrayList<>();
-    int end = groupsIn(bytes, salt, path, groups);
+    int end = groupsIn(bytes, salt, groups);
+    int used = endOfData(bytes, end);
+    requireNoGroupBetween(bytes, salt, path, end, used);
     EntryCodec codec = bytes.getInt(8) == FIRST_VERSION ? EntryCodec.FIRST : EntryCodec.NEWEST;
     LogFile log = new LogFile(file, codec, salt, bytes.getLong(24), end, bytes.limit());
-    int used = bytes.limit();
-    while (used > end && bytes.get(used - 1) == 0) {
-      used--;
-    }
+
     int lastBytes = groups.isEmpty() ? 0 : groups.getLast().size();
     return new Scan(log, groups, bytes.slice(end - lastBytes, lastBytes), used - end);
   }
@@ -174,15 +174,33 @@ record LogFile(
         && bytes.getInt(12) == headerChecksum(bytes);
   }
 
-  private static int groupsIn(ByteBuffer bytes, long salt, String path, List<Group> groups)
-      throws DamagedException {
+  private static int groupsIn(ByteBuffer bytes, long salt, List<Group> groups) {
     int position = HEADER_BYTES;
     while (Group.validAt(bytes, salt, position)) {
       Group group = Group.decode(bytes, position);
       groups.add(group);
       position += group.size();
     }
-    for (int later = position + 1; later <= bytes.limit() - Group.HEADER_BYTES; later++) {
+    return position;
+  }
+
+  /// Where the zeros begin with which a file ends, not before `from`.
+  private static int endOfData(ByteBuffer bytes, int from) {
+    byte[] zeros = new byte[1 << 10];
+    int end = bytes.limit();
+    while (end - from >= zeros.length
+        && Arrays.equals(bytes.array(), end - zeros.length, end, zeros, 0, zeros.length)) {
+      end -= zeros.length;
+    }
+    while (end > from && bytes.get(end - 1) == 0) {
+      end--;
+    }
+    return end;
+  }
+
+  private static void requireNoGroupBetween(
+      ByteBuffer bytes, long salt, String path, int position, int end) throws DamagedException {
+    for (int later = position + 1; later < end; later++) {
       if (Group.validAt(bytes, salt, later)) {
         throw new DamagedException(
             ("%s: committed metadata is damaged between bytes %d and %d (valid data follows); "
@@ -190,7 +208,6 @@ record LogFile(
                 .formatted(path, position, later));
       }
     }
-    return position;
   }
 
   private static ByteBuffer header(long salt, long baseIndex) {
