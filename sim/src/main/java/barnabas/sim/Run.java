@@ -81,6 +81,7 @@ public final class Run {
     awaitStart("the first start");
     cluster.insight().expectCalm(true);
     cast.prepare(story);
+    world.runFor(LOOK_MS);
     await(START_MS, cast::adminsIdle, () -> "the first topics");
     cast.enter(story);
     Director director = new Director(world);
