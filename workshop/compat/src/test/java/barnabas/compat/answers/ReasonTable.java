@@ -135,8 +135,6 @@ final class ReasonTable {
         Produce | older transactions: * or newer transactions: * | *.logStartOffset | -1 | 0
       Barnabas fences a producer that commits what was aborted, as it does after a timeout.
         EndTxn | newer transactions: abort revoked | errorCode | 48 | 90
-      Offsets make a group when their transaction commits, not when they are sent.
-        TxnOffsetCommit | offsets in transactions: an unknown member | *.errorCode | 25 | 22 or 69
       """;
 
   private ReasonTable() {}
