@@ -11,9 +11,10 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /// Proves that three voters never disagree and always come back: entries proposed at whoever leads
-/// while nodes are killed, lose their power in the midst of a write, are cut off, and links lose
-/// and reorder messages, with snapshots every few entries. Then the faults stop, and all three must
-/// soon have the same entries, every acknowledged one among them. Each seed is another run.
+/// while nodes are killed, lose their power in the midst of a write, are cut off, and links are
+/// reset, forgotten and delayed, with snapshots every few entries. Then the faults stop, and all
+/// three must soon have the same entries, every acknowledged one among them. Each seed is another
+/// run.
 class StormTest {
   private static final int SEEDS = Integer.getInteger("quorum.storms", 120);
   private static final long FIRST_SEED = Long.getLong("quorum.storm", 1);

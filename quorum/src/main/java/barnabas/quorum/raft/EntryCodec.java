@@ -68,17 +68,17 @@ public enum EntryCodec {
         switch (kind) {
           case PROPOSED -> new Operation.Proposed(in.bytes(true).asReadOnlyBuffer());
           case BARRIER -> new Operation.Barrier(in.int32());
-          case VOTERS -> new Operation.Voters(readVotersOf(index, in));
+          case VOTERS -> new Operation.Voters(readVotersMadeBy(index, index, in));
           default -> throw new MalformedMessageException("a log entry of kind " + kind);
         };
     return new LogEntry(index, term, operation);
   }
 
-  /// Reads the voters that are in force at an entry.
-  VoterSet readVotersOf(long index, Reader in) {
+  /// Reads voters that must stem from an entry in a range.
+  VoterSet readVotersMadeBy(long firstIndex, long lastIndex, Reader in) {
     VoterSet voters = readVoterSet(in);
-    if (voters.voting().isEmpty() || voters.index() > index) {
-      throw new MalformedMessageException("no voters for entry " + index);
+    if (voters.voting().isEmpty() || voters.index() < firstIndex || voters.index() > lastIndex) {
+      throw new MalformedMessageException("no voters for entry " + lastIndex);
     }
     return voters;
   }

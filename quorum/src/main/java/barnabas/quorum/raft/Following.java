@@ -74,7 +74,8 @@ final class Following {
         return;
       }
       VoterSet voters =
-          EntryCodec.NEWEST.readVotersOf(part.lastIndex(), new Reader(part.voters().duplicate()));
+          EntryCodec.NEWEST.readVotersMadeBy(
+              0, part.lastIndex(), new Reader(part.voters().duplicate()));
       log.replaceBy(
           new LogSnapshot(part.lastIndex(), part.lastTerm(), voters, List.copyOf(pieces)));
       state.emit(new Effect.Restore(log.snapshot()));
