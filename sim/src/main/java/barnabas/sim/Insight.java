@@ -11,6 +11,7 @@ import barnabas.quorum.QuorumStatus;
 import barnabas.sim.check.ImagesAgree;
 import barnabas.sim.check.NoElectionWithoutFault;
 import barnabas.sim.check.OneLeader;
+import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimWorld;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Sees the metadata of all nodes of a cluster at once, as no client can, and holds it against the
 /// checkers. Owned by the cluster.
 final class Insight {
+  private static final long EVENTS_PER_SECOND_MAX = 200_000;
+
   private final SimWorld world;
   private final Chronicle chronicle;
   private final List<BrokerMachine> nodes;
@@ -45,6 +48,7 @@ final class Insight {
   /// @param listener hears of each moment with its node's id
   void begin(ObjIntConsumer<Act.Moment> listener) {
     moments = listener;
+    watchPace(world.events());
     for (BrokerMachine machine : nodes) {
       machine.onCut(() -> moments.accept(Act.Moment.TRUNCATING, machine.id()));
       machine.onStart(
@@ -95,6 +99,15 @@ final class Insight {
   /// Says whether the cluster is healthy and left alone.
   void expectCalm(boolean expected) {
     calm.expect(expected);
+  }
+
+  /// Nodes that answer each other in circles would keep a run from ever ending.
+  private void watchPace(long eventsBefore) {
+    long events = world.events();
+    if (events - eventsBefore > EVENTS_PER_SECOND_MAX) {
+      throw new Violation("no node spins", (events - eventsBefore) + " events in one second");
+    }
+    new Director(world).later(1_000, () -> watchPace(events));
   }
 
   private void controls(int nodeId, String process, QuorumStatus status) {

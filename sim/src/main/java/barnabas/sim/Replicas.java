@@ -134,7 +134,10 @@ final class Replicas {
       if (own == null || !partition.isLeading()) {
         return;
       }
-      leaders.leads(process, name, partition.leadership().leaderEpoch());
+      // An only replica keeps its epoch over a clean stop.
+      if (partition.leadership().replicas().size() > 1) {
+        leaders.leads(process, name, partition.leadership().leaderEpoch());
+      }
       if (own.settings().synced()) {
         commits
             .computeIfAbsent(id, _ -> new CommittedIsSynced(name))

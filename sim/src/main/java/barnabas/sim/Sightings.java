@@ -11,9 +11,7 @@ import java.util.regex.Pattern;
 /// Sees from what a broker does to one of its disks that it met something that it has to meet now
 /// and then, and passes on what the weather makes of it. Owned by its machine.
 final class Sightings implements DiskFaults {
-  private static final Pattern SEGMENT = Pattern.compile(".*\\.\\d+/\\d+\\.log");
 
-  private static final Pattern SNAPSHOT = Pattern.compile("metadata/.*\\.snapshot");
   private static final Pattern LOG_FOLDER = Pattern.compile(".*\\.\\d+");
   private static final String JOURNAL = "journal.ring";
 
@@ -76,13 +74,13 @@ final class Sightings implements DiskFaults {
   private void see(Operation operation) {
     if (operation.path().equals(JOURNAL)) {
       seeJournal(operation);
-    } else if (operation.path().endsWith(".log") && SEGMENT.matcher(operation.path()).matches()) {
+    } else if (operation.path().endsWith(".log") && !operation.path().startsWith("metadata/")) {
       seeSegment(operation);
     } else if (operation.path().endsWith(".log.cleaned")) {
       seeCompaction(operation.kind());
     } else if (!installed
         && operation.kind() == Kind.READ
-        && SNAPSHOT.matcher(operation.path()).matches()) {
+        && operation.path().endsWith(".snapshot")) {
       installed = true;
       count(Sometimes.START_WITH_SNAPSHOT);
     } else if (operation.kind() == Kind.RENAME && LOG_FOLDER.matcher(operation.path()).matches()) {

@@ -9,6 +9,7 @@ import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// What topics are called, by the ids that brokers have told, so that messages that name topics by
@@ -59,6 +60,6 @@ final class TopicNames {
   }
 
   private String name(Uuid id, String name) {
-    return id.isZero() ? name : names.getOrDefault(id, id.toString());
+    return id.isZero() ? name : Objects.requireNonNullElseGet(names.get(id), id::toString);
   }
 }

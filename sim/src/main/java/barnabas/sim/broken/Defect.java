@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param method the method, with the lambdas in it
 /// @param callee a call in it whose result is replaced, or null for the method as a whole
 /// @param result what the method or the call gives instead: null for nothing, a null reference or
-///   zero, an Integer, the name of a constant of the result's type, or another call
+///   zero, a number, the name of a constant of the result's type, or another call
 public record Defect(String in, String method, @Nullable String callee, @Nullable Object result) {
   private static final String HELPERS = Instead.class.getName();
 
@@ -129,7 +129,7 @@ public record Defect(String in, String method, @Nullable String callee, @Nullabl
   private void push(CodeBuilder code, ClassDesc type) {
     switch (TypeKind.from(type)) {
       case VOID -> {}
-      case LONG -> code.loadConstant(result instanceof Integer number ? (long) number : 0L);
+      case LONG -> code.loadConstant(result instanceof Number number ? number.longValue() : 0L);
       case REFERENCE -> {
         if (result instanceof String name) {
           code.getstatic(type, name, type);

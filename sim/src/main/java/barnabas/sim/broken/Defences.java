@@ -169,7 +169,8 @@ public final class Defences {
             GROUPS,
             CONSUMER_GROUPS,
             METADATA,
-            TransactionDefences.all())
+            TransactionDefences.all(),
+            ClusterDefences.all())
         .flatMap(List::stream)
         .toList();
   }

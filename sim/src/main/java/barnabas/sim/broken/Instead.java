@@ -2,12 +2,14 @@ package barnabas.sim.broken;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.engine.Machine;
+import barnabas.log.PartitionLog;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 
 /// What a broken build does in the place of a call of the product. Loaded with it; each method gets
@@ -51,5 +53,14 @@ public final class Instead {
   @SuppressWarnings("unchecked")
   public static void applyAtOnce(Object machine, long producerId, Object event) {
     ((Machine<Object>) machine).apply(event);
+  }
+
+  /// Has a follower cut its log at the last high watermark that it heard, as before KIP-101.
+  public static void truncateToHighWatermark(Object follower) throws ReflectiveOperationException {
+    Field log = follower.getClass().getDeclaredField("log");
+    Method truncate = follower.getClass().getDeclaredMethod("truncate", long.class);
+    log.setAccessible(true);
+    truncate.setAccessible(true);
+    truncate.invoke(follower, ((PartitionLog) log.get(follower)).committedHint());
   }
 }

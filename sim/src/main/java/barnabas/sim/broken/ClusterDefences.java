@@ -1,0 +1,91 @@
+package barnabas.sim.broken;
+
+import static barnabas.sim.broken.Defect.callsInstead;
+import static barnabas.sim.broken.Defect.does;
+import static barnabas.sim.broken.Defect.gives;
+import static barnabas.sim.broken.Defect.leavesOut;
+import static barnabas.sim.broken.Defence.late;
+import static barnabas.sim.broken.Defence.soon;
+
+import barnabas.sim.Seeds;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The defences that only clusters need.
+final class ClusterDefences {
+  private static final String ELECTION = "quorum.raft.Election";
+  private static final String ELIGIBILITY = "metadata.Eligibility";
+  private static final String PROGRESS = "replica.Progress";
+
+  private static final List<Defence> QUORUM =
+      List.of(
+          late("sync a vote before it counts", gives("quorum.raft.RaftState", "voteIsUnsynced", 0)),
+          late("vote for no shorter log", gives(ELECTION, "isUpToDate", 1)),
+          soon("need a majority", gives("quorum.raft.VoterSet", "majority", 1)),
+          late("step down without a quorum", gives("quorum.raft.Leading", "hearsQuorum", 1)),
+          late("elect at once when a leader dies", gives("quorum.raft.Raft", "died", null)),
+          late(
+              "give a lost vote to the new disk", gives("quorum.raft.VoterChanges", "seat", null)));
+
+  private static final List<Defence> CONTROLLER =
+      List.of(
+          late("elect no unclean leader", gives("metadata.Elections", "allowsUnclean", 1)),
+          late("elect no replica that lost its disk", gives(ELIGIBILITY, "lose", null)),
+          late("empty the ELR at the minimum ISR", gives(ELIGIBILITY, "forgetEligible", null)),
+          late("give a new leader a new epoch", gives(ELIGIBILITY, "needsNewLeaderEpoch", 0)),
+          late("refuse an ISR of a stale epoch", gives("metadata.AlterIsr", "isOutdated", 0)),
+          late(
+              "take the lead from a new process",
+              gives("metadata.RegisterBroker", "restartReplicas", null)),
+          late("be up to date before acting", gives("metadata.Requests", "hasReached", 1)),
+          late("fence a silent broker", gives("metadata.BrokerSession", "hasExpired", 0)),
+          late("unfence a broker that is back", gives("metadata.BrokerSession", "hasRecovered", 0)),
+          late(
+              "apply what a snapshot changes",
+              gives("metadata.ClusterDelta$Touched", "difference", null)));
+
+  private static final List<Defence> REPLICATION =
+      List.of(
+          late("truncate where epochs diverge", gives("replica.LogComparison", "diverges", 0)),
+          late(
+              "never truncate by high watermark",
+              does("replica.Follower", "start", "resume", "truncateToHighWatermark")),
+          late(
+              "report only what is synced",
+              callsInstead("replica.Follower", "safeOffset", "safeOffset", "endOffset")),
+          soon(
+              "commit what the followers have", gives(PROGRESS, "safeAtFollowers", Long.MAX_VALUE)),
+          late("commit nothing below the minimum ISR", gives(PROGRESS, "hasQuorum", 1)),
+          late(
+              "count no follower of a stale epoch", gives("replica.Followers", "isOfThisEpoch", 1)),
+          late(
+              "join the ISR with all that is committed",
+              gives("replica.IsrPolicy", "hasAllCommitted", 1)),
+          late(
+              "wait for a follower on its way in",
+              gives("replica.FollowerState", "isOnItsWayIn", 0)),
+          late("drop a follower that lags", gives("replica.IsrPolicy", "keepsUp", 1)),
+          late("step aside when cut off", gives("replica.IsrPolicy", "isCutOff", 0)),
+          late("step aside when the disk ails", gives("replica.ReplicaHealth", "trouble", null)),
+          late("repair damage from a replica", gives("replica.Replica", "repair", null)),
+          late(
+              "delete records on followers too",
+              gives("replica.Follower", "moveStart", null),
+              gives("replica.Followers", "lowWatermark", Long.MAX_VALUE)));
+
+  private static final List<Defence> COORDINATORS =
+      List.of(
+          late("load only what is known to be whole", gives(PROGRESS, "isEstablished", 1)),
+          late(
+              "unload with the loss of the lead",
+              leavesOut("broker.CoordinatorHost", "resigned", "lost", null)));
+
+  private ClusterDefences() {}
+
+  static List<Defence> all() {
+    return Stream.of(QUORUM, CONTROLLER, REPLICATION, COORDINATORS)
+        .flatMap(List::stream)
+        .map(each -> each.in(Seeds.CLUSTERS))
+        .toList();
+  }
+}
