@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Proves over many seeds that what the product promises holds through crashes, power cuts, broken,
@@ -16,31 +18,34 @@ final class SimTest {
   /// The same in each run; those of a longer one come from all over their range.
   private static final int FIRST_SEEDS = 200;
 
+  private static final int CLUSTERS = 40;
+
   @Test
   void everyPromiseHoldsAndEveryFaultIsMet() {
-    Tally tally = new Tally();
-    long beganNanos = System.nanoTime();
+
     LongStream first = LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed);
     LongStream others = Seeds.alone(System.nanoTime(), Math.max(0, SEEDS - FIRST_SEEDS));
     // A concatenation is split at its seam, which can leave this thread without work.
-    LongStream.of(LongStream.concat(first, others).toArray())
-        .parallel()
-        .mapToObj(seed -> Run.play(StoryDraw.draw(seed), Build.SOUND, 0))
-        .toList()
-        .forEach(
-            verdict -> {
-              assertThat(verdict.words()).as("seed %d", verdict.story().seed()).isEmpty();
-              tally.add(verdict);
-            });
-    tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(System.out::println);
+    Tally tally = play(LongStream.of(LongStream.concat(first, others).toArray()));
     assertThat(tally.unmet(Seeds.PLAIN)).isEmpty();
     assertThat(tally.unmet(Seeds.TRANSACTIONS)).isEmpty();
   }
 
   @Test
+  void clustersKeepEveryPromiseThroughElectionsAndTruncations() {
+    Tally tally = play(LongStream.range(0, CLUSTERS).map(index -> Seeds.CLUSTERS.first() + index));
+
+    assertThat(tally.counts())
+        .containsKeys(
+            Sometimes.ELIGIBLE_ELECTED.words(),
+            Sometimes.TRUNCATED.words(),
+            Sometimes.DISK_DESTROYED.words(),
+            Sometimes.OUTAGE_BORNE.words());
+  }
+
+  @Test
   void theSameSeedGivesTheSameTrace() {
-    for (int index = 200; index < 206; index++) {
-      long seed = seed(index);
+    for (long seed : oneOfEachKind(100)) {
       Verdict first = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
       Verdict second = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
       assertThat(second.hash()).isEqualTo(first.hash());
@@ -49,11 +54,31 @@ final class SimTest {
 
   @Test
   void theSameSeedGivesTheSameTraceInAnotherProcess() throws IOException {
-    for (int index = 210; index < 212; index++) {
-      long seed = seed(index);
+    for (long seed : oneOfEachKind(105)) {
       Verdict here = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
       assertThat(elsewhere(seed)).contains("trace %016x".formatted(here.hash()));
     }
+  }
+
+  private static Tally play(LongStream seeds) {
+    Tally tally = new Tally();
+    long beganNanos = System.nanoTime();
+    for (Verdict verdict :
+        seeds
+            .parallel()
+            .mapToObj(seed -> Run.play(StoryDraw.draw(seed), Build.SOUND, 0))
+            .toList()) {
+      assertThat(verdict.words()).as("seed %d", verdict.story().seed()).isEmpty();
+      tally.add(verdict);
+    }
+    tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(System.out::println);
+    return tally;
+  }
+
+  private static List<Long> oneOfEachKind(long index) {
+    return Stream.of(Seeds.PLAIN, Seeds.TRANSACTIONS, Seeds.CLUSTERS)
+        .map(range -> range.first() + index)
+        .toList();
   }
 
   /// Every second one has transactions.
