@@ -131,7 +131,7 @@ final class OwnDirectories {
       }
     }
     noteThoseBehind(before);
-    if (node.quorum().wasOutdated()) {
+    if (node.quorum().wasOutdated() && found.firstEntry().getValue().mark() != null) {
       outdated.put(0, metadata());
     }
     if (outdated.isEmpty() || node.image().brokers().size() > 1) {
@@ -229,6 +229,7 @@ final class OwnDirectories {
   ///
   /// @param then called once no directory would be taken for an outdated one again
   void registered(Runnable then) {
+    node.quorum().registered();
     mark = mark.registered();
     boolean urgent = !outdated.isEmpty();
     outdated.clear();
