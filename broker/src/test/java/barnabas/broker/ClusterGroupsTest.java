@@ -6,6 +6,8 @@ import barnabas.broker.measure.Lag;
 import barnabas.metadata.DeleteTopics;
 import barnabas.metadata.TopicNames;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ConsumerGroupHeartbeatRequest;
+import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
@@ -22,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A group's coordinator moves with its partition.
 class ClusterGroupsTest {
@@ -77,6 +81,22 @@ class ClusterGroupsTest {
     assertThat(ErrorCode.of(fetch(deposed).errorCode())).matches(ErrorCode::retriable);
     assertThat(commit(deposed, 3)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     assertThat(committed()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"early", "late"})
+  void aDeposedCoordinatorNeitherKeepsNorExpelsAMember(String member) {
+    begin(3);
+    int deposed = coordinator();
+    int earlyEpoch = heartbeat(deposed, "early", 0).memberEpoch();
+    nodes.isolate(deposed);
+    nodes.world.runFor(5_000);
+    int lateEpoch = heartbeat(coordinator(), "late", 0).memberEpoch();
+
+    var answer = heartbeat(deposed, member, member.equals("early") ? earlyEpoch : lateEpoch);
+
+    assertThat(List.of(earlyEpoch, lateEpoch)).allMatch(epoch -> epoch > 0);
+    assertThat(answer.errorCode()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE.code());
   }
 
   @Test
@@ -164,5 +184,19 @@ class ClusterGroupsTest {
     OffsetFetchResponse answer = fetch(coordinator());
     assertThat(answer.errorCode()).isZero();
     return answer.topics().getFirst().partitions().getFirst().committedOffset();
+  }
+
+  private ConsumerGroupHeartbeatResponse heartbeat(int broker, String member, int epoch) {
+    return nodes
+        .caller(broker)
+        .call(
+            ConsumerGroupHeartbeatRequest.DEFAULT
+                .withGroupId("g")
+                .withMemberId(member)
+                .withMemberEpoch(epoch)
+                .withRebalanceTimeoutMs(60_000)
+                .withSubscribedTopicNames(List.of("flights"))
+                .withTopicPartitions(List.of()),
+            ConsumerGroupHeartbeatResponse.class);
   }
 }

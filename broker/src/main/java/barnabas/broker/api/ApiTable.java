@@ -68,7 +68,7 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(parts));
     handlers.put(ApiKey.INIT_PRODUCER_ID, new InitProducerIdHandler(parts));
     handlers.put(ApiKey.OFFSET_COMMIT, new OffsetCommitHandler(parts));
-    handlers.put(ApiKey.OFFSET_FETCH, new OffsetFetchHandler(parts, catchUp));
+    handlers.put(ApiKey.OFFSET_FETCH, new OffsetFetchHandler(parts));
     handlers.put(ApiKey.FIND_COORDINATOR, new FindCoordinatorHandler(parts));
     handlers.put(ApiKey.JOIN_GROUP, new JoinGroupHandler(parts));
     handlers.put(ApiKey.HEARTBEAT, new HeartbeatHandler(parts));

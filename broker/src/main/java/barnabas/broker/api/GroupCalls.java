@@ -18,9 +18,11 @@ import java.util.function.Function;
 /// and back. Owned by the asking loop.
 final class GroupCalls {
   private final ApiParts parts;
+  private final CoordinatorCheck check;
 
   GroupCalls(ApiParts parts) {
     this.parts = parts;
+    this.check = new CoordinatorCheck(parts);
   }
 
   /// Asks the coordinator of a group.
@@ -47,7 +49,7 @@ final class GroupCalls {
               }
             },
             refused,
-            given -> context.step(() -> answer.accept(given)));
+            given -> context.step(() -> check.pass(context, groupId, given, refused, answer)));
   }
 
   /// Asks the coordinators of several groups, each group once.

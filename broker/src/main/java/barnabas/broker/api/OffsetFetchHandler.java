@@ -1,12 +1,9 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
-import barnabas.broker.CatchUp;
 import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
-import barnabas.coordinator.GroupCoordinator;
-import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetFetchRequest;
@@ -44,12 +41,12 @@ final class OffsetFetchHandler implements Handler {
   private static final long NOTHING_COMMITTED = -1;
 
   private final ApiParts parts;
-  private final CatchUp catchUp;
+  private final CoordinatorCheck check;
   private final GroupCalls groups;
 
-  OffsetFetchHandler(ApiParts parts, CatchUp catchUp) {
+  OffsetFetchHandler(ApiParts parts) {
     this.parts = parts;
-    this.catchUp = catchUp;
+    check = new CoordinatorCheck(parts);
     groups = new GroupCalls(parts);
   }
 
@@ -110,7 +107,7 @@ final class OffsetFetchHandler implements Handler {
       OffsetFetchRequestGroup group,
       boolean stable,
       Consumer<OffsetFetchResponseGroup> answer) {
-    confirmCoordinator(
+    check.confirm(
         context,
         group.groupId(),
         doubt -> {
@@ -125,29 +122,6 @@ final class OffsetFetchHandler implements Handler {
               error -> refused(group, error),
               answer);
         });
-  }
-
-  /// A coordinator that is deposed and does not know it has old offsets. The quorum can rule that
-  /// out, and while there is none, the partition's replicas can.
-  private void confirmCoordinator(
-      RequestContext context, String groupId, Consumer<ErrorCode> then) {
-    if (!mayBeDeposed(groupId)) {
-      then.accept(ErrorCode.NONE);
-      return;
-    }
-    catchUp.then(
-        upToDate -> {
-          if (upToDate) {
-            context.step(() -> then.accept(ErrorCode.NONE));
-          } else {
-            groups.ask(context, groupId, GroupCoordinator::confirm, error -> error, then);
-          }
-        });
-  }
-
-  private boolean mayBeDeposed(String groupId) {
-    PartitionState partition = parts.groups().stateOf(groupId);
-    return partition != null && partition.replicas().size() > 1;
   }
 
   /// A topic that the client may not see is an error if it was asked for, and left out where all

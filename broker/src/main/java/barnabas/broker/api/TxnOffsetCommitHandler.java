@@ -24,6 +24,7 @@ import barnabas.wire.TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// TxnOffsetCommit, key 28, versions 0 to 6: commits a group's offsets with a transaction.
 ///
@@ -38,9 +39,11 @@ final class TxnOffsetCommitHandler implements Handler {
   private static final int IDS_SINCE = 6;
 
   private final ApiParts parts;
+  private final CoordinatorCheck check;
 
   TxnOffsetCommitHandler(ApiParts parts) {
     this.parts = parts;
+    this.check = new CoordinatorCheck(parts);
   }
 
   @Override
@@ -79,6 +82,8 @@ final class TxnOffsetCommitHandler implements Handler {
             context.version() >= JOINS_SINCE,
             context.version() >= ABORTABLE_SINCE,
             ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    Function<ErrorCode, OffsetCommitResponse> refused =
+        error -> OffsetCommits.refused(asked, error);
     short plainVersion = ApiKey.OFFSET_COMMIT.highestVersion();
     parts
         .groups()
@@ -88,8 +93,9 @@ final class TxnOffsetCommitHandler implements Handler {
             verifier,
             (coordinator, answered) ->
                 coordinator.commitOffsets(asked, plainVersion, producer, answered),
-            error -> OffsetCommits.refused(asked, error),
-            given -> context.step(() -> answer.accept(given)));
+            refused,
+            given ->
+                context.step(() -> check.pass(context, asked.groupId(), given, refused, answer)));
   }
 
   /// The same offsets as an ordinary commit has them.
