@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.directory.LogWorld;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
+import barnabas.log.repair.Donor;
+import barnabas.log.repair.LogRepair;
+import barnabas.record.BatchBuilder;
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -167,6 +173,37 @@ final class ReplicatedLogTest {
     assertThat(w.records(1, 1)).containsExactly("1=b");
   }
 
+  @Test
+  void aRepairOpensNoTransactionThatEndedBeforeTheStart() throws IOException {
+    RecordBatch marker = new ControlMarker(true, 0).batch(7, (short) 0, 1_000);
+    marker.assign(1, 0);
+    copy(
+        new BatchBuilder()
+            .leaderEpoch(0)
+            .producer(7, (short) 0, 0)
+            .transactional()
+            .append(1_000, null, null)
+            .build());
+    w.checkpoint();
+    copy(marker);
+    w.appendSynced("a");
+    w.onLoop(() -> w.log.deleteRecordsBefore(2, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.until(() -> w.log.startOffset() == 2);
+    w.medium().flipBit(firstSegment, w.log.sizeBytes() - 2, 1);
+    w.onLoop(() -> w.log.suspect(2));
+    w.read(2, 1, 3, true);
+
+    w.onLoop(
+        () -> {
+          w.log.noteCommitted(3);
+          new LogRepair(w.log, List.of(new Giving(w.loop(), batch(2, "a"))), w.heard::add).start();
+        });
+    w.until(() -> w.log.damages().isEmpty());
+
+    assertThat(w.records(2, 1)).containsExactly("2=a");
+    assertThat(w.log.producers().open()).isEmpty();
+  }
+
   private List<Long> truncate(long... offsets) {
     List<Long> ends = new ArrayList<>();
     w.onLoop(
@@ -187,5 +224,23 @@ final class ReplicatedLogTest {
 
   private static RecordBatch batch(long offset, String... values) {
     return LogWorld.batch(offset, 0, 1_000, values);
+  }
+
+  /// A donor that has one batch.
+  private record Giving(Loop loop, RecordBatch batch) implements Donor {
+    @Override
+    public String name() {
+      return "donor";
+    }
+
+    @Override
+    public boolean isInSync() {
+      return true;
+    }
+
+    @Override
+    public void fetch(long offset, int maxBytes, Consumer<Answer> answer) {
+      loop.post(() -> answer.accept(new Copy(batch.bytes(), 0)));
+    }
   }
 }

@@ -2,6 +2,7 @@ package barnabas.log.recovery;
 
 import barnabas.log.file.CompactedFile;
 import barnabas.log.file.LogFacts;
+import barnabas.log.file.LogFiles;
 import barnabas.log.file.RepairSwap;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -25,12 +26,24 @@ public final class LogMending {
       swap = new RepairSwap(swap.log(), swap.rebuilds() || wasCompacted(folder));
       facts = cut.cutFiles(folder);
     }
+    dropSnapshotsBefore(folder, facts.startOffset());
     decided = decided || swap.decide(folder);
     if (decided) {
       swap.finish(folder);
     }
     return LogRecovery.of(
         folder, swap.log(), facts, decided && swap.rebuilds() ? null : cut.epochs());
+  }
+
+  /// Batches before the log's start become a placeholder, so a transaction that is open in such a
+  /// snapshot would never meet its marker.
+  private void dropSnapshotsBefore(Folder folder, long startOffset) throws IOException {
+    for (String name : folder.list(swap.log().folderName())) {
+      long offset = LogFiles.producersOffset(name);
+      if (offset >= 0 && offset < startOffset) {
+        folder.delete(LogFiles.producers(swap.log(), offset));
+      }
+    }
   }
 
   /// Then another replica may have given aborted records that were removed and forgotten here.
