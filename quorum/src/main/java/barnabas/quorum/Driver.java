@@ -193,7 +193,13 @@ final class Driver {
 
   private void tell(Effect.Announce announce) {
     NodeKey leader = announce.leader();
-    if (leader == null) {
+    if (leader == null && told.leads(self.nodeId())) {
+      LOG.info(
+          "node {} gives up the lead of term {}: {}",
+          self.nodeId(),
+          told.term(),
+          announce.reason());
+    } else if (leader == null) {
       LOG.info(
           "node {} no longer takes node {} for the leader of term {}: {}",
           self.nodeId(),

@@ -75,7 +75,7 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
       } else if (its == null || its.key().nodeId() != voter.nodeId()) {
         awaited.add(voter.toString());
       } else if (!its.greeting().blank()) {
-        awaited.add(voter + ", whose disk was part of a cluster");
+        awaited.add(voter + ", which is joining a cluster or has lost its metadata");
       } else if (!its.greeting().configured().equals(discovery.voterIds())) {
         awaited.add(
             voter + ", whose controller.quorum.voters names " + its.greeting().configured());
