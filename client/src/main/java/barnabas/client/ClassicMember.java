@@ -1,6 +1,8 @@
 package barnabas.client;
 
 import barnabas.wire.ConsumerProtocolSubscription;
+import barnabas.wire.DescribeGroupsRequest;
+import barnabas.wire.DescribeGroupsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.HeartbeatRequest;
 import barnabas.wire.HeartbeatResponse;
@@ -177,7 +179,7 @@ final class ClassicMember implements Membership {
     failures = 0;
     state = State.SYNCING;
     be(response.generationId(), response.memberId());
-    boolean leads = response.leader().equals(response.memberId()) && !response.skipAssignment();
+    boolean leads = response.leader().equals(response.memberId());
     if (!leads) {
       sync(response, List.of());
       return;
@@ -191,7 +193,30 @@ final class ClassicMember implements Membership {
     }
     made.topics().forEach(cluster::want);
     plan = made;
-    finishPlan(response, made);
+    if (response.skipAssignment()) {
+      adoptPlan(response, made);
+    } else {
+      finishPlan(response, made);
+    }
+  }
+
+  /// A static leader that comes back deals nothing out (KIP-814). It learns what its former process
+  /// did, to notice topics that have grown since.
+  private void adoptPlan(JoinGroupResponse joined, GroupPlan made) {
+    int started = round;
+    var request = DescribeGroupsRequest.DEFAULT.withGroups(List.of(coordinator.key()));
+    coordinator.send(
+        Call.of(request, DescribeGroupsResponse.class, settings.client().requestTimeoutMs()),
+        _ -> ErrorCode.NONE,
+        Reply.of(
+            response ->
+                ifCurrent(
+                    started,
+                    () -> {
+                      made.adopt(response);
+                      sync(joined, List.of());
+                    }),
+            (code, words) -> ifCurrent(started, () -> refused(code, words))));
   }
 
   /// Waits until the members' topics are known, then deals out.

@@ -2,6 +2,7 @@ package barnabas.client;
 
 import barnabas.wire.ConsumerProtocolAssignment;
 import barnabas.wire.ConsumerProtocolSubscription;
+import barnabas.wire.DescribeGroupsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.JoinGroupResponse;
 import barnabas.wire.MalformedMessageException;
@@ -58,6 +59,19 @@ final class GroupPlan {
                         .withMemberId(member)
                         .withAssignment(assignment(partitions))));
     return all;
+  }
+
+  /// Takes the parts that the members have for what was dealt out. If they are not told or can't be
+  /// read, the plan is outdated.
+  void adopt(DescribeGroupsResponse described) {
+    try {
+      described.groups().stream()
+          .flatMap(group -> group.members().stream())
+          .flatMap(member -> GroupAdmin.assignment(member).stream())
+          .forEach(each -> dealt.merge(each.topic(), each.partition() + 1, Math::max));
+    } catch (MalformedMessageException unreadable) {
+      dealt.clear();
+    }
   }
 
   /// Whether topics have come, gone or grown since.

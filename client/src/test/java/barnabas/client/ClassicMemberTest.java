@@ -2,6 +2,7 @@ package barnabas.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import java.util.List;
@@ -51,8 +52,36 @@ class ClassicMemberTest {
     assertThat(world.runUntil(() -> first.story.contains("lost 3"), 2_000)).isTrue();
   }
 
+  @Test
+  void aStaticLeaderThatComesBackRebalancesOnlyIfItsTopicHasGrown() {
+    Map<String, String> named = Map.of("group.instance.id", "one");
+    joined("first", named).close();
+    Reading unchanged = joined("second", named);
+    world.runFor(2_000);
+    List<String> story = List.copyOf(unchanged.story);
+    unchanged.close();
+    SimNode node = world.node("admin");
+    Admin admin =
+        new Admin(
+            node.loop("l"),
+            node.network(),
+            ClientSettings.of(Map.of("bootstrap.servers", front.address.toString())));
+
+    admin.createPartitions("t", 5, new Answer<>());
+    world.runFor(1_000);
+    Reading back = joined("third", named);
+    world.runFor(5_000);
+
+    assertThat(story).containsExactly("assigned 3");
+    assertThat(back.assigned).hasSize(5);
+  }
+
   private Reading joined(String name) {
-    Reading reading = new Reading(world, name, front.address, "g", SETTINGS);
+    return joined(name, SETTINGS);
+  }
+
+  private Reading joined(String name, Map<String, String> settings) {
+    Reading reading = new Reading(world, name, front.address, "g", settings);
     reading.run(consumer -> consumer.subscribe(List.of("t")));
     assertThat(world.runUntil(() -> !reading.story.isEmpty() || name.equals("c2"), 20_000))
         .isTrue();
