@@ -75,6 +75,8 @@ final class ClusterDraw {
                   "30000"));
     }
     new DeedDraw(chance, story, safetyMs).draw();
+    // A writer would ask for a deleted topic every second.
+    story.acts().removeIf(timed -> timed.act() instanceof Act.DeleteTopic);
     return finish(
         safetyMs,
         3,

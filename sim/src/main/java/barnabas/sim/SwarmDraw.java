@@ -41,7 +41,7 @@ final class SwarmDraw extends ClusterActDraw {
       }
       add(atMs, aimed(moment, anyOf(chance.chance(45) ? ofOne : ofMany).apply(AIMED)));
       writesAround(atMs, 3_000);
-      if (chance.chance(40)) {
+      if (chance.chance(layout.hazard() == Layout.Hazard.CHANGED_VOTERS ? 90 : 40)) {
         add(chance.chance(50) ? anyTime() : atMs + chance.nextInt(1_000) - 100, hazard());
       }
     }

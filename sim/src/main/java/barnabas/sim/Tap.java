@@ -128,6 +128,7 @@ final class Tap implements Network {
   /// One connection, seen from both sides.
   private final class Line implements ConnectionHandler {
     private final Address broker;
+    private final String address;
     private final ConnectionHandler handler;
     private final Frames leaving = new Frames();
     private final Frames arriving = new Frames();
@@ -137,6 +138,7 @@ final class Tap implements Network {
 
     Line(Address broker, ConnectionHandler handler) {
       this.broker = broker;
+      this.address = broker.toString();
       this.handler = handler;
     }
 
@@ -268,7 +270,7 @@ final class Tap implements Network {
       return new Exchange(
           number,
           client,
-          broker.toString(),
+          address,
           request.header.correlationId(),
           request.sentNanos,
           world.nanos(),
