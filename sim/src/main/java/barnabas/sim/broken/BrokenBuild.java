@@ -2,6 +2,7 @@ package barnabas.sim.broken;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +11,35 @@ import org.jspecify.annotations.Nullable;
 final class BrokenBuild extends ClassLoader {
   private static final Map<Long, Boolean> HOLDS = new ConcurrentHashMap<>();
 
+  /// None uses a later one. Those before the first defect are not loaded anew, so they are compiled
+  /// already.
+  private static final List<String> ROOMS =
+      List.of(
+          "wire",
+          "record",
+          "world",
+          "sim.ports",
+          "client",
+          "link",
+          "log",
+          "quorum",
+          "metadata",
+          "replica",
+          "coordinator",
+          "broker");
+
   private final Defence defence;
+  private final List<String> shared;
 
   BrokenBuild(Defence defence) {
     super(BrokenBuild.class.getClassLoader());
     this.defence = defence;
+    this.shared =
+        ROOMS.stream()
+            .map(room -> "barnabas." + room + ".")
+            .takeWhile(
+                room -> defence.off().stream().noneMatch(each -> each.className().startsWith(room)))
+            .toList();
   }
 
   /// Throws unless the product has what is to be taken away.
@@ -58,7 +83,7 @@ final class BrokenBuild extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith("barnabas.")) {
+    if (!name.startsWith("barnabas.") || shared.stream().anyMatch(name::startsWith)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
