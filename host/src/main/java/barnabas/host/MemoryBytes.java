@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The bytes of a file in the heap, in pages that take no memory before something is written to
-/// them. Owned by the loop that owns its disk.
+/// them. Owned by the loop that uses the file.
 final class MemoryBytes {
   private static final int PAGE_BYTES = 4096;
 

@@ -7,9 +7,9 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A log directory in the heap, for a broker inside a test, of which everything runs on one loop.
-/// Owned by that loop, which need not be one that may block: every operation is done inside its
-/// call.
+/// A log directory in the heap, for a broker inside a test. Every operation is done inside its
+/// call, on a loop that need not be one that may block. The names are guarded by the disk; each
+/// file is used by one loop only.
 public final class MemoryDisk implements Disk {
   private final MemoryFolder folder = new MemoryFolder();
 
@@ -23,7 +23,7 @@ public final class MemoryDisk implements Disk {
   public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     T value;
     try {
-      value = task.run(folder);
+      value = call(owner, task);
     } catch (IOException cause) {
       owner.post(() -> outcome.failed(cause));
       return;
@@ -32,7 +32,7 @@ public final class MemoryDisk implements Disk {
   }
 
   @Override
-  public <T> T call(Loop owner, Task<T> task) throws IOException {
+  public synchronized <T> T call(Loop owner, Task<T> task) throws IOException {
     return task.run(folder);
   }
 
@@ -56,7 +56,7 @@ public final class MemoryDisk implements Disk {
   }
 
   @Override
-  public Space space() {
+  public synchronized Space space() {
     long total = Runtime.getRuntime().maxMemory();
     return new Space(Math.max(0, total - folder.heldBytes()), total);
   }

@@ -2,9 +2,9 @@ package barnabas.host;
 
 import java.nio.ByteBuffer;
 
-/// An open file of a [MemoryDisk]. Owned by the loop that owns its disk. There is nothing to be
-/// given back with it, but its leases are counted as those of a real file are, so that a slice of a
-/// file that is closed already is a bug here too.
+/// An open file of a [MemoryDisk]. Owned by the loop that uses it. There is nothing to be given
+/// back with it, but its leases are counted as those of a real file are, so that a slice of a file
+/// that is closed already is a bug here too.
 final class MemoryFile implements LeasedFile {
   private final String path;
   private final MemoryBytes bytes;

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The names on a [MemoryDisk]. Owned by the loop that owns its disk.
+/// The names on a [MemoryDisk]. Guarded by its disk.
 final class MemoryFolder implements Folder {
 
   /// Files by their whole path; null is a folder. The directory itself is not among them.

@@ -35,6 +35,9 @@ public final class Barnabas implements AutoCloseable {
   private static final long FINE_NANOS = Duration.ofMinutes(30).toNanos();
   private static final long COARSE_STEPS = 500;
 
+  /// At each long step, followers take their leaders for silent and connect anew.
+  private static final long CLUSTER_COARSE_STEPS = 10;
+
   private final Machines machines;
   private final TestClock clock;
   private final Faults faults;
@@ -184,11 +187,15 @@ public final class Barnabas implements AutoCloseable {
       throw new IllegalArgumentException("time goes forwards only, not by " + by);
     }
     long nanos = by.toNanos();
-    long coarseStep = Math.max(FINE_STEP_NANOS, (nanos - FINE_NANOS) / COARSE_STEPS);
+    long steps = machines.all().size() == 1 ? COARSE_STEPS : CLUSTER_COARSE_STEPS;
+    long coarseStep = Math.max(FINE_STEP_NANOS, (nanos - FINE_NANOS) / steps);
     for (long passed = 0; passed < nanos; ) {
       long step = Math.min(passed < FINE_NANOS ? FINE_STEP_NANOS : coarseStep, nanos - passed);
       clock.advance(step);
       machines.running().forEach(Embedded::turn);
+      if (step > FINE_STEP_NANOS) {
+        machines.awaitSync();
+      }
       passed += step;
     }
     machines.running().forEach(Embedded::settle);

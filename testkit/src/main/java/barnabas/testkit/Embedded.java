@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
 /// and guarded by nothing but its loops.
 ///
 /// In memory one loop does everything. With a folder the directory and the metadata have loops of
-/// their own.
+/// their own. So has the metadata in a cluster, and there it keeps the system's time: a turned
+/// clock would outrun the heartbeats.
 final class Embedded {
   private static final Logger LOG = LoggerFactory.getLogger(Barnabas.class);
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
@@ -82,14 +83,18 @@ final class Embedded {
     NodeSettings wanted = NodeConfiguration.of(settings, CATALOGUE, 1);
     this.nodeId = settings.nodeId();
     this.loop = kept(HostLoop.selecting(name, meter, clock, this::escaped));
+    boolean alone = wanted.cluster().discovery().voters().size() < 2;
+    HostLoop.Clock quorumClock = alone ? clock : new TestClock();
+    this.quorumLoop =
+        alone && folder == null
+            ? loop
+            : kept(HostLoop.selecting(name + "-quorum", meter, quorumClock, this::escaped));
     World.Directory directory;
     if (folder == null) {
       wanted = wanted.withLogs(wanted.logs().withJournal(NO_JOURNAL));
-      quorumLoop = loop;
       disk = null;
       directory = new World.Directory(memory, loop);
     } else {
-      quorumLoop = kept(HostLoop.selecting(name + "-quorum", meter, clock, this::escaped));
       HostLoop journalLoop =
           kept(HostLoop.blocking(name + "-journal", meter, clock, this::escaped));
       disk = openDisk(folder, journalLoop);

@@ -78,13 +78,13 @@ class ClusterTest {
 
   @Test
   void allNodesShareTheClock() throws Exception {
-    var day = Map.of("retention.ms", "86400000");
-    try (var cluster = Barnabas.builder().nodes(3).topic("orders", 1, day).start();
+    var minute = Map.of("retention.ms", "60000");
+    try (var cluster = Barnabas.builder().nodes(3).topic("orders", 1, minute).start();
         var producer = Clients.producer(cluster);
         var consumer = Clients.consumer(cluster, "readers")) {
       Clients.send(producer, "orders", "old");
 
-      cluster.advance(Duration.ofDays(2));
+      cluster.advance(Duration.ofMinutes(6));
 
       assertThat(consumer.beginningOffsets(List.of(new TopicPartition("orders", 0))))
           .containsValue(1L);
