@@ -4,6 +4,7 @@ import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -83,6 +84,13 @@ public record LocalNodes(List<Integer> ports) {
     keys.put(
         Listeners.BOUND,
         "PLAINTEXT://" + forClients(nodeId) + ",CONTROLLER://" + forControllers(nodeId));
+    return keys;
+  }
+
+  /// The same with a log directory of its own within a folder.
+  public SortedMap<String, String> keys(int nodeId, Path folder) {
+    SortedMap<String, String> keys = keys(nodeId);
+    keys.put("log.dirs", folder.resolve("node-" + nodeId).toString());
     return keys;
   }
 

@@ -103,9 +103,8 @@ public final class Server {
     List<Server> servers = new ArrayList<>();
     try {
       for (int id = 1; id <= nodes.count(); id++) {
-        SortedMap<String, String> keys = nodes.keys(id);
+        SortedMap<String, String> keys = nodes.keys(id, folder);
         keys.putAll(shared);
-        keys.put("log.dirs", folder.resolve("node-" + id).toString());
         servers.add(begin(GivenSettings.of(keys), ConfigCatalogue.load(), failed));
       }
       for (Server server : servers) {

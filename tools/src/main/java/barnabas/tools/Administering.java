@@ -134,6 +134,7 @@ final class Administering implements AutoCloseable {
       case BROKER_NOT_AVAILABLE -> words;
       case LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, NOT_CONTROLLER, COORDINATOR_NOT_AVAILABLE ->
           said + "; './barnabas cluster' says what to do";
+      case REQUEST_TIMED_OUT -> said + "; './barnabas cluster' shows whether there is a quorum";
       default -> said;
     };
   }

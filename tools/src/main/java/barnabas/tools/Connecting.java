@@ -4,6 +4,8 @@ import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
+import barnabas.world.Network;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,10 @@ final class Connecting {
     settings.put("default.api.timeout.ms", "15000");
     settings.put("request.timeout.ms", "10000");
     settings.put("connection.silence.ms", "1000");
+    if (bootstrap.contains(",")) {
+      // Another may answer.
+      settings.put("socket.connection.setup.timeout.ms", REACH_MS);
+    }
     settings.putAll(ofCommand);
     settings.putAll(properties);
     settings.put("bootstrap.servers", bootstrap);
@@ -89,28 +95,36 @@ final class Connecting {
     };
   }
 
-  /// Makes sure that a broker answers, so that no command fails late or in strange words.
+  /// Makes sure that a broker answers, so that no command fails late or in strange words. All
+  /// addresses are tried at once: one whose machine is gone would use up the time.
   void reach(ToolLoop loop) {
     Map<String, String> hurried =
         Map.of("default.api.timeout.ms", TRY_AGAIN_MS, "request.timeout.ms", REACH_MS);
-    var settings = new TreeMap<>(hurried);
-    settings.put("socket.connection.setup.timeout.ms", REACH_MS);
-    settings.put("bootstrap.servers", bootstrap);
+    Map<String, String> settings = settings(hurried, all -> all, _ -> List.of());
+    settings.putIfAbsent("socket.connection.setup.timeout.ms", REACH_MS);
     ClientSettings parsed = settings(settings, ClientSettings::of, _ -> List.of());
+    List<Admin> admins = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     loop.<Topology>await(
         promise -> {
-          var admin = new Admin(loop.loop(), loop.network(), parsed);
-          admin.describe(
-              List.of(),
+          for (Network.Address address : parsed.bootstrap()) {
+            settings.put("bootstrap.servers", address.toString());
+            admins.add(new Admin(loop.loop(), loop.network(), ClientSettings.of(settings)));
+          }
+          Reply<Topology> first =
               Reply.of(
                   answer -> {
-                    admin.close();
                     promise.complete(answer);
+                    admins.forEach(Admin::close);
                   },
                   (_, words) -> {
-                    admin.close();
-                    promise.completeExceptionally(new ToolFailure(unreachable(words)));
-                  }));
+                    failures.add(words);
+                    if (failures.size() == admins.size()) {
+                      admins.forEach(Admin::close);
+                      promise.completeExceptionally(new ToolFailure(unreachable(words)));
+                    }
+                  });
+          admins.forEach(admin -> admin.describe(List.of(), first));
         });
   }
 
@@ -119,6 +133,8 @@ final class Connecting {
         + bootstrap
         + " ("
         + words.replace(bootstrap + ": ", "")
-        + "); start one with './barnabas start', or name another with -b HOST:PORT";
+        + (words.contains("no answer")
+            ? "); if it runs, see its log: a node serves no clients until it has found its quorum"
+            : "); start one with './barnabas start', or name another with -b HOST:PORT");
   }
 }

@@ -81,6 +81,7 @@ final class GroupsCommand {
                       group.protocolType().isEmpty() ? null : group.protocolType(),
                       group.groupType().isEmpty() ? null : group.groupType()));
       table.print(terminal.out(), json);
+      TopicsCommand.warnIfOffline(admin, OpenTransactions.OFFSETS_TOPIC, terminal);
     }
   }
 

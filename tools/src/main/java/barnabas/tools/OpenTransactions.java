@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// them. Owned by one command.
 final class OpenTransactions {
 
-  private static final String OFFSETS_TOPIC = "__consumer_offsets";
-  private static final String STATE_TOPIC = "__transaction_state";
+  static final String OFFSETS_TOPIC = "__consumer_offsets";
+  static final String STATE_TOPIC = "__transaction_state";
 
   private final Administering admin;
   private final Topology topology;

@@ -275,6 +275,15 @@ final class TopicsCommand {
     }
   }
 
+  /// Says that a list is incomplete if partitions of the internal topic behind it are offline: no
+  /// broker answers for those.
+  static void warnIfOffline(Administering admin, String name, Terminal terminal) {
+    Topology.Topic topic = known(admin, name);
+    if (topic != null && !online(topic).equals(topic)) {
+      terminal.err().println("the list may be incomplete: " + name + " has offline partitions");
+    }
+  }
+
   /// The topic without its offline partitions, for commands that show what they can.
   static Topology.Topic online(Topology.Topic topic) {
     List<Topology.Partition> led =

@@ -79,6 +79,7 @@ final class TransactionsCommand {
           .sorted(Comparator.comparing(ListTransactionsResponse.TransactionState::transactionalId))
           .forEach(one -> addRow(table, all, one, json));
       table.print(terminal.out(), json);
+      TopicsCommand.warnIfOffline(admin, OpenTransactions.STATE_TOPIC, terminal);
     }
   }
 

@@ -2,6 +2,8 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +25,15 @@ class ClusterCommandTest {
   @AfterAll
   static void stop() {
     broker.close();
+  }
+
+  @Test
+  void aSilentAddressAmongSeveralDoesNoHarm() throws Exception {
+    try (var mute = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+      String servers = broker.address + ",127.0.0.1:" + mute.getLocalPort();
+
+      assertThat(Ran.of("", "cluster", "-b", servers).done()).contains("All is well.");
+    }
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.LocalNodes;
 import barnabas.host.Server;
-import barnabas.host.StartRefused;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +63,7 @@ class ThreeNodesTest {
     assertThat(run("cluster elect --unclean --execute").refused()).contains("no election for 1");
     assertThat(run("cluster remove-voter 2").refused()).contains("too few voters");
     assertThat(run("cluster unregister 1").refused()).contains("the last copy");
-    restart(1);
+    running.put(1, Server.start(nodes.keys(1, folder), failures::add));
     once("\n9 +0 +0 +0 +0\n");
     run("cluster elect").done();
     once("All is well").done();
@@ -84,12 +83,6 @@ class ThreeNodesTest {
     running.remove(2).stopWithCluster();
 
     assertThat(once("There is no quorum").out()).contains("Start the nodes [2, 3]");
-  }
-
-  private void restart(int nodeId) throws StartRefused {
-    SortedMap<String, String> keys = nodes.keys(nodeId);
-    keys.put("log.dirs", folder.resolve("node-" + nodeId).toString());
-    running.put(nodeId, Server.start(keys, failures::add));
   }
 
   /// `cluster`, again and again until it shows this.
