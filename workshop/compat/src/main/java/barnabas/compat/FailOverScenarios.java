@@ -52,6 +52,7 @@ public final class FailOverScenarios {
     command.addAll(List.of(nodes.bootstrap(), topic, "" + PARTITIONS));
     Path errors = BuiltBroker.TARGET.resolve(topic + ".log");
     Process client = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+    JavaProcess.atTheEnd(client.toHandle()::destroyForcibly);
     var rounds = new AtomicInteger();
     Thread.ofPlatform()
         .daemon()

@@ -12,7 +12,7 @@ record Ballast(Path file) {
   private static final int PIECE_BYTES = 1 << 16;
 
   /// The rest is only allocated, which takes no time.
-  private static final int WRITTEN_BYTES_MAX = 64 << 20;
+  private static final int WRITTEN_BYTES_MAX = 16 << 20;
 
   /// Takes all room of the folder's disk but for some bytes.
   static Ballast put(Path folder, long leave) throws IOException, InterruptedException {

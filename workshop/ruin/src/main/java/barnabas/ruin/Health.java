@@ -24,10 +24,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class Health {
   private static final String TOPIC = "probe";
   private static final int TIMEOUT_MS = 90_000;
-  private static final int PAUSE_MS = 300;
+  private static final int PAUSE_MS = 500;
 
   /// One good answer may come from a node that has not heard of the last fault yet.
-  private static final int GOOD_LOOKS = 4;
+  private static final int GOOD_LOOKS = 2;
 
   private final Stage stage;
   private final Admin admin;
