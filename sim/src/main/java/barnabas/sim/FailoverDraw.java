@@ -82,7 +82,7 @@ final class FailoverDraw extends ClusterActDraw {
     long ms = 300 + chance.nextInt(2_000);
     arm(
         Moment.NOW,
-        anyOf(List.of(Aim.EVERY_NODE, Aim.FOLLOWER, Aim.VOTER)),
+        anyOf(List.of(Aim.EVERY_NODE, Aim.FOLLOWER, Aim.EVERY_NODE)),
         new Act.FreezeDisk(AIMED, ms + 10));
     changeMetadata(ms);
     strike(

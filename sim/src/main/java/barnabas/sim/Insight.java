@@ -12,6 +12,7 @@ import barnabas.sim.check.ImagesAgree;
 import barnabas.sim.check.NoElectionWithoutFault;
 import barnabas.sim.check.OneLeader;
 import barnabas.sim.check.Violation;
+import barnabas.sim.check.VotesAreKept;
 import barnabas.sim.ports.SimWorld;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
@@ -26,6 +27,7 @@ final class Insight {
   private final Chronicle chronicle;
   private final List<BrokerMachine> nodes;
   private final OneLeader leaders = new OneLeader();
+  private final VotesAreKept votes = new VotesAreKept();
   private final ImagesAgree images = new ImagesAgree();
   private final NoElectionWithoutFault calm = new NoElectionWithoutFault();
   private final Replicas replicas;
@@ -94,6 +96,10 @@ final class Insight {
   @Nullable PartitionState partition(String name, int number) {
     Topic topic = image.topic(name);
     return topic == null ? null : topic.partitions().get(number % topic.partitions().size());
+  }
+
+  void lostDisk(int nodeId) {
+    votes.lostDisk(nodeId);
   }
 
   /// Says whether the cluster is healthy and left alone.
@@ -206,6 +212,9 @@ final class Insight {
         seenController = controller;
         seenNanos = world.nanos();
         QuorumStatus status = node.quorumStatus();
+        if (!status.voters().isEmpty()) {
+          votes.sees(nodeId, status.term(), status.leaderId());
+        }
         if (status.leaderId() == nodeId) {
           controls(nodeId, process, status);
         }
