@@ -62,6 +62,12 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return new Answer(changes.stream().map(c -> new Altered(c.resource(), refusal)).toList());
   }
 
+  /// Doing it twice gives what doing it once does.
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+
   @Override
   public Decision<Answer> decide(Situation situation) {
     SortedMap<ConfigResource, Integer> timesNamed = new TreeMap<>();

@@ -42,6 +42,12 @@ public record AlterQuotas(List<Change> changes, boolean validateOnly)
     return new Answer(changes.stream().map(_ -> refusal).toList());
   }
 
+  /// Doing it twice gives what doing it once does.
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+
   @Override
   public Decision<Answer> decide(Situation situation) {
     SortedMap<QuotaEntity, Integer> timesNamed = new TreeMap<>();

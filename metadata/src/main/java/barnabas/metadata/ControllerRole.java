@@ -55,6 +55,10 @@ final class ControllerRole {
     return controller.isActive();
   }
 
+  long term() {
+    return consensus.leadership().term();
+  }
+
   /// @param predecessor the last controller, or -1
   void takeOffice(int predecessor) {
     controller.activate();

@@ -38,7 +38,10 @@ final class ForwardedRequests implements Callee {
             back.send(new ForwardFailed(reason, inDoubt, List.of())::write);
           }
         };
-    if (request instanceof RegisterBroker && asker.nodeId() == role.self().nodeId()) {
+    if (forwarded.term() != role.term()) {
+      // A copy that was held up must not undo what was changed since its repetition.
+      reply.failed("the controller changed", false);
+    } else if (request instanceof RegisterBroker && asker.nodeId() == role.self().nodeId()) {
       reply.answered(request.refused(Verdict.duplicateBroker(asker.nodeId())), 0);
     } else {
       role.handle(request, asker, forwarded.timeoutMs(), reply);

@@ -32,7 +32,8 @@ final class Forwarder {
 
   /// @param leftMs how long the asker will go on trying
   /// @param timeoutMs how long this attempt may take
-  <A> void send(ControllerRequest<A> request, int leftMs, long timeoutMs, Reply<A> reply) {
+  <A> void send(
+      ControllerRequest<A> request, long term, int leftMs, long timeoutMs, Reply<A> reply) {
     ByteBuffer bytes = RequestCodec.encode(request);
     if (bytes.remaining() + asker.remaining() + ENVELOPE_BYTES
         > Service.COMMANDS.messageBytesMax(false)) {
@@ -40,7 +41,7 @@ final class Forwarder {
       return;
     }
     Forwarding message =
-        new Forwarded(RequestCodec.id(request), leftMs, asker.duplicate(), bytes, List.of());
+        new Forwarded(RequestCodec.id(request), term, leftMs, asker.duplicate(), bytes, List.of());
     caller.call(
         message::write,
         in -> delivery(Forwarding.read(in), request, reply),

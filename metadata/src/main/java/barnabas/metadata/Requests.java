@@ -154,6 +154,7 @@ final class Requests {
         sent = true;
         remote.send(
             request,
+            consensus.leadership().term(),
             leftMs,
             request.repeatable() ? patienceMs : Math.max(leftMs, patienceMs),
             this);
@@ -179,9 +180,10 @@ final class Requests {
       doubted |= inDoubt;
       obstacle = reason;
       if (inDoubt && !request.repeatable()) {
+        // Admin clients ask again after this code, but not after a timeout.
         refuse(
             Verdict.of(
-                ErrorCode.REQUEST_TIMED_OUT,
+                ErrorCode.NOT_CONTROLLER,
                 "The change was not confirmed (%s); it may still happen.",
                 reason));
       } else if (errands.contains(this)) {

@@ -96,7 +96,7 @@ class ControllerTest {
 
     CreateTopics.Made made = create(House.topic("t", 1, 1));
 
-    assertThat(made.refusal().code()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(made.refusal().code()).isEqualTo(ErrorCode.NOT_CONTROLLER);
     assertThat(house.image().topic("t")).isNull();
     assertThat(house.failures).hasSize(1);
   }

@@ -36,9 +36,14 @@ class ForwardingTest {
     houses.isolate(controller);
 
     var ids = asker.submit(new TakeProducerIds(4, House.epoch(asker.image(), 4)));
+    var altered =
+        asker.submit(
+            alter(ConfigResource.ALL_BROKERS, "log.retention.ms", AlterConfigs.Deed.SET, "5"));
     Verdict made = houses.create(4, "t", 1).refusal();
-    houses.await(() -> !ids.isEmpty());
+    houses.await(() -> !ids.isEmpty() && !altered.isEmpty());
 
+    assertThat(altered.getFirst().resources().getFirst().refusal()).isEqualTo(Verdict.NONE);
+    assertThat(made.code()).isEqualTo(ErrorCode.NOT_CONTROLLER);
     assertThat(made.message()).contains("may still happen");
     assertThat(asker.image().topics()).isEmpty();
     assertThat(ids.getFirst().refusal()).isEqualTo(Verdict.NONE);
