@@ -89,6 +89,11 @@ final class BrokerMachine {
     return outfit.id();
   }
 
+  /// The machine's name with the number of its life.
+  String process() {
+    return machine.name() + "." + machine.lives();
+  }
+
   Configs configs() {
     return outfit.settings().configs();
   }

@@ -12,9 +12,10 @@ import barnabas.sim.check.ImagesAgree;
 import barnabas.sim.check.NoElectionWithoutFault;
 import barnabas.sim.check.OneLeader;
 import barnabas.sim.check.Violation;
-import barnabas.sim.check.VotesAreKept;
 import barnabas.sim.ports.SimWorld;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// checkers. Owned by the cluster.
 final class Insight {
   private static final long EVENTS_PER_SECOND_MAX = 200_000;
+  private static final String QUORUM = "the quorum";
 
   private final SimWorld world;
   private final Chronicle chronicle;
   private final List<BrokerMachine> nodes;
   private final OneLeader leaders = new OneLeader();
-  private final VotesAreKept votes = new VotesAreKept();
+  private final Set<Long> termsWon = new HashSet<>();
   private final ImagesAgree images = new ImagesAgree();
   private final NoElectionWithoutFault calm = new NoElectionWithoutFault();
   private final Replicas replicas;
@@ -55,7 +57,7 @@ final class Insight {
       machine.onCut(() -> moments.accept(Act.Moment.TRUNCATING, machine.id()));
       machine.onStart(
           node -> {
-            String process = machine.machine().name() + "." + machine.machine().lives();
+            String process = machine.process();
             machine.quorumLoop().afterEachTurn(new Look(machine.id(), process, node));
             replicas.watch(machine.id(), process, node);
           });
@@ -98,10 +100,6 @@ final class Insight {
     return topic == null ? null : topic.partitions().get(number % topic.partitions().size());
   }
 
-  void lostDisk(int nodeId) {
-    votes.lostDisk(nodeId);
-  }
-
   /// Says whether the cluster is healthy and left alone.
   void expectCalm(boolean expected) {
     calm.expect(expected);
@@ -118,7 +116,7 @@ final class Insight {
 
   private void controls(int nodeId, String process, QuorumStatus status) {
     long before = quorum.term();
-    leaders.leads(process, "the quorum", status.term());
+    leaders.leads(process, QUORUM, status.term());
     if (status.term() >= before) {
       quorum = status;
     }
@@ -212,8 +210,9 @@ final class Insight {
         seenController = controller;
         seenNanos = world.nanos();
         QuorumStatus status = node.quorumStatus();
-        if (!status.voters().isEmpty()) {
-          votes.sees(nodeId, status.term(), status.leaderId());
+        if (status.leaderId() > 0 && termsWon.add(status.term())) {
+          // Followers hear of a leader before it has committed anything, and says so itself.
+          leaders.leads(node(status.leaderId()).process(), QUORUM, status.term());
         }
         if (status.leaderId() == nodeId) {
           controls(nodeId, process, status);

@@ -65,7 +65,7 @@ final class Losses {
       return;
     }
     loser = node;
-    insight.lostDisk(node.id());
+
     chronicle.say(() -> node.machine().name() + " loses disks");
     world.count((fault.older() ? Sometimes.DISK_OUTDATED : Sometimes.DISK_DESTROYED).words());
     for (int i = 0; i < disks.size(); i++) {

@@ -33,7 +33,7 @@ final class ClusterDefences {
           late("elect no replica that lost its disk", gives(ELIGIBILITY, "lose", null)),
           late("empty the ELR at the minimum ISR", gives(ELIGIBILITY, "forgetEligible", null)),
           late("give a new leader a new epoch", gives(ELIGIBILITY, "needsNewLeaderEpoch", 0)),
-          late("refuse an ISR of a stale epoch", gives("metadata.AlterIsr", "isOutdated", 0)),
+          late("count no ISR change of a stale epoch", gives("metadata.AlterIsr", "check", "NONE")),
           late(
               "take the lead from a new process",
               gives("metadata.RegisterBroker", "restartReplicas", null)),
@@ -75,6 +75,9 @@ final class ClusterDefences {
 
   private static final List<Defence> COORDINATORS =
       List.of(
+          late(
+              "answer nothing once deposed",
+              gives("broker.api.CoordinatorCheck", "mayBeDeposed", 0)),
           late("load only what is known to be whole", gives(PROGRESS, "isEstablished", 1)),
           late(
               "unload with the loss of the lead",

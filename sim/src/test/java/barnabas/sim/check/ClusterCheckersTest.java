@@ -29,18 +29,6 @@ final class ClusterCheckersTest {
   }
 
   @Test
-  void aLeaderForgetsItsTermOnlyWithItsDisk() {
-    VotesAreKept checker = new VotesAreKept();
-    checker.sees(3, 4, 1);
-    checker.sees(3, 5, 2);
-    checker.sees(3, 3, -1);
-    checker.lostDisk(1);
-    checker.sees(1, 0, -1);
-
-    assertViolated(() -> checker.sees(2, 4, -1));
-  }
-
-  @Test
   void anIndexHasOneImageAndOnlyANewProcessBeginsEarlier() {
     ImagesAgree checker = new ImagesAgree();
     ClusterImage empty = ClusterImage.EMPTY;
