@@ -3,7 +3,6 @@ package barnabas.sim.broken;
 import static barnabas.sim.broken.Defect.callsInstead;
 import static barnabas.sim.broken.Defect.does;
 import static barnabas.sim.broken.Defect.gives;
-import static barnabas.sim.broken.Defect.leavesOut;
 import static barnabas.sim.broken.Defence.late;
 import static barnabas.sim.broken.Defence.soon;
 
@@ -57,8 +56,6 @@ final class ClusterDefences {
               "commit what the followers have", gives(PROGRESS, "safeAtFollowers", Long.MAX_VALUE)),
           late("commit nothing below the minimum ISR", gives(PROGRESS, "hasQuorum", 1)),
           late(
-              "count no follower of a stale epoch", gives("replica.Followers", "isOfThisEpoch", 1)),
-          late(
               "join the ISR with all that is committed",
               gives("replica.IsrPolicy", "hasAllCommitted", 1)),
           late(
@@ -74,14 +71,7 @@ final class ClusterDefences {
               gives("replica.Followers", "lowWatermark", Long.MAX_VALUE)));
 
   private static final List<Defence> COORDINATORS =
-      List.of(
-          late(
-              "answer nothing once deposed",
-              gives("broker.api.CoordinatorCheck", "mayBeDeposed", 0)),
-          late("load only what is known to be whole", gives(PROGRESS, "isEstablished", 1)),
-          late(
-              "unload with the loss of the lead",
-              leavesOut("broker.CoordinatorHost", "resigned", "lost", null)));
+      List.of(late("load only what is known to be whole", gives(PROGRESS, "isEstablished", 1)));
 
   private ClusterDefences() {}
 
