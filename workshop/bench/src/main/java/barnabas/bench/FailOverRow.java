@@ -35,14 +35,10 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
     }
     int victim =
         controller ? cluster.controller() : 1 + (cluster.controller() + round % 2) % Cluster.NODES;
-    // One for each partition: those of the other nodes would hide the gap.
-    List<Gap> partitions =
-        Stream.generate(Gap::new).limit(Cluster.NODES * PARTITIONS_EACH).toList();
+
     String prefix = (controller ? "c" : "b") + round + "-";
     var repeaters = new LinkedHashMap<String, Repeater>();
-    try (var producer =
-        new SteadyProducer(cluster.bootstrapServers(), TOPIC, RECORDS_PER_SECOND, KEYS)) {
-      producer.watch((place, due) -> partitions.get(place.partition()).acknowledged(due));
+    try {
       repeaters.put(
           "offset commits", at(victim, n -> Errand.Commit.of(cluster, IDLE_TOPIC, prefix + n)));
       repeaters.put(
@@ -50,6 +46,21 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
       if (controller) {
         repeaters.put("metadata changes", at(victim, _ -> Errand.Change.of(cluster, IDLE_TOPIC)));
       }
+      return underLoad(cluster, victim, repeaters);
+    } finally {
+      repeaters.values().forEach(Repeater::close);
+    }
+  }
+
+  private Map<String, Double> underLoad(
+      Cluster cluster, int victim, Map<String, Repeater> repeaters)
+      throws IOException, InterruptedException, ExecutionException {
+    // One for each partition: those of the other nodes would hide the gap.
+    List<Gap> partitions =
+        Stream.generate(Gap::new).limit(Cluster.NODES * PARTITIONS_EACH).toList();
+    try (var producer =
+        new SteadyProducer(cluster.bootstrapServers(), TOPIC, RECORDS_PER_SECOND, KEYS)) {
+      producer.watch((place, due) -> partitions.get(place.partition()).acknowledged(due));
       kill(
           cluster,
           victim,
@@ -62,8 +73,6 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
           (what, each) -> figures.put("gap in " + what + ", ms", each.gap().longestMs()));
       producer.finish();
       return figures;
-    } finally {
-      repeaters.values().forEach(Repeater::close);
     }
   }
 

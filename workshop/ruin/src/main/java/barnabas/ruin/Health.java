@@ -49,6 +49,8 @@ final class Health {
   void requireWritable(String fault) throws InterruptedException {
     Map<String, Object> settings = new HashMap<>(Administrator.settings(stage.bootstrap(), TOPIC));
     settings.put("delivery.timeout.ms", TIMEOUT_MS);
+    // Else a paused node holds a new connection up for 10 s.
+    settings.put("socket.connection.setup.timeout.ms", 1_000);
     long begunNanos = System.nanoTime();
     try (var producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
