@@ -22,6 +22,7 @@ final class ClusterCalamities {
   private final Machines machines;
   private final SplittableRandom chance;
   private final List<Fault> faults = new ArrayList<>();
+  private int singleFaults;
 
   /// Something that is wrong with one node until it is repaired.
   private record Fault(String name, int weight, Onset onset) {}
@@ -85,7 +86,8 @@ final class ClusterCalamities {
   private void one(Fault fault) throws IOException, InterruptedException {
     Repair repair = begin(fault, cluster.victims().getFirst());
     try {
-      if (cluster.wasWhole() && chance.nextInt(4) > 0) {
+      // Some faults are to end before the cluster has dealt with them.
+      if (cluster.wasWhole() && ++singleFaults % 4 > 0) {
         cluster.health().requireWritable(fault.name);
       }
     } finally {
