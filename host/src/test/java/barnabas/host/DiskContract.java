@@ -190,17 +190,20 @@ abstract class DiskContract {
   }
 
   @Test
-  void aSyncComesBackAfterTheWritesCalledBeforeIt() {
+  void aSyncCoversTheWritesCalledBeforeIt() {
     DiskFile file = done(folder -> folder.open("file"));
 
     loop.post(
         () -> {
           disk.write(loop, file, 0, bytes("abc"), noting("write"));
-          disk.sync(loop, file, Outcome.of(_ -> happened.add("sync"), _ -> happened.add("no")));
+          disk.sync(
+              loop,
+              file,
+              Outcome.of(size -> happened.add("sync " + size), _ -> happened.add("no")));
         });
 
     rig.until(loop, () -> happened.size() == 2);
-    assertThat(happened).containsExactly("true write 3", "sync");
+    assertThat(happened).containsExactlyInAnyOrder("true write 3", "sync 3");
   }
 
   @Test

@@ -44,7 +44,8 @@ public interface Disk {
   void read(Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome);
 
   /// Syncs what was written to `file` before this call, data and length. Runs after the writes that
-  /// are still under way. Syncs of one file that wait together become one.
+  /// are still under way, though its outcome may overtake theirs. Syncs of one file that wait
+  /// together become one.
   void sync(Loop owner, DiskFile file, Outcome<Long> outcome);
 
   /// Bytes free and in all on the file system that holds the directory. A number from the last
