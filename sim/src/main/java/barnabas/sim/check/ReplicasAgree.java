@@ -48,7 +48,10 @@ public final class ReplicasAgree {
       compare(where + ", the last of its key at ", latest(ones), latest(others), false);
     }
     if (!one.forgets && !other.forgets) {
-      compare(where + ", producer ", standing(one), standing(other), compacted || start > 0);
+      // A replica that was filled later may lack a producer, or know it only by a marker.
+      boolean mayLack = compacted || start > 0;
+      compare(where + ", producer ", standing(one), standing(other), mayLack);
+      compare(where + ", the sequence of producer ", sequences(one), sequences(other), mayLack);
     }
   }
 
@@ -67,7 +70,13 @@ public final class ReplicasAgree {
     return latest;
   }
 
-  /// What decides on each producer's next batch.
+  private static SortedMap<Long, Integer> sequences(Copy copy) {
+    SortedMap<Long, Integer> all = new TreeMap<>();
+    copy.producers.forEach((id, each) -> all.put(id, each.lastSequence()));
+    all.values().removeIf(sequence -> sequence < 0);
+    return all;
+  }
+
   private static SortedMap<Long, String> standing(Copy copy) {
     SortedMap<Long, String> all = new TreeMap<>();
     copy.producers.forEach(
@@ -76,8 +85,6 @@ public final class ReplicasAgree {
                 id,
                 "epoch "
                     + each.epoch()
-                    + ", sequence "
-                    + each.lastSequence()
                     + (each.transactionOffset() < 0 ? "" : ", in a transaction")));
     return all;
   }

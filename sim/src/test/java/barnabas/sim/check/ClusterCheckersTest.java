@@ -73,10 +73,12 @@ final class ClusterCheckersTest {
   void replicasMayBeginElsewhereButHoldTheSameRecordsAndProducers() {
     ReplicasAgree.Copy whole = copy(0, 2, "a1", "b1", "a2");
     ReplicasAgree.check("t-0", false, whole, copy(1, 2, "", "b1", "a2"));
+    ReplicasAgree.check("t-0", false, whole, copy(1, -1, "", "b1", "a2"));
 
     assertViolated(() -> ReplicasAgree.check("t-0", false, whole, copy(0, 2, "", "b1", "a2")));
     assertViolated(() -> ReplicasAgree.check("t-0", false, whole, copy(0, 2, "a1", "b1", "a3")));
-    assertViolated(() -> ReplicasAgree.check("t-0", false, whole, copy(0, 1, "a1", "b1", "a2")));
+    assertViolated(() -> ReplicasAgree.check("t-0", false, whole, copy(1, 1, "", "b1", "a2")));
+    assertViolated(() -> ReplicasAgree.check("t-0", false, whole, copy(0, -1, "a1", "b1", "a2")));
   }
 
   @Test
