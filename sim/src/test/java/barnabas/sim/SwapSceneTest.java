@@ -61,7 +61,9 @@ class SwapSceneTest {
   @Test
   void thePartitionsOfADiskThatIsGoneAreNotBegunAnew() {
     Image own = second().image();
-    int lost = logs(second()).size();
+    String topicId = scene.look().topics().get(Scene.TOPIC).id();
+    long lost = logs(second()).stream().filter(name -> name.startsWith(topicId)).count();
+    assertThat(lost).isPositive();
 
     whileDown(() -> second().become(Image.EMPTY));
     scene.serves();

@@ -18,6 +18,8 @@ class TimeSceneTest {
     scenery.topic.put("retention.ms", "604800000");
     Scene scene = new Scene(scenery);
     scene.writeBatches(30);
+    // Until the group has committed all of it.
+    scene.run(10_000);
     Inventory before = scene.look();
     long rebalances = scene.joins();
 

@@ -90,6 +90,8 @@ class UpgradeSceneTest {
     while (!serves) {
       try {
         assertThat(world.runUntil(() -> serves, 60_000)).as("it serves").isTrue();
+        // The last writes of a start come while it serves.
+        world.runFor(100);
       } catch (Snare.Caught caught) {
         caught.by().close();
         start();
