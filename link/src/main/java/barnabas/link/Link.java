@@ -29,6 +29,9 @@ public final class Link {
   /// So much may wait to be sent before the peer counts as stuck.
   private static final long QUEUED_BYTES_MAX = 256 << 20;
 
+  /// Or so many of the longest message, if that is more: several huge batches may be sent at once.
+  private static final long QUEUED_MESSAGES_MAX = 64;
+
   private final Links links;
   private final @Nullable Hello hello;
   private final MessageReader reader = new MessageReader(this::memory);
@@ -39,6 +42,7 @@ public final class Link {
   private int messageBytesMax = HANDSHAKE_BYTES_MAX;
   private int peerId;
   private long heardNanos;
+  private long longestSentBytes;
   private boolean refused;
 
   /// @param hello what it says first, null at the end that accepts
@@ -82,6 +86,11 @@ public final class Link {
     links.loop().requireCurrent();
     List<Payload> frame = frame(message);
     if (isOpen() && connection != null) {
+      long bytes = 0;
+      for (Payload piece : frame) {
+        bytes += piece.size();
+      }
+      longestSentBytes = Math.max(longestSentBytes, bytes);
       connection.send(frame);
     } else {
       frame.forEach(Payload::release);
@@ -169,7 +178,7 @@ public final class Link {
       case OPEN -> handler.received(this, message);
       case UNWELCOME, CLOSED -> close("it was not welcome");
     }
-    if (queuedBytes() > QUEUED_BYTES_MAX) {
+    if (queuedBytes() > Math.max(QUEUED_BYTES_MAX, QUEUED_MESSAGES_MAX * longestSentBytes)) {
       close("it asks and does not read");
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.Payload;
 import barnabas.wire.Reader;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -87,6 +88,28 @@ class LinksTest {
     on(one, () -> dialer.link().send(out -> out.bytes(ByteBuffer.allocate(70_000), true)));
 
     assertThat(heard).anyMatch(reason -> reason.endsWith("the limit is 65536"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 30})
+  void aLongQueueClosesTheLinkOnlyIfItHasManyMessages(int mebibytesEach) {
+    ByteBuffer records = ByteBuffer.allocate(mebibytesEach << 20);
+    List<Link> accepted = new ArrayList<>();
+    two.serve(
+        Service.REPLICATION,
+        () ->
+            (link, _) -> {
+              accepted.add(link);
+              for (int i = 0; i < 300 / mebibytesEach; i++) {
+                link.send(out -> out.records(Payload.of(records.duplicate()), true));
+              }
+            });
+    Dialer dialer = dial(TWO, Service.REPLICATION);
+
+    one.loop().post(() -> dialer.link().send(out -> out.string("more", true)));
+    world.runUntil(() -> !accepted.isEmpty(), 100);
+
+    assertThat(accepted.getFirst().isOpen()).isEqualTo(mebibytesEach > 1);
   }
 
   @Test
