@@ -4,6 +4,7 @@ import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,12 +14,17 @@ import org.slf4j.LoggerFactory;
 
 /// What a starting broker lacks of the replicas that the metadata gives it.
 ///
-/// @param doubtful replicas without a folder or a tail, although all directories are there: the
-///   node may have ended before the folder was made
-/// @param lost replicas whose directory is gone or an older copy; they are copied from their
-///   leaders
-/// @param offline only replicas whose directory is gone; they wait for it to come back
-record LogLosses(List<PartitionId> doubtful, List<PartitionId> lost, Set<LogId> offline) {
+/// @param shortened replicas that lack synced records at their end
+/// @param absent replicas without a folder, although all directories are there: the node may have
+///   ended before the folder was made
+/// @param lost replicas whose directory is gone, was away, or is an older copy; they are copied
+///   from their leaders
+/// @param offline unreplicated logs whose directory is gone; they wait for it to come back
+record LogLosses(
+    List<PartitionId> shortened,
+    List<PartitionId> absent,
+    List<PartitionId> lost,
+    Set<LogId> offline) {
   private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
 
   /// Compares what recovery found with the metadata, and logs what is missing.
@@ -32,6 +38,7 @@ record LogLosses(List<PartitionId> doubtful, List<PartitionId> lost, Set<LogId> 
         shortened.addAll(directories.get(number).shortened());
       }
     }
+    Set<LogId> stale = stale(image, directories, own);
     AbsentLogs absent = AbsentLogs.of(image, node, current);
     if (own.gone().isEmpty() && own.outdated().isEmpty()) {
       if (!absent.ids().isEmpty()) {
@@ -39,13 +46,14 @@ record LogLosses(List<PartitionId> doubtful, List<PartitionId> lost, Set<LogId> 
             "no log directory has a folder for {}: an empty log takes the place of each",
             absent.inWords());
       }
-      shortened.addAll(absent.ids());
-      return new LogLosses(partitions(shortened), List.of(), Set.of());
+      return new LogLosses(
+          partitions(shortened), partitions(absent.ids()), partitions(stale), Set.of());
     }
     boolean mayReturn = own.outdated().isEmpty();
     AbsentLogs offline =
         AbsentLogs.of(image, node, current, each -> mayReturn && each.replicas().size() == 1);
     current.addAll(offline.ids());
+    current.removeAll(stale);
     AbsentLogs lost = AbsentLogs.of(image, node, current);
     if (!offline.ids().isEmpty()) {
       LOG.error(
@@ -60,7 +68,27 @@ record LogLosses(List<PartitionId> doubtful, List<PartitionId> lost, Set<LogId> 
               + " has caught up with another replica",
           lost.inWords());
     }
-    return new LogLosses(partitions(shortened), partitions(lost.ids()), offline.ids());
+    return new LogLosses(partitions(shortened), List.of(), partitions(lost.ids()), offline.ids());
+  }
+
+  /// The replicated logs in directories that were away. Meanwhile this broker may have been in sync
+  /// with another copy of them.
+  private static Set<LogId> stale(
+      ClusterImage image, List<LogDirectory> directories, OwnDirectories own) {
+    Set<LogId> stale = new LinkedHashSet<>();
+    for (int number = 0; number < directories.size(); number++) {
+      if (own.wasAway(number)) {
+        directories.get(number).logs().stream()
+            .filter(log -> isReplicated(image, log))
+            .forEach(stale::add);
+      }
+    }
+    return stale;
+  }
+
+  private static boolean isReplicated(ClusterImage image, LogId log) {
+    PartitionState state = image.partition(new PartitionId(log.topicId(), log.partition()));
+    return state != null && state.replicas().size() - state.adding().size() > 1;
   }
 
   private static List<PartitionId> partitions(Set<LogId> logs) {

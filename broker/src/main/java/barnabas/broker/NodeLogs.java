@@ -46,9 +46,9 @@ final class NodeLogs {
   }
 
   /// Keeps logs from being begun anew that were in a directory which is gone.
-  void mourn(Set<LogId> missing) {
+  void keepOffline(Set<LogId> missing) {
     for (Shard shard : node.shards()) {
-      shard.loop().post(() -> node.logs(shard).mourn(missing));
+      shard.loop().post(() -> node.logs(shard).keepOffline(missing));
     }
   }
 

@@ -3,7 +3,6 @@ package barnabas.broker;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
 import barnabas.quorum.Identity;
 import barnabas.quorum.LifeMark;
 import barnabas.wire.Uuid;
@@ -17,6 +16,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whose the log directories are and of which time, looked at before the node registers: so that a
-/// disk is not taken for this node's though it is another's, an empty one where there were logs, or
-/// one of an earlier day. Owned by the quorum's loop.
+/// Finds out, before the node registers, whether a log directory is another node's, is gone, or is
+/// an older copy. A *life* is one process of the node. Owned by the quorum's loop.
 ///
 /// All directories are this node's, and of the cluster whose metadata is in the first. Each bears a
 /// [LifeMark]; the metadata knows the node's last life, and of a directory that was away the last
@@ -62,8 +61,7 @@ final class OwnDirectories {
   /// it against the metadata.
   ///
   /// @param checked called once they may be used; fails if one of them may not
-  void check(ClusterImage image, Outcome<OwnDirectories> checked) {
-    known = image.brokers().get(node.id());
+  void check(Outcome<OwnDirectories> checked) {
     Identity first = node.quorum().identity();
     Identity.Wanted wanted = new Identity.Wanted(first.clusterId(), node.id());
     for (int i = 0; i < node.world().directories().size(); i++) {
@@ -78,7 +76,7 @@ final class OwnDirectories {
                   each -> {
                     found.put(number, each);
                     if (found.size() == node.world().directories().size()) {
-                      judge(checked);
+                      compare(checked);
                     }
                   },
                   cause ->
@@ -102,7 +100,23 @@ final class OwnDirectories {
     return outdated.keySet();
   }
 
-  private void judge(Outcome<OwnDirectories> checked) {
+  /// Whether a directory was used before, but not by the last registered process.
+  boolean wasAway(int number) {
+    Found directory = Objects.requireNonNull(found.get(number));
+    return known != null
+        && directory.mark() != null
+        && !known.directories().contains(directory.id());
+  }
+
+  /// The epoch of the registration that they were last compared with, -1 if there was none.
+  long comparedEpoch() {
+    return known == null ? -1 : known.epoch();
+  }
+
+  /// Compares what [#check] has read with the node's newest registration.
+  void compare(Outcome<OwnDirectories> checked) {
+    known = node.image().brokers().get(node.id());
+    outdated.clear();
     String fault = known == null ? faultOfStranger() : fault(known);
     if (fault == null) {
       checked.done(this);

@@ -1,7 +1,6 @@
 package barnabas.broker;
 
 import barnabas.log.directory.LogDirectory;
-import barnabas.metadata.Broker;
 import barnabas.metadata.RegisterBroker;
 import barnabas.metadata.Verdict;
 import barnabas.quorum.Identity;
@@ -38,7 +37,7 @@ final class Registration {
   }
 
   void begin() {
-    own.check(node.image(), Outcome.of(_ -> checked(), outcome::failed));
+    own.check(Outcome.of(_ -> checked(), outcome::failed));
   }
 
   void stop() {
@@ -51,7 +50,7 @@ final class Registration {
       return;
     }
     LogLosses losses = LogLosses.of(node.image(), node.id(), node.directories(), own);
-    node.logs().mourn(losses.offline());
+    node.logs().keepOffline(losses.offline());
     own.begin(incarnation, Outcome.of(_ -> submit(losses), outcome::failed));
   }
 
@@ -59,7 +58,6 @@ final class Registration {
     if (stopped) {
       return;
     }
-    Broker before = node.image().brokers().get(node.id());
     var command =
         new RegisterBroker(
             node.id(),
@@ -69,8 +67,9 @@ final class Registration {
             own.ids(),
             losses.offline().isEmpty() ? List.of() : own.gone(),
             node.directories().stream().allMatch(LogDirectory::clean),
-            before == null ? -1 : before.epoch(),
-            losses.doubtful(),
+            own.comparedEpoch(),
+            losses.shortened(),
+            losses.absent(),
             losses.lost(),
             node.settings().cluster().interBrokerListener());
     node.metadata().submit(command, TIMEOUT_MS, answer -> answered(answer, losses));
@@ -84,7 +83,10 @@ final class Registration {
     String reason = "not registered: " + verdict.message();
     if (!verdict.refused()) {
       own.registered(() -> outcome.done(answer.brokerEpoch()));
-    } else if (mayPass(verdict.code())) {
+    } else if (verdict.code() == ErrorCode.STALE_BROKER_EPOCH) {
+      LOG.warn("{} The log directories are compared with the metadata again.", reason);
+      own.compare(Outcome.of(_ -> checked(), outcome::failed));
+    } else if (isWorthRetrying(verdict.code())) {
       if (!reason.equals(warned)) {
         LOG.warn("{} Trying again.", reason);
       }
@@ -95,18 +97,17 @@ final class Registration {
     }
   }
 
-  private boolean mayPass(ErrorCode error) {
+  private boolean isWorthRetrying(ErrorCode error) {
     if (error == ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
-      return otherMayBeDead();
+      return otherMayStop();
     }
     return error == ErrorCode.REQUEST_TIMED_OUT
         || error == ErrorCode.NOT_CONTROLLER
-        || error == ErrorCode.STALE_BROKER_EPOCH
         || (error == ErrorCode.KAFKA_STORAGE_ERROR && !node.isAlone());
   }
 
-  /// The process that holds this id may have died so recently that its session has not expired.
-  private boolean otherMayBeDead() {
+  /// The process that holds this id is alive, but may be about to stop.
+  private boolean otherMayStop() {
     long nowNanos = node.world().quorumLoop().nanos();
     if (duplicateSinceNanos == null) {
       duplicateSinceNanos = nowNanos;

@@ -32,7 +32,7 @@ final class ShardLogs implements Logs {
   private final Loop loop;
   private final List<Home> homes = new ArrayList<>();
   private final Map<LogId, Home> homeOf = new HashMap<>();
-  private final Set<LogId> mourned = new HashSet<>();
+  private final Set<LogId> keptOffline = new HashSet<>();
 
   ShardLogs(Loop loop) {
     this.loop = loop;
@@ -51,8 +51,8 @@ final class ShardLogs implements Logs {
   }
 
   /// Keeps logs from being begun anew that were in a directory which is gone.
-  void mourn(Set<LogId> missing) {
-    mourned.addAll(missing);
+  void keepOffline(Set<LogId> missing) {
+    keptOffline.addAll(missing);
   }
 
   /// Where a log is, the directory's path; empty if it is nowhere.
@@ -69,7 +69,7 @@ final class ShardLogs implements Logs {
       home.shelf.open(id, settings, listener, outcome);
       return;
     }
-    if (mourned.contains(id)) {
+    if (keptOffline.contains(id)) {
       outcome.failed(new IOException("it was in a log directory that is gone"));
       return;
     }
@@ -138,7 +138,7 @@ final class ShardLogs implements Logs {
 
   @Override
   public void delete(LogId id) {
-    mourned.remove(id);
+    keptOffline.remove(id);
     Home home = homeOf.remove(id);
     if (home != null) {
       home.shelf.delete(

@@ -1,11 +1,24 @@
 package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import barnabas.log.file.LogId;
+import barnabas.metadata.CreateTopics;
+import barnabas.metadata.RegisterBroker;
+import barnabas.quorum.LifeMark;
+import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Uuid;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +60,69 @@ class ClusterStartTest {
 
     awaitCopy(nodes, leader, "orders", 3);
     assertThat(nodes.state("orders", 0).leader()).isNotEqualTo(leader);
+  }
+
+  @Test
+  void aDiskThatComesBackInPlaceOfItsReplacementLeadsNothing() {
+    Nodes nodes = new Nodes(world, 3, 1, Map.of());
+    createOrdersOnTwoAndThree(nodes, 2);
+    nodes.produce("orders", 0, "a");
+    restart(nodes, "replacement");
+    nodes.produce("orders", 0, "b", "c");
+    awaitCopy(nodes, 3, "orders", 3);
+    List.of(2, 3).forEach(nodes::stop);
+
+    nodes.directories(3, "data");
+    nodes.start(3);
+    nodes.start(2);
+
+    awaitCopy(nodes, 3, "orders", 3);
+  }
+
+  @Test
+  void theLastEligibleReplicaDoesNotEmptyTheOthersIfItsFolderIsGone() {
+    Nodes nodes = new Nodes(world, 3, 1, Map.of());
+    createOrdersOnTwoAndThree(nodes, 1);
+    nodes.produce("orders", 0, "a", "b", "c");
+    List.of(2, 3).forEach(nodes::stop);
+
+    deleteFolder(nodes.machine(3), new LogId(nodes.image().topic("orders").id(), 0).folderName());
+    nodes.start(3);
+    nodes.start(2);
+
+    awaitCopy(nodes, 3, "orders", 3);
+  }
+
+  @Test
+  void aStartThatAnotherProcessHasOvertakenComparesItsDisksAgain() throws IOException {
+    Nodes nodes = new Nodes(world, 3);
+    nodes.createTopic("orders", 1);
+    nodes.stop(3);
+    SimMedium disk = nodes.machine(3).medium("data");
+    ByteBuffer mark = disk.bytes(LifeMark.FILE);
+    nodes.launch(3);
+    nodes.await(
+        "it has compared its disks",
+        () -> !mark.equals(assertDoesNotThrow(() -> disk.bytes(LifeMark.FILE))));
+
+    nodes.machine(3).pause(500);
+    nodes.submit(
+        new RegisterBroker(
+            3,
+            new Uuid(1, 1),
+            List.of(),
+            null,
+            List.of(new Uuid(2, 2)),
+            List.of(),
+            true,
+            nodes.image().brokers().get(3).epoch(),
+            List.of(),
+            List.of(),
+            List.of(),
+            null));
+
+    nodes.await("its replica counts as lost", () -> nodes.state("orders", 0).lost().contains(3));
+    awaitCopy(nodes, 3, "orders", 0);
   }
 
   @Test
@@ -92,6 +168,33 @@ class ClusterStartTest {
     assertThat(nodes.failures).isEmpty();
   }
 
+  private void createOrdersOnTwoAndThree(Nodes nodes, int minIsr) {
+    var replicas = new TreeMap<>(Map.of(0, List.of(2, 3)));
+    var configs = List.of(new CreateTopics.Config("min.insync.replicas", String.valueOf(minIsr)));
+    nodes.submit(
+        new CreateTopics(
+            List.of(new CreateTopics.Wanted("orders", -1, -1, replicas, configs)), false));
+    world.runFor(200);
+  }
+
+  private void deleteFolder(SimNode machine, String name) {
+    machine
+        .disk("data")
+        .run(
+            machine.loop("operator"),
+            0,
+            folder -> {
+              for (String file : folder.list(name)) {
+                folder.delete(name + "/" + file);
+              }
+              folder.delete(name);
+              return name;
+            },
+            Outcome.of(_ -> {}, Assertions::fail));
+    world.runFor(500);
+    assertThat(machine.medium("data").exists(name)).isFalse();
+  }
+
   private void restart(Nodes nodes, String... directories) {
     nodes.stop(3);
     nodes.directories(3, directories);
@@ -101,7 +204,10 @@ class ClusterStartTest {
 
   private static void awaitCopy(Nodes nodes, int id, String topic, long end) {
     nodes.await(
-        "all are in sync", () -> nodes.serves(id) && nodes.state(topic, 0).isr().size() == 3);
+        "all are in sync",
+        () ->
+            nodes.serves(id)
+                && nodes.state(topic, 0).isr().equals(nodes.state(topic, 0).replicas()));
     assertThat(nodes.<Long>look(id, topic, 0, replica -> replica.log().safeOffset()))
         .isEqualTo(end);
     assertThat(nodes.failures).isEmpty();

@@ -103,6 +103,18 @@ final class Eligibility {
     }
   }
 
+  /// A replica has no log, and may never have had one. If it was the last eligible one, the others
+  /// take its place in the last known ELR: as their leader it would empty them too.
+  void beginEmpty(int replica) {
+    doubtLog(replica);
+    List<Integer> others =
+        replicas.stream().filter(each -> each != replica && !isUnfilled(each)).toList();
+    if (doubtful.contains(replica) && isr.isEmpty() && elr.isEmpty() && !others.isEmpty()) {
+      lose(replica);
+      doubtful.addAll(others);
+    }
+  }
+
   /// A replica has lost its log.
   void lose(int replica) {
     disqualify(replica);
@@ -184,7 +196,11 @@ final class Eligibility {
   }
 
   private Comparator<Integer> filledFirst() {
-    return Comparator.comparing(replica -> lost.contains(replica) || adding.contains(replica));
+    return Comparator.comparing(this::isUnfilled);
+  }
+
+  private boolean isUnfilled(int replica) {
+    return lost.contains(replica) || adding.contains(replica);
   }
 
   /// An active replica other than the leader that has every committed record, or null.

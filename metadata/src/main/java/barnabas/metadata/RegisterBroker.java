@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param missed log directories of earlier processes that are gone, and whose logs it misses
 /// @param cleanStart whether the last process on its data stopped cleanly
 /// @param previousEpoch of the registration that it has compared its directories with; -1 if none
-/// @param absent replicas whose folder, or the end of whose log, is missing on the same disks
+/// @param shortened replicas that lack synced records at the end of their logs
+/// @param absent replicas whose folder is missing on the same disks
 /// @param lost replicas whose disk is empty or an older copy
 /// @param interBrokerListener the endpoint at which other brokers reach it, if any
 public record RegisterBroker(
@@ -40,6 +41,7 @@ public record RegisterBroker(
     List<Uuid> missed,
     boolean cleanStart,
     long previousEpoch,
+    List<PartitionId> shortened,
     List<PartitionId> absent,
     List<PartitionId> lost,
     @Nullable String interBrokerListener)
@@ -60,6 +62,7 @@ public record RegisterBroker(
     endpoints = List.copyOf(endpoints);
     directories = List.copyOf(directories);
     missed = List.copyOf(missed);
+    shortened = List.copyOf(shortened);
     absent = List.copyOf(absent);
     lost = List.copyOf(lost);
   }
@@ -182,17 +185,21 @@ public record RegisterBroker(
   }
 
   private void restartReplicas(Situation situation, @Nullable Broker known, Elections elections) {
+    Set<PartitionId> cut = new TreeSet<>(shortened);
     Set<PartitionId> missing = new TreeSet<>(absent);
     Set<PartitionId> gone = new TreeSet<>(lost);
     if (known == null) {
       // It was unregistered, so nothing says that these are the same disks.
       gone.addAll(absent);
+      gone.addAll(shortened);
     }
     Set<Uuid> unsynced = known == null || cleanStart ? Set.of() : relaxedTopics(situation, known);
     for (PartitionId id : elections.select(each -> each.replicas().contains(brokerId))) {
       if (gone.contains(id)) {
         elections.change(id, replicas -> replicas.lose(brokerId));
       } else if (missing.contains(id)) {
+        elections.change(id, replicas -> replicas.beginEmpty(brokerId));
+      } else if (cut.contains(id)) {
         elections.change(id, replicas -> replicas.doubtLog(brokerId));
       } else if (unsynced.contains(id.topicId())) {
         elections.change(id, replicas -> replicas.doubtTail(brokerId));

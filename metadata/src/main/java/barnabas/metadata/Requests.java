@@ -48,13 +48,13 @@ final class Requests {
   <A> void submit(ControllerRequest<A> request, int timeoutMs, Consumer<? super A> answer) {
     loop.requireCurrent();
     // Clients can fill all places; brokers have few requests of their own under way.
-    boolean brokers =
+    boolean ofBroker =
         request instanceof AlterIsr
             || request instanceof StepAside
             || request instanceof ChangeBrokerState;
     if (stopped) {
       answer.accept(request.refused(stopping()));
-    } else if (errands.size() >= (brokers ? 2 : 1) * UNDER_WAY_MAX) {
+    } else if (errands.size() >= (ofBroker ? 2 : 1) * UNDER_WAY_MAX) {
       answer.accept(
           request.refused(
               Verdict.of(ErrorCode.REQUEST_TIMED_OUT, "Too many changes wait already.")));

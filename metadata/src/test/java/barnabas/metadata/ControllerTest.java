@@ -174,6 +174,7 @@ class ControllerTest {
         life == 1 ? -1 : life - 1,
         List.of(),
         List.of(),
+        List.of(),
         null);
   }
 

@@ -224,6 +224,7 @@ class CreateTopicsTest {
               -1,
               List.of(),
               List.of(),
+              List.of(),
               null));
     }
 

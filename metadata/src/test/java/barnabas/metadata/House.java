@@ -106,6 +106,7 @@ final class House implements ClusterListener {
         List.of(),
         cleanStart,
         epoch(image, id),
+        List.of(),
         absent,
         lost,
         null);

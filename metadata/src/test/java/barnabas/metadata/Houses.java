@@ -100,6 +100,7 @@ final class Houses {
                 House.epoch(house.image(), id),
                 List.of(),
                 List.of(),
+                List.of(),
                 "PLAINTEXT"));
     if (!answer.refusal().refused()) {
       house.loop.post(

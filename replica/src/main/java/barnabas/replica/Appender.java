@@ -258,8 +258,9 @@ final class Appender {
     }
   }
 
-  /// Whether an unknown producer's earlier batches may have gone to another broker. It may as well
-  /// have been forgotten here. One refusal tells which, since a producer retries in order.
+  /// Whether a batch of an unknown producer is to be refused once. Either its earlier batches went
+  /// to another broker, and the producer then retries those first; or they were forgotten here, and
+  /// this one comes again.
   private boolean mayHaveOvertaken(RecordBatch batch) {
     return batch.hasProducerId()
         && batch.baseSequence() > 0
