@@ -5,7 +5,6 @@ import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Network;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -55,24 +54,16 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     this.queue = new SendQueue(loop, channel, this::coldRangeRead);
   }
 
-  /// Takes the socket under the loop's watch.
-  ///
-  /// @param operations OP_READ if it is connected, OP_CONNECT if it will be
-  void begin(int operations) {
+  /// Takes the connected socket under the loop's watch.
+  void begin() {
     try {
-      key = loop.register(channel, operations, this);
-      if (operations == SelectionKey.OP_READ) {
-        open();
-      }
+      key = loop.register(channel, SelectionKey.OP_READ, this);
+      var address = (InetSocketAddress) channel.getLocalAddress();
+      local = new Network.Address(address.getAddress().getHostAddress(), address.getPort());
+      handler.opened(this);
     } catch (IOException e) {
       close(words(e));
     }
-  }
-
-  private void open() throws IOException {
-    var address = (InetSocketAddress) channel.getLocalAddress();
-    local = new Network.Address(address.getAddress().getHostAddress(), address.getPort());
-    handler.opened(this);
   }
 
   @Override
@@ -121,14 +112,18 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       return;
     }
     closed = true;
+    release(channel);
+    queue.drop();
+    whenGone.run();
+    handler.closed(reason);
+  }
+
+  static void release(SocketChannel channel) {
     try {
       channel.close();
     } catch (IOException _) {
       // The descriptor is given up in any case, and nobody waits for the bytes.
     }
-    queue.drop();
-    whenGone.run();
-    handler.closed(reason);
   }
 
   @Override
@@ -137,12 +132,6 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       return;
     }
     try {
-      if (ready.isConnectable()) {
-        channel.finishConnect();
-        ready.interestOps(SelectionKey.OP_READ);
-        open();
-        return;
-      }
       if (ready.isWritable()) {
         sendMore();
       }
@@ -259,8 +248,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     }
     return switch (message) {
       case "Connection reset by peer", "Connection reset", "Broken pipe" -> "reset by peer";
-      case "Connection refused" -> ConnectionHandler.REFUSED;
-      default -> e instanceof ConnectException ? "not connected: " + message : message;
+      default -> message;
     };
   }
 

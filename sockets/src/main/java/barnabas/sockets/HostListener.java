@@ -160,9 +160,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
     HostLoop loop = loops.get(nextLoop);
     nextLoop = (nextLoop + 1) % loops.size();
     Runnable begin =
-        () ->
-            new HostConnection(loop, socket, remote, taker.accepted(loop), whenGone)
-                .begin(SelectionKey.OP_READ);
+        () -> new HostConnection(loop, socket, remote, taker.accepted(loop), whenGone).begin();
     if (loop.current()) {
       // A loop that ends with this turn closes only the sockets that it watches.
       begin.run();

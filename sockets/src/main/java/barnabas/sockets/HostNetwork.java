@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
-import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
@@ -121,8 +120,9 @@ public final class HostNetwork implements Network {
   @Override
   public void connect(Loop loop, Address address, ConnectionHandler handler) {
     var hostLoop = (HostLoop) loop;
-    if (literal(address.host()) != null) {
-      loop.post(() -> begin(hostLoop, address, handler));
+    InetAddress literal = literal(address.host());
+    if (literal != null) {
+      Connecting.begin(hostLoop, List.of(literal), address.port(), handler);
       return;
     }
     // Looking up a name may block for seconds.
@@ -137,26 +137,8 @@ public final class HostNetwork implements Network {
                 loop.post(() -> handler.closed("unknown host " + address.host()));
                 return;
               }
-              var resolved = new Address(found[0].getHostAddress(), address.port());
-              loop.post(() -> begin(hostLoop, resolved, handler));
+              Connecting.begin(hostLoop, List.of(found), address.port(), handler);
             });
-  }
-
-  private void begin(HostLoop loop, Address address, ConnectionHandler handler) {
-    try {
-      var channel = SocketChannel.open();
-      try {
-        prepare(channel);
-        boolean connected = channel.connect(socketAddress(address));
-        var connection = new HostConnection(loop, channel, address, handler, () -> {});
-        connection.begin(connected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT);
-      } catch (IOException e) {
-        channel.close();
-        throw e;
-      }
-    } catch (IOException e) {
-      handler.closed(HostConnection.words(e));
-    }
   }
 
   /// Settings of every socket.

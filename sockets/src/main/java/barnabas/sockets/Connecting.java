@@ -1,0 +1,146 @@
+package barnabas.sockets;
+
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A connection that is being made, to whichever address of a host accepts first. Owned by its
+/// loop.
+///
+/// The next address is tried when one has failed or is slow (RFC 8305). If all fail, the handler
+/// hears the first reason.
+final class Connecting {
+  /// Linux would try for two minutes, while a node that dials a silent host adds socket to socket.
+  static final long TIMEOUT_MS = 10_000;
+
+  private static final long HEAD_START_MS = 250;
+
+  private final HostLoop loop;
+  private final Iterator<InetAddress> untried;
+  private final int port;
+  private final ConnectionHandler handler;
+  private final List<SocketChannel> pending = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
+  private Loop.@Nullable Timer timer;
+
+  private Connecting(HostLoop loop, List<InetAddress> hosts, int port, ConnectionHandler handler) {
+    this.loop = loop;
+    this.untried = hosts.iterator();
+    this.port = port;
+    this.handler = handler;
+  }
+
+  /// Callable anywhere.
+  ///
+  /// @param hosts at least one
+  static void begin(HostLoop loop, List<InetAddress> hosts, int port, ConnectionHandler handler) {
+    loop.post(new Connecting(loop, hosts, port, handler)::tryNext);
+  }
+
+  private void tryNext() {
+    var address = new InetSocketAddress(untried.next(), port);
+    cancelTimer();
+    timer =
+        untried.hasNext()
+            ? loop.after(HEAD_START_MS, this::tryNext)
+            : loop.after(TIMEOUT_MS, () -> giveUp("no answer in time"));
+    try {
+      connect(SocketChannel.open(), address);
+    } catch (IOException e) {
+      failed(words(e));
+    }
+  }
+
+  private void connect(SocketChannel channel, InetSocketAddress address) {
+    pending.add(channel);
+    try {
+      HostNetwork.prepare(channel);
+      if (channel.connect(address)) {
+        finish(channel, address);
+      } else {
+        loop.register(channel, SelectionKey.OP_CONNECT, _ -> finish(channel, address));
+      }
+    } catch (IOException e) {
+      drop(channel, words(e));
+    } catch (UnsupportedAddressTypeException _) {
+      drop(channel, "IPv6 is turned off");
+    }
+  }
+
+  private void finish(SocketChannel channel, InetSocketAddress address) {
+    try {
+      // Another address may have won in this very turn.
+      if (!pending.contains(channel) || !channel.finishConnect()) {
+        return;
+      }
+      refuseItself(channel);
+    } catch (IOException e) {
+      drop(channel, words(e));
+      return;
+    }
+    pending.remove(channel);
+    end();
+    var remote = new Network.Address(address.getAddress().getHostAddress(), port);
+    new HostConnection(loop, channel, remote, handler, () -> {}).begin();
+  }
+
+  /// A socket that dials a free port of its own machine may be given just that port, and then
+  /// connects to itself (RFC 9293, simultaneous open). Unless it ends with a reset, nobody can
+  /// listen there for a minute.
+  static void refuseItself(SocketChannel channel) throws IOException {
+    if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
+      channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+      throw new ConnectException("connected to itself");
+    }
+  }
+
+  private void drop(SocketChannel channel, String reason) {
+    pending.remove(channel);
+    HostConnection.release(channel);
+    failed(reason);
+  }
+
+  private void failed(String reason) {
+    failures.add(reason);
+    if (untried.hasNext()) {
+      tryNext();
+    } else if (pending.isEmpty()) {
+      giveUp(failures.getFirst());
+    }
+  }
+
+  private void giveUp(String reason) {
+    end();
+    handler.closed(reason);
+  }
+
+  private void end() {
+    cancelTimer();
+    pending.forEach(HostConnection::release);
+    pending.clear();
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /// A refusal is known by its type, since its text depends on the locale and on
+  /// `jdk.includeInExceptions`. The system's timeout has that type too, but ours comes first.
+  static String words(IOException e) {
+    return e instanceof ConnectException ? ConnectionHandler.REFUSED : HostConnection.words(e);
+  }
+}
