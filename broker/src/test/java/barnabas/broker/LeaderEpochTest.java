@@ -26,6 +26,7 @@ class LeaderEpochTest {
   void haveTwoEpochs() {
     node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
+    node.createTopic("empty", 1);
     node.caller().call(produce("flights", 0, batch("a", "b", "c")), 12, ProduceResponse.class);
     node.machine.kill();
     node.start();
@@ -42,6 +43,8 @@ class LeaderEpochTest {
     "flights, 0, 0, 0, FENCED_LEADER_EPOCH, -1, -1",
     "flights, 0, 2, 0, UNKNOWN_LEADER_EPOCH, -1, -1",
     "flights, 1, -1, 0, UNKNOWN_TOPIC_OR_PARTITION, -1, -1",
+    "empty, 0, 1, 0, NONE, 0, 0",
+    "empty, 0, 1, -1, NONE, -1, -1",
     "nowhere, 0, -1, 0, UNKNOWN_TOPIC_OR_PARTITION, -1, -1"
   })
   void anEpochEndsWhereTheNextOneBegins(

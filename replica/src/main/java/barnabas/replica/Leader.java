@@ -238,10 +238,10 @@ final class Leader {
       return new EpochEndAnswer(ErrorCode.NONE, epoch, log.endOffset());
     }
     EpochHistory history = log.epochs();
-    if (epoch > history.latest()
-        && epoch < leaderEpoch()
-        && history.latest() != EpochHistory.NONE) {
-      return new EpochEndAnswer(ErrorCode.NONE, history.latest(), log.endOffset());
+    if (epoch > history.latest() && epoch < leaderEpoch()) {
+      // An empty log has an answer too: without one, a consumer gives up its position (KIP-320).
+      int ended = history.latest() == EpochHistory.NONE ? epoch : history.latest();
+      return new EpochEndAnswer(ErrorCode.NONE, ended, log.endOffset());
     }
     EpochHistory.EpochEnd end = history.endOf(epoch, log.endOffset());
     return end == null
