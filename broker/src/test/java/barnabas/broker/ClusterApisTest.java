@@ -13,6 +13,8 @@ import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;
+import barnabas.wire.DescribeTopicPartitionsRequest;
+import barnabas.wire.DescribeTopicPartitionsResponse;
 import barnabas.wire.ElectLeadersRequest;
 import barnabas.wire.ElectLeadersResponse;
 import barnabas.wire.ErrorCode;
@@ -101,6 +103,22 @@ class ClusterApisTest {
   }
 
   @Test
+  void aPartitionWithoutALeaderIsDescribedWithoutAnError() {
+    create("alone", 4);
+    nodes.kill(4);
+    nodes.world.runFor(1_000);
+
+    var told =
+        nodes
+            .caller(3)
+            .call(DescribeTopicPartitionsRequest.DEFAULT, DescribeTopicPartitionsResponse.class);
+
+    var alone = told.topics().getFirst().partitions().getFirst();
+    assertThat(alone.errorCode()).isZero();
+    assertThat(alone.leaderId()).isEqualTo(-1);
+  }
+
+  @Test
   void aBrokerThatIsGoneCanBeUnregistered() {
     nodes.stop(4);
 
@@ -166,8 +184,10 @@ class ClusterApisTest {
         caller.call(
             DescribeClusterRequest.DEFAULT.withEndpointType((byte) 2),
             DescribeClusterResponse.class);
+    var old = caller.call(DescribeClusterRequest.DEFAULT, 0, DescribeClusterResponse.class);
     caller.send(OneNode.fetch("flights", 0, 0), 4);
 
+    assertThat(old.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
     assertThat(versions.apiKeys()).hasSize(5);
     assertThat(told.controllerId()).isEqualTo(nodes.controller());
     assertThat(told.brokers()).extracting(each -> each.port()).containsExactly(9093, 9093, 9093);

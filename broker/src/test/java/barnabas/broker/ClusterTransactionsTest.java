@@ -12,6 +12,8 @@ import barnabas.replica.Partition;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.AddPartitionsToTxnRequest;
 import barnabas.wire.AddPartitionsToTxnResponse;
+import barnabas.wire.DescribeProducersRequest;
+import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import barnabas.wire.WriteTxnMarkersRequest;
@@ -80,6 +82,21 @@ class ClusterTransactionsTest {
 
     assertThat(producer.end(true)).isEqualTo(ErrorCode.NONE);
     assertThat(stableOffsets()).containsExactly(2L, 2L, 2L);
+  }
+
+  @Test
+  void everyReplicaDescribesTheOpenTransaction() {
+    begun(true);
+    var topic = new DescribeProducersRequest.TopicRequest("flights", List.of(0), List.of());
+    var request = DescribeProducersRequest.DEFAULT.withTopics(List.of(topic));
+
+    for (int id = 1; id <= 3; id++) {
+      var told = nodes.caller(id).call(request, DescribeProducersResponse.class);
+
+      assertThat(told.topics().getFirst().partitions().getFirst().activeProducers())
+          .extracting(each -> each.currentTxnStartOffset())
+          .containsExactly(0L);
+    }
   }
 
   @Test

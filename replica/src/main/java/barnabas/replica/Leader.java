@@ -249,11 +249,6 @@ final class Leader {
         : new EpochEndAnswer(ErrorCode.NONE, end.epoch(), end.endOffset());
   }
 
-  /// The producers that the log remembers.
-  KnownProducers producers() {
-    return new KnownProducers(ErrorCode.NONE, log.producers().summaries());
-  }
-
   /// Deletes the records before an offset, -1 for all that is committed.
   void deleteRecords(long beforeOffset, Consumer<DeletedRecords> answer) {
     long offset = beforeOffset == LATEST ? highWatermark() : beforeOffset;

@@ -7,6 +7,7 @@ import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -212,14 +213,17 @@ public final class Partition {
     }
   }
 
-  /// The producers that the log remembers.
+  /// The producers that the log remembers, in any role: tools look for hanging transactions in all
+  /// replicas of a broker (KIP-664).
   public void producers(Consumer<KnownProducers> answer) {
-    switch (role()) {
-      case Role.Leading(Leader leader) -> answer.accept(leader.producers());
-      case Role.NotLeading other ->
-          other.defer(
-              () -> producers(answer),
-              refusal -> answer.accept(KnownProducers.refused(refusal.code())));
+    PartitionLog log = log();
+    if (log == null && role() instanceof Role.NotLeading other) {
+      other.defer(
+          () -> producers(answer),
+          refusal -> answer.accept(KnownProducers.refused(refusal.code())));
+    } else {
+      answer.accept(
+          new KnownProducers(ErrorCode.NONE, Objects.requireNonNull(log).producers().summaries()));
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 final class DescribeClusterHandler implements Handler {
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;
+  private static final short ENDPOINT_TYPE_SINCE = 1;
 
   private final byte endpointType;
   private final BiConsumer<RequestContext, DescribeClusterRequest> describe;
@@ -59,7 +60,9 @@ final class DescribeClusterHandler implements Handler {
     } else if (asked == BROKERS || asked == CONTROLLERS) {
       context.answer(
           refused(
-              ErrorCode.MISMATCHED_ENDPOINT_TYPE,
+              context.version() < ENDPOINT_TYPE_SINCE
+                  ? ErrorCode.INVALID_REQUEST
+                  : ErrorCode.MISMATCHED_ENDPOINT_TYPE,
               asked == BROKERS
                   ? "This listener is a controller's, not a broker's."
                   : "This listener is a broker's, not a controller's."));

@@ -152,11 +152,12 @@ final class DescribeTopicPartitionsHandler implements Handler {
           List.of());
     }
 
+    /// Unlike in Metadata, a partition without a leader is no error.
     private DescribeTopicPartitionsResponsePartition described(
         int index, PartitionState partition) {
       ErrorCode error = brokers.leaderError(partition);
       return new DescribeTopicPartitionsResponsePartition(
-          error.code(),
+          ErrorCode.NONE.code(),
           index,
           error == ErrorCode.NONE ? partition.leader() : PartitionState.NO_LEADER,
           partition.leaderEpoch(),
