@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -41,6 +42,9 @@ public final class HostDisk implements Disk {
   /// many of them at once.
   private static final int THREADS = 16;
 
+  /// Fewer, because they are all busy for seconds and compete with the loops for the cores.
+  private static final int BULK_THREADS = 8;
+
   /// Longer than from one checkpoint to the next: a thread that ends leaves its buffers as garbage.
   private static final int THREAD_IDLE_SECONDS = 90;
 
@@ -60,6 +64,9 @@ public final class HostDisk implements Disk {
 
   /// For the metadata log: a vote must not wait behind the syncs of a thousand partitions.
   private final ThreadPoolExecutor urgent;
+
+  /// For [#runInBulk]. A replica whose appends wait for seconds takes its disk for hung.
+  private final ThreadPoolExecutor bulk;
 
   private final Map<Integer, Lane> lanes = new HashMap<>();
   private final Map<HostLoop, WriteGathering> gatherings = new ConcurrentHashMap<>();
@@ -81,6 +88,7 @@ public final class HostDisk implements Disk {
     ThreadFactory factory = named(group);
     this.threads = pool(THREADS, factory);
     this.urgent = pool(1, factory);
+    this.bulk = pool(BULK_THREADS, factory);
     this.space = space(directory);
     this.spaceNanos = System.nanoTime();
   }
@@ -131,12 +139,13 @@ public final class HostDisk implements Disk {
   ///
   /// @return whether all was done in time; if not, the lock goes with the process
   public boolean close(long timeoutMs) {
-    threads.shutdown();
-    urgent.shutdown();
+    List<ThreadPoolExecutor> pools = List.of(threads, urgent, bulk);
+    pools.forEach(ThreadPoolExecutor::shutdown);
     try {
-      if (!threads.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)
-          || !urgent.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
-        return false;
+      for (ThreadPoolExecutor pool : pools) {
+        if (!pool.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
+          return false;
+        }
       }
       lock.close();
       return true;
@@ -166,9 +175,7 @@ public final class HostDisk implements Disk {
   @Override
   public <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     if (owner != journal) {
-      Lane numbered = enterLane(lane);
-      numbered.prepare(piece(owner, lane, numbered, task, outcome));
-      urgent.execute(numbered::runWaiting);
+      runOn(urgent, owner, lane, task, outcome);
       return;
     }
     if (journal.blocking()) {
@@ -182,6 +189,18 @@ public final class HostDisk implements Disk {
     Lane numbered = enterLane(lane);
     numbered.prepare(piece(owner, lane, numbered, timed(task), outcome));
     journal.betweenTurns(numbered::runWaiting);
+  }
+
+  @Override
+  public <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    runOn(bulk, owner, lane, task, outcome);
+  }
+
+  private <T> void runOn(
+      ThreadPoolExecutor pool, Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    Lane numbered = enterLane(lane);
+    numbered.prepare(piece(owner, lane, numbered, task, outcome));
+    pool.execute(numbered::runWaiting);
   }
 
   private <T> Task<T> timed(Task<T> task) {

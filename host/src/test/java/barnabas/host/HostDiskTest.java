@@ -192,6 +192,30 @@ class HostDiskTest {
     assertThat(writers.getLast()).startsWith("disk ");
   }
 
+  @Test
+  void workInBulkHoldsUpOnlyItsOwnLanes() {
+    var hang = new CountDownLatch(1);
+    var ended = new ArrayList<Integer>();
+    Outcome<Integer> noted = Outcome.of(ended::add, _ -> {});
+    for (int i = 1; i <= 100; i++) {
+      int lane = i;
+      Disk.Task<Integer> hanging =
+          _ -> {
+            awaitUninterrupted(hang);
+            return lane;
+          };
+      rig.disk().runInBulk(loop, lane, hanging, noted);
+    }
+
+    rig.disk().run(loop, 100, _ -> -100, noted);
+    rig.disk().run(loop, 0, _ -> 0, noted);
+    rig.until(loop, () -> ended.contains(0));
+    hang.countDown();
+
+    rig.until(loop, () -> ended.size() == 102);
+    assertThat(ended).startsWith(0).containsSubsequence(100, -100);
+  }
+
   private void runSoon(Runnable work, String name, List<String> ended) {
     rig.disk()
         .runSoon(

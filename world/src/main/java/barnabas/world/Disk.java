@@ -30,6 +30,12 @@ public interface Disk {
     run(owner, lane, task, outcome);
   }
 
+  /// The same for work that may come by the thousand, such as making a topic's folders: other
+  /// lanes, writes and syncs don't queue behind it.
+  default <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    run(owner, lane, task, outcome);
+  }
+
   /// Does blocking work here and now. Only on a loop that may block, and only on files that no task
   /// of [#run] touches meanwhile: it waits for none of them.
   <T> T call(Loop owner, Task<T> task) throws IOException;

@@ -318,7 +318,7 @@ public final class LogShelf {
   }
 
   private <T> void run(LogId log, Disk.Task<T> task, Outcome<T> outcome) {
-    disk().run(loop(), log.lane(), task, outcome);
+    disk().runInBulk(loop(), log.lane(), task, outcome);
   }
 
   /// Runs a task again and again while the disk is full or no file can be opened.
