@@ -35,6 +35,9 @@ public record ServerSettings(
   /// MiB some 85 are for what lives long.
   private static final int PARTITION_HEAP_BYTES = 8_000;
 
+  /// Leading two followers takes more, and one broker may come to lead all partitions.
+  private static final int REPLICATED_HEAP_BYTES = 12_000;
+
   /// Files are closed for others that are written to, which takes a sync each.
   private static final int PARTITIONS_PER_FILE = 4;
 
@@ -68,12 +71,13 @@ public record ServerSettings(
     int nodeId = nodeId(given, catalogue);
     fixed.put("node.id", Integer.toString(nodeId));
     fixed.put("broker.id", Integer.toString(nodeId));
+    Membership membership = Membership.of(given, nodeId, catalogue, warnings);
+    boolean replicated = !membership.isAlone() && !membership.optional();
     long possiblePartitions =
-        possiblePartitions(Runtime.getRuntime().maxMemory(), OpenFiles.limit());
+        possiblePartitions(Runtime.getRuntime().maxMemory(), OpenFiles.limit(), replicated);
     if (possiblePartitions < Long.parseLong(defaultOf(catalogue, "max.partitions"))) {
       fixed.putIfAbsent("max.partitions", Long.toString(possiblePartitions));
     }
-    Membership membership = Membership.of(given, nodeId, catalogue, warnings);
     tell(membership.listeners(), fixed, defaultOf(catalogue, "listeners"));
     for (ListenerSetting listener : membership.listeners()) {
       listener.checkExposure(given, warnings);
@@ -92,9 +96,10 @@ public record ServerSettings(
   }
 
   /// How many partitions may all be written to.
-  static long possiblePartitions(long heapBytes, int filesMax) {
+  static long possiblePartitions(long heapBytes, int filesMax, boolean replicated) {
+    int bytesOfOne = replicated ? REPLICATED_HEAP_BYTES : PARTITION_HEAP_BYTES;
     return Math.min(
-        heapBytes / PARTITION_HEAP_BYTES, (long) PARTITIONS_PER_FILE * OpenFiles.forLogs(filesMax));
+        heapBytes / bytesOfOne, (long) PARTITIONS_PER_FILE * OpenFiles.forLogs(filesMax));
   }
 
   /// The same with other values by Kafka's keys.

@@ -243,9 +243,11 @@ class ServerSettingsTest {
 
   @Test
   void thereMayBeAsManyPartitionsAsHeapAndFilesAllow() {
-    assertThat(ServerSettings.possiblePartitions(128 << 20, 1 << 20)).isEqualTo(16_777);
-    assertThat(ServerSettings.possiblePartitions(128 << 20, 1_024)).isEqualTo(4 * 384);
-    assertThat(ServerSettings.possiblePartitions(128 << 20, Integer.MAX_VALUE)).isEqualTo(16_777);
+    assertThat(ServerSettings.possiblePartitions(128 << 20, 1 << 20, false)).isEqualTo(16_777);
+    assertThat(ServerSettings.possiblePartitions(128 << 20, 1 << 20, true)).isEqualTo(11_184);
+    assertThat(ServerSettings.possiblePartitions(128 << 20, 1_024, false)).isEqualTo(4 * 384);
+    assertThat(ServerSettings.possiblePartitions(128 << 20, Integer.MAX_VALUE, false))
+        .isEqualTo(16_777);
   }
 
   @Test
