@@ -251,6 +251,18 @@ public final class Quorum implements Consensus {
         new Raft(
             new RaftSettings(self, discovery.voterIds(), MESSAGE_BYTES), recovered, randomness);
     boolean onlyVoter = raft.voters().isOnly(self.key());
+    if (onlyVoter && !raft.ballot().outdated() && !discovery.isAlone(self)) {
+      if (!discovery.mayVote()) {
+        fail(
+            ownCluster(
+                "process.roles lacks controller. To serve this data, remove process.roles, controller.quorum.voters and controller.quorum.bootstrap.servers"));
+        return;
+      }
+      LOG.warn(
+          "{}",
+          ownCluster(
+              "its settings name other controllers. It goes on, and those with empty disks can join it"));
+    }
     // Nobody could send commands to a leader without a listener.
     if (resigned || !discovery.mayVote() || (self.address() == null && !onlyVoter)) {
       raft.resign();
@@ -260,6 +272,12 @@ public final class Quorum implements Consensus {
     if (transport != null || !onlyVoter || !discovery.isAlone(self)) {
       transport().run(self, identity().clusterId(), open, driver);
     }
+  }
+
+  /// Words for a node that has run on its own, and now has the settings of one among several.
+  private String ownCluster(String conflict) {
+    return "%s holds cluster %s, whose only voter is this node, but %s. To join another cluster instead, give this node empty log directories"
+        .formatted(disk.path(), identity().clusterId(), conflict);
   }
 
   private Transport transport() {

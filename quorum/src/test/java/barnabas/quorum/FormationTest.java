@@ -123,6 +123,23 @@ class FormationTest {
   }
 
   @Test
+  void aFormerLoneVoterThatMayNotVoteIsRefusedAndKeepsItsData() {
+    Follower lone = cluster.start(4, Discovery.ALONE);
+    cluster.until(lone::leads);
+    cluster.commit(lone, "old");
+    cluster.kill(4);
+
+    Follower broker = cluster.start(4, new Discovery(cluster.voters, List.of(), false));
+    cluster.world.runFor(1_000);
+    assertThat(broker.failures).singleElement().asString().contains("remove process.roles");
+
+    cluster.kill(4);
+    Follower again = cluster.start(4, Discovery.ALONE);
+    cluster.world.runFor(1_000);
+    assertThat(again.state).containsExactly("old");
+  }
+
+  @Test
   void aNodeThatIsConfiguredForAnotherClusterIsRefused() {
     cluster.begin();
 
