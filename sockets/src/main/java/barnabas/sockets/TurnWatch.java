@@ -6,15 +6,15 @@ import org.slf4j.LoggerFactory;
 
 /// Times the turns of one loop. Owned by the loop.
 ///
-/// A turn that took long is counted and, at most once a second, logged with the name of what took
-/// longest in it; not in the loop's first seconds, when classes are loaded. A blocking loop's turns
-/// are timed, but never too slow.
+/// A turn that took long is counted and, if it is news, logged with the name of what took longest
+/// in it; not in the loop's first seconds, when classes are loaded. A blocking loop's turns are
+/// timed, but never too slow.
 final class TurnWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostLoop.class);
   private static final long SLOW_TURN_NANOS = 25_000_000;
-  private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
-  private static final long QUIET_NANOS = 5_000_000_000L;
+  private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+  private static final long QUIET_NANOS = 6_000_000_000L;
 
   private final String loopName;
   private final boolean blocking;
@@ -25,6 +25,7 @@ final class TurnWatch {
   private long longestNanos;
   private Object longest = this;
   private long lastLogged = System.nanoTime() + QUIET_NANOS;
+  private long loggedTurnNanos;
 
   TurnWatch(String loopName, boolean blocking, Meter meter) {
     this.loopName = loopName;
@@ -58,8 +59,9 @@ final class TurnWatch {
     turns.record(nanos);
     if (nanos > SLOW_TURN_NANOS && !blocking) {
       slowTurns.add(1);
-      if (lastLap - lastLogged > LOG_INTERVAL_NANOS) {
+      if (isNews(nanos, loggedTurnNanos, lastLap - lastLogged)) {
         lastLogged = lastLap;
+        loggedTurnNanos = nanos;
         LOG.warn(
             "{}: a turn took {} ms, {} ms of them on {}",
             loopName,
@@ -69,6 +71,14 @@ final class TurnWatch {
       }
     }
     longest = this;
+  }
+
+  /// On an overloaded machine most turns are slow, and a line for each would bury those that tell
+  /// of elections and fencings.
+  ///
+  /// @param sinceNanos since the last line; negative in the loop's first seconds
+  static boolean isNews(long turnNanos, long loggedTurnNanos, long sinceNanos) {
+    return sinceNanos > LOG_INTERVAL_NANOS || (sinceNanos > 0 && turnNanos > 2 * loggedTurnNanos);
   }
 
   /// What has run, in words that say something: a lambda has no name but its class's.

@@ -8,6 +8,17 @@ import org.junit.jupiter.api.Test;
 class TurnWatchTest {
 
   @Test
+  void aSlowTurnIsLoggedOnceAMinuteUnlessItIsTwiceAsSlow() {
+    long second = 1_000_000_000;
+
+    assertThat(TurnWatch.isNews(second, 0, -second)).isFalse();
+    assertThat(TurnWatch.isNews(second, 0, second)).isTrue();
+    assertThat(TurnWatch.isNews(second, second, 59 * second)).isFalse();
+    assertThat(TurnWatch.isNews(second, second, 61 * second)).isTrue();
+    assertThat(TurnWatch.isNews(3 * second, second, 3 * second)).isTrue();
+  }
+
+  @Test
   void aLambdaIsCalledByWhoseItIs() {
     Runnable lambda = () -> {};
 
