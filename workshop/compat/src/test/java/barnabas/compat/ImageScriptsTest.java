@@ -50,6 +50,11 @@ class ImageScriptsTest {
       kafka-configs.sh --bootstrap-server $server --alter --entity-type brokers --entity-default \\
         --add-config log.retention.ms=900000
       kafka-transactions.sh --bootstrap-server $server find-hanging --broker-id 1
+
+      cp kafka-cluster.sh cub
+      cub kafka-ready 1 30 -b $server
+      cub kafka-ready -b $server 3 0 2>&1 || echo "exit code $?"
+      kafka-cluster.sh unregister --bootstrap-server $server 2>&1 || echo "exit code $?"
       """;
 
   @TempDir Path folder;
@@ -91,7 +96,11 @@ class ImageScriptsTest {
             "retention.ms is -1",
             "segment.ms is the default again",
             "log.retention.ms is 900000",
-            "no transaction hangs");
+            "no transaction hangs",
+            "only 1 of 3 brokers serve",
+            "exit code 1",
+            "unregister needs --id",
+            "exit code 2");
     assertThat(ended.code()).isZero();
   }
 }
