@@ -217,7 +217,7 @@ class CreateTopicsTest {
               id,
               plain.incarnationId(),
               plain.endpoints(),
-              "rack" + id % 2,
+              "rack" + id % 3,
               List.of(),
               List.of(),
               true,
@@ -234,7 +234,7 @@ class CreateTopicsTest {
     int[] replicas = new int[7];
     for (PartitionState partition : racks.image.topic("t").partitions()) {
       leaders[partition.leader()]++;
-      assertThat(partition.replicas()).doesNotHaveDuplicates().hasSize(3);
+      assertThat(partition.replicas()).map(id -> id % 3).containsExactlyInAnyOrder(0, 1, 2);
       assertThat(partition.isr()).isEqualTo(partition.replicas());
       partition.replicas().forEach(id -> replicas[id]++);
     }
