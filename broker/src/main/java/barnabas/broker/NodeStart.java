@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class NodeStart {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
   private static final int REPAIR_TIMEOUT_MS = 60_000;
+  private static final int FOUNDERS_WAIT_MS_MAX = 5_000;
+  private static final int FOUNDERS_PAUSE_MS = 5;
 
   private final Node node;
   private final Loop quorumLoop;
@@ -139,6 +141,29 @@ final class NodeStart {
   private void serve() {
     admitted = true;
     node.feed().begin();
+    awaitFounders(FOUNDERS_WAIT_MS_MAX);
+  }
+
+  /// The nodes of a new cluster register one by one. A client that was served in between would get
+  /// topics with too few replicas, and they would stay so. The wait has an end, since the other
+  /// voters may be no brokers.
+  private void awaitFounders(int leftMs) {
+    if (leftMs > 0 && lacksFounders()) {
+      quorumLoop.after(FOUNDERS_PAUSE_MS, step(() -> awaitFounders(leftMs - FOUNDERS_PAUSE_MS)));
+    } else {
+      openDesks();
+    }
+  }
+
+  private boolean lacksFounders() {
+    ClusterSettings cluster = node.settings().cluster();
+    return cluster.broker()
+        && cluster.discovery().mayVote()
+        && node.image().topics().isEmpty()
+        && node.image().brokers().size() < cluster.discovery().voters().size();
+  }
+
+  private void openDesks() {
     Countdown all = new Countdown(node.shards().size(), step(this::served));
     for (Shard shard : node.shards()) {
       shard
