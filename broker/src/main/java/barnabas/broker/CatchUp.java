@@ -33,6 +33,11 @@ public final class CatchUp {
     return shard.image().brokers().size() > 1;
   }
 
+  /// Whether the quorum does not answer.
+  public boolean isOverdue() {
+    return state == State.OVERDUE;
+  }
+
   /// The active controller at the last read, -1 if none is known.
   public int controllerId() {
     return controllerId;

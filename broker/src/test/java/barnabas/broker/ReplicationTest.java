@@ -300,7 +300,8 @@ class ReplicationTest {
   }
 
   private List<DeletedRecords> deleteBefore(long offset) {
-    return three.ask(three.leader(), (leader, answer) -> leader.deleteRecords(offset, answer));
+    return three.ask(
+        three.leader(), (leader, answer) -> leader.deleteRecords(offset, 30_000, answer));
   }
 
   private static ByteBuffer idempotent(int sequence) {

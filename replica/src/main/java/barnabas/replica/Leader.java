@@ -121,10 +121,17 @@ final class Leader {
       }
       answer.accept(outOfRange());
     } else if (request.offset() >= readableEnd(request.readCommitted())) {
-      answer.accept(empty(ErrorCode.NONE));
+      answer.accept(nothingNew());
     } else {
       readRecords(request, answer);
     }
+  }
+
+  /// An isolated leader serves what it has, but the log may go on at its successor.
+  private ReadAnswer nothingNew() {
+    return progress.isIsolated()
+        ? ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+        : empty(ErrorCode.NONE);
   }
 
   private void readRecords(ReadRequest request, Consumer<ReadAnswer> answer) {
@@ -250,7 +257,7 @@ final class Leader {
   }
 
   /// Deletes the records before an offset, -1 for all that is committed.
-  void deleteRecords(long beforeOffset, Consumer<DeletedRecords> answer) {
+  void deleteRecords(long beforeOffset, int timeoutMs, Consumer<DeletedRecords> answer) {
     long offset = beforeOffset == LATEST ? highWatermark() : beforeOffset;
     if (!settings.deletable()) {
       answer.accept(DeletedRecords.refused(ErrorCode.POLICY_VIOLATION));
@@ -271,6 +278,7 @@ final class Leader {
                 }
                 progress.awaitDeletion(
                     start,
+                    timeoutMs,
                     error ->
                         answer.accept(
                             new DeletedRecords(error, error == ErrorCode.NONE ? start : -1)));

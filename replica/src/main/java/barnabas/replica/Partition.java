@@ -228,12 +228,14 @@ public final class Partition {
   }
 
   /// Deletes the records before an offset, -1 for all that is committed.
-  public void deleteRecords(long beforeOffset, Consumer<DeletedRecords> answer) {
+  ///
+  /// @param timeoutMs how long to wait for the other replicas
+  public void deleteRecords(long beforeOffset, int timeoutMs, Consumer<DeletedRecords> answer) {
     switch (role()) {
-      case Role.Leading(Leader leader) -> leader.deleteRecords(beforeOffset, answer);
+      case Role.Leading(Leader leader) -> leader.deleteRecords(beforeOffset, timeoutMs, answer);
       case Role.NotLeading other ->
           other.defer(
-              () -> deleteRecords(beforeOffset, answer),
+              () -> deleteRecords(beforeOffset, timeoutMs, answer),
               refusal -> answer.accept(DeletedRecords.refused(refusal.code())));
     }
   }

@@ -26,7 +26,7 @@ final class Progress {
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
           "this broker reaches neither its followers nor the controller");
 
-  /// How long markers and deletions wait before their senders hear that they should try again.
+  /// How long markers wait before their senders hear that they should try again.
   private static final int WAIT_MS_MAX = 30_000;
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -93,9 +93,14 @@ final class Progress {
     return stopped != null;
   }
 
+  /// Whether neither followers nor controller answer.
+  boolean isIsolated() {
+    return followers != null && followers.isr().isIsolated();
+  }
+
   /// Why an append with these acks is not taken at the moment, null if it is.
   @Nullable Refusal refusal(short acks) {
-    if (followers != null && followers.isr().isIsolated()) {
+    if (isIsolated()) {
       return ISOLATED;
     }
     return acks == AppendRequest.ACKS_ALL && !hasQuorum() ? TOO_FEW_REPLICAS : null;
@@ -127,15 +132,15 @@ final class Progress {
 
   /// Answers NONE once the high watermark has come to `end`, or says why it has not.
   void awaitCommit(long end, Consumer<ErrorCode> answer) {
-    await(Waiter.request(answer), end, Waiter.DONE);
+    await(Waiter.request(WAIT_MS_MAX, answer), end, Waiter.DONE);
   }
 
   /// Answers NONE once no replica that may be elected begins before `startOffset`.
-  void awaitDeletion(long startOffset, Consumer<ErrorCode> answer) {
+  void awaitDeletion(long startOffset, int timeoutMs, Consumer<ErrorCode> answer) {
     if (untilDeleted == null) {
       untilDeleted = new ParkedAppends();
     }
-    park(untilDeleted, Waiter.request(answer), startOffset, Waiter.DONE);
+    park(untilDeleted, Waiter.request(timeoutMs, answer), startOffset, Waiter.DONE);
     advance();
   }
 
@@ -266,9 +271,9 @@ final class Progress {
       this.hearing = hearing;
     }
 
-    static AppendRequest request(Consumer<ErrorCode> hearing) {
+    static AppendRequest request(int timeoutMs, Consumer<ErrorCode> hearing) {
       return new AppendRequest(
-          Reader.NO_BYTES, AppendRequest.ACKS_ALL, WAIT_MS_MAX, false, 0, new Waiter(hearing));
+          Reader.NO_BYTES, AppendRequest.ACKS_ALL, timeoutMs, false, 0, new Waiter(hearing));
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class ApiTable implements Requests {
         new ApiVersionsHandler(
             parts.brokerId(), parts.shard()::image, parts.shard()::imageIndex, handlers.keySet());
     handlers.put(ApiKey.PRODUCE, new ProduceHandler(parts));
-    handlers.put(ApiKey.FETCH, new FetchHandler(parts));
+    handlers.put(ApiKey.FETCH, new FetchHandler(parts, catchUp));
     handlers.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(parts));
     handlers.put(ApiKey.METADATA, new MetadataHandler(parts, catchUp));
     handlers.put(ApiKey.API_VERSIONS, versions);

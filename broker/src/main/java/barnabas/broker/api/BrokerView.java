@@ -12,9 +12,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's brokers as the clients of one listener see them. A value.
-record BrokerView(ClusterImage image, String listener) {
+///
+/// @param hiddenId a broker that is shown as fenced although the image has it active, or -1
+record BrokerView(ClusterImage image, String listener, int hiddenId) {
   static BrokerView of(Shard shard, RequestContext context) {
-    return new BrokerView(shard.image(), context.session().listener());
+    return new BrokerView(shard.image(), context.session().listener(), -1);
+  }
+
+  /// The same without a broker, if clients have another to go to.
+  BrokerView hiding(int brokerId) {
+    boolean hasOther = usable(brokerId).stream().anyMatch(each -> each.id != brokerId);
+    return hasOther ? new BrokerView(image, listener, brokerId) : this;
   }
 
   /// A broker, with its address on this listener.
@@ -53,7 +61,7 @@ record BrokerView(ClusterImage image, String listener) {
   /// Why clients can't reach a partition's leader; NONE if they can.
   ErrorCode leaderError(PartitionState partition) {
     Broker leader = image.brokers().get(partition.leader());
-    if (leader == null || leader.fenced()) {
+    if (leader == null || isFenced(leader)) {
       return ErrorCode.LEADER_NOT_AVAILABLE;
     }
     return leader.endpoint(listener) == null ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.NONE;
@@ -69,11 +77,15 @@ record BrokerView(ClusterImage image, String listener) {
     return List.copyOf(offline);
   }
 
+  private boolean isFenced(Broker broker) {
+    return broker.fenced() || broker.id() == hiddenId;
+  }
+
   private @Nullable Entry find(int brokerId) {
     Broker broker = image.brokers().get(brokerId);
     Broker.Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
     return broker == null || endpoint == null
         ? null
-        : new Entry(brokerId, endpoint.host(), endpoint.port(), broker.rack(), broker.fenced());
+        : new Entry(brokerId, endpoint.host(), endpoint.port(), broker.rack(), isFenced(broker));
   }
 }

@@ -27,6 +27,11 @@ import java.util.List;
 /// Refused for topics that are only compacted (POLICY_VIOLATION) and for internal topics
 /// (INVALID_TOPIC_EXCEPTION).
 final class DeleteRecordsHandler implements Handler {
+  /// Some clients send a timeout of 0 by default. Healthy followers need less than this.
+  private static final int WAIT_MS_MIN = 1_000;
+
+  private static final int WAIT_MS_MAX = 300_000;
+
   private final ApiParts parts;
 
   DeleteRecordsHandler(ApiParts parts) {
@@ -36,6 +41,7 @@ final class DeleteRecordsHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     DeleteRecordsRequest request = DeleteRecordsRequest.read(context.body(), context.version());
+    int timeoutMs = Math.clamp(request.timeoutMs(), WAIT_MS_MIN, WAIT_MS_MAX);
     PartitionCalls<DeletedRecords> calls =
         new PartitionCalls<>(
             parts.shard(),
@@ -55,7 +61,9 @@ final class DeleteRecordsHandler implements Handler {
           calls.answer(new DeletedRecords(refusal, -1));
         } else {
           calls.ask(
-              known, index, (asked, answer) -> asked.deleteRecords(partition.offset(), answer));
+              known,
+              index,
+              (asked, answer) -> asked.deleteRecords(partition.offset(), timeoutMs, answer));
         }
       }
     }

@@ -1,5 +1,6 @@
 package barnabas.broker.api;
 
+import barnabas.broker.CatchUp;
 import barnabas.broker.Shard;
 import barnabas.broker.session.Operation;
 import barnabas.broker.session.RequestContext;
@@ -26,6 +27,7 @@ final class Fetch {
 
   private final RequestContext context;
   private final Shard shard;
+  private final CatchUp catchUp;
   private final FetchRequest request;
   private final FetchSessions sessions;
   private final @Nullable FetchSession session;
@@ -38,6 +40,7 @@ final class Fetch {
   private final FetchWatch watch;
   private @Nullable Runnable hasRead;
   private Loop.@Nullable Timer timer;
+  private Lead lead = Lead.ASSUMED;
   private int open;
   private boolean done;
   private boolean waits;
@@ -46,6 +49,7 @@ final class Fetch {
   Fetch(
       RequestContext context,
       ApiParts parts,
+      CatchUp catchUp,
       FetchRequest request,
       FetchSessions sessions,
       @Nullable FetchSession session,
@@ -53,6 +57,7 @@ final class Fetch {
       boolean whole) {
     this.context = context;
     this.shard = parts.shard();
+    this.catchUp = catchUp;
     this.request = request;
     this.sessions = sessions;
     this.session = session;
@@ -152,6 +157,9 @@ final class Fetch {
 
   private void answered(int slot, ReadAnswer answer) {
     answers[slot] = answer;
+    if (lead == Lead.IN_DOUBT && mayBeAtSuccessor(slot)) {
+      answers[slot] = ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
     arrived();
   }
 
@@ -172,18 +180,46 @@ final class Fetch {
       return;
     }
     long bytes = 0;
+    boolean ahead = false;
     boolean urgent = entries.isEmpty() || (session != null && session.hasEnded());
     for (int slot = 0; slot < answers.length; slot++) {
       ReadAnswer answer = answer(slot);
       bytes += answer.records().size();
       urgent |= answer.error() != ErrorCode.NONE || answer.divergingEpoch() >= 0;
       urgent |= answer.stopsShort(readsCommitted());
+      ahead |= mayBeAtSuccessor(slot);
     }
-    if (urgent || bytes >= Math.min(request.minBytes(), bytesMax) || isOver() || !mayWait()) {
+    if (ahead && lead == Lead.ASSUMED) {
+      confirmLead();
+    } else if (urgent
+        || bytes >= Math.min(request.minBytes(), bytesMax)
+        || isOver()
+        || !mayWait()) {
       respond();
     } else {
       park();
     }
+  }
+
+  /// Whether the offset is behind the end here, but would not be if another broker led by now.
+  private boolean mayBeAtSuccessor(int slot) {
+    Topic topic = topics[slot];
+    FetchSession.Entry entry = entries.get(slot);
+    return answer(slot).error() == ErrorCode.OFFSET_OUT_OF_RANGE
+        && entry.wanted().offset() > answer(slot).highWatermark()
+        && topic != null
+        && topic.partitions().get(entry.key().partition()).replicas().size() > 1;
+  }
+
+  /// OFFSET_OUT_OF_RANGE makes a consumer reset its position, so a deposed leader must not say it.
+  private void confirmLead() {
+    releaseAll();
+    open = 1;
+    catchUp.then(
+        upToDate -> {
+          lead = upToDate ? Lead.CONFIRMED : Lead.IN_DOUBT;
+          context.step(this::round);
+        });
   }
 
   private boolean mayWait() {
@@ -295,5 +331,12 @@ final class Fetch {
       throw new IllegalStateException("a read without an answer");
     }
     return answer;
+  }
+
+  /// Whether the quorum has confirmed, during this fetch, what this broker thinks it leads.
+  private enum Lead {
+    ASSUMED,
+    CONFIRMED,
+    IN_DOUBT
   }
 }

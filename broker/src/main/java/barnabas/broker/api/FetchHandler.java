@@ -1,5 +1,6 @@
 package barnabas.broker.api;
 
+import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
 import barnabas.replica.ReadAnswer;
 import barnabas.wire.ErrorCode;
@@ -35,11 +36,13 @@ final class FetchHandler implements Handler {
   private static final int EPOCH_INITIAL = 0;
 
   private final ApiParts parts;
+  private final CatchUp catchUp;
   private final FetchSessions sessions;
   private final WideFetches wide;
 
-  FetchHandler(ApiParts parts) {
+  FetchHandler(ApiParts parts, CatchUp catchUp) {
     this.parts = parts;
+    this.catchUp = catchUp;
     this.sessions =
         new FetchSessions(
             parts.settings().fetchSessionsMax(), parts.shard().heap(), parts.firstFetchSessionId());
@@ -101,7 +104,7 @@ final class FetchHandler implements Handler {
             : null;
     List<FetchSession.Entry> entries =
         begun == null ? FetchSession.loose(request) : begun.entries();
-    return new Fetch(context, parts, request, sessions, begun, entries, true);
+    return new Fetch(context, parts, catchUp, request, sessions, begun, entries, true);
   }
 
   private static int count(FetchRequest request) {
@@ -144,7 +147,7 @@ final class FetchHandler implements Handler {
       refuse(context, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     } else {
       List<FetchSession.Entry> entries = current.entries();
-      return new Fetch(context, parts, request, sessions, current, entries, false);
+      return new Fetch(context, parts, catchUp, request, sessions, current, entries, false);
     }
     return null;
   }

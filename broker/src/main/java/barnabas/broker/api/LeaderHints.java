@@ -2,6 +2,7 @@ package barnabas.broker.api;
 
 import barnabas.broker.Shard;
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Session;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
@@ -23,10 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// without a pause (KIP-951). Made for one answer.
 final class LeaderHints {
   private final BrokerView brokers;
+  private final Session session;
+  private final int ownId;
   private final SortedMap<Integer, BrokerView.Entry> named = new TreeMap<>();
 
   LeaderHints(Shard shard, RequestContext context) {
     brokers = BrokerView.of(shard, context);
+    session = context.session();
+    ownId = shard.links().nodeId();
   }
 
   /// Whether a hint goes with this error.
@@ -97,6 +102,9 @@ final class LeaderHints {
     BrokerView.Entry leader = partition == null ? null : brokers.live(partition.leader());
     if (leader == null) {
       return null;
+    }
+    if (leader.id() == ownId && errorCode == ErrorCode.NOT_LEADER_OR_FOLLOWER.code()) {
+      session.turnedAway(true);
     }
     named.put(leader.id(), leader);
     return partition;

@@ -68,7 +68,7 @@ final class MetadataHandler implements Handler {
     }
     List<MetadataRequestTopic> asked = distinct(request.topics());
     if (asked == null || (context.version() == 0 && asked.isEmpty())) {
-      context.answer(response(context, request, all(context, request)));
+      answer(context, response(context, request, all(context, request)));
       return;
     }
     boolean create = request.allowAutoTopicCreation() && parts.settings().autoCreateTopics();
@@ -82,7 +82,7 @@ final class MetadataHandler implements Handler {
       }
     }
     if (wanted.isEmpty()) {
-      context.answer(response(context, request, named(context, asked, request, refusals)));
+      answer(context, response(context, request, named(context, asked, request, refusals)));
       return;
     }
     parts.submit(
@@ -91,7 +91,7 @@ final class MetadataHandler implements Handler {
         CREATE_TIMEOUT_MS,
         answer -> {
           refusals.putAll(refusals(answer));
-          context.answer(response(context, request, named(context, asked, request, refusals)));
+          answer(context, response(context, request, named(context, asked, request, refusals)));
         });
   }
 
@@ -215,7 +215,7 @@ final class MetadataHandler implements Handler {
   private MetadataResponseTopic described(
       RequestContext context, Topic topic, MetadataRequest request) {
     List<MetadataResponsePartition> partitions = new ArrayList<>(topic.partitions().size());
-    BrokerView brokers = BrokerView.of(parts.shard(), context);
+    BrokerView brokers = view(context);
     int index = 0;
     for (PartitionState partition : topic.partitions()) {
       ErrorCode error = brokers.leaderError(partition);
@@ -245,9 +245,28 @@ final class MetadataHandler implements Handler {
         List.of());
   }
 
+  /// Clients ask whichever broker they are connected to. So one that is cut off leaves itself out
+  /// for a client that it has just turned away, or that client would come back for ever.
+  private BrokerView view(RequestContext context) {
+    BrokerView view = BrokerView.of(parts.shard(), context);
+    return context.session().isTurnedAway() && catchUp.isOverdue()
+        ? view.hiding(parts.brokerId())
+        : view;
+  }
+
+  /// librdkafka turns to another broker only when it has lost its connection.
+  private void answer(RequestContext context, MetadataResponse response) {
+    if (view(context).hiddenId() == parts.brokerId()) {
+      context.answerLast(response);
+    } else {
+      context.session().turnedAway(false);
+      context.answer(response);
+    }
+  }
+
   private MetadataResponse response(
       RequestContext context, MetadataRequest request, List<MetadataResponseTopic> topics) {
-    BrokerView view = BrokerView.of(parts.shard(), context);
+    BrokerView view = view(context);
     List<MetadataResponseBroker> brokers = new ArrayList<>();
     for (BrokerView.Entry broker : view.usable(parts.brokerId())) {
       brokers.add(

@@ -39,6 +39,7 @@ public final class Session implements ConnectionHandler {
   private boolean paused;
   private boolean closing;
   private boolean ending;
+  private boolean turnedAway;
 
   /// @param desk what all sessions of a listener on this loop have in common
   public Session(Desk desk) {
@@ -107,6 +108,16 @@ public final class Session implements ConnectionHandler {
     frames.close();
     inFlight.abandon();
     attach(null);
+  }
+
+  /// Notes whether the client was told to find another leader, of which this broker knows none.
+  public void turnedAway(boolean was) {
+    turnedAway = was;
+  }
+
+  /// Whether that has happened since the client last got metadata.
+  public boolean isTurnedAway() {
+    return turnedAway;
   }
 
   /// What an API keeps with the connection, or null.
