@@ -189,4 +189,17 @@ class DiskSceneTest {
     scene.write(4);
     scene.end();
   }
+
+  @Test
+  void aDiskThatFailsToMakeALogCountsAsFailed() {
+    Scene scene = Scene.begin();
+    scene.writeBatches(2);
+
+    scene.befall(new Act.FailDisk(0, DiskFaults.Kind.MAKE_FOLDERS, 1, 100));
+    scene.have(new Act.CreateTopic(Scenery.topic("new", 1)));
+    scene.run(5_000);
+
+    assertThat(scene.starts()).isEqualTo(2);
+    scene.end();
+  }
 }

@@ -117,15 +117,22 @@ public final class LogShelf {
                               directory.created(log, recovered.checkpoint());
                               add(recovered, settings, listener, outcome);
                             },
-                            outcome::failed)),
+                            cause -> notCreated(cause, outcome))),
                 outcome::failed));
+  }
+
+  private void notCreated(IOException cause, Outcome<PartitionLog> outcome) {
+    if (!OutOfRoom.causedBy(cause) && !(cause instanceof LogExists)) {
+      failed(cause);
+    }
+    outcome.failed(cause);
   }
 
   private static RecoveredLog created(Folder folder, LogId log, long journalFloor)
       throws IOException {
     String path = log.folderName();
     if (folder.exists(path + "/" + LogFiles.FACTS)) {
-      throw new IOException("log " + log + " exists already");
+      throw new LogExists(log);
     }
     try {
       folder.makeFolders(path);
@@ -436,6 +443,15 @@ public final class LogShelf {
         entries.put(log.id(), entry);
       }
       advance();
+    }
+  }
+
+  /// No fault of the disk.
+  private static final class LogExists extends IOException {
+    private static final long serialVersionUID = 1;
+
+    LogExists(LogId log) {
+      super("log " + log + " exists already");
     }
   }
 }
