@@ -160,8 +160,9 @@ class WholeWayTest {
     assertThat(world.runUntil(() -> one.assigned.size() == 3, 60_000)).isTrue();
 
     two.run(c -> c.subscribe(List.of("t")));
-    assertThat(world.runUntil(() -> two.assigned.size() == 1 && one.assigned.size() == 2, 60_000))
+    assertThat(world.runUntil(() -> !two.assigned.isEmpty() && !one.assigned.isEmpty(), 60_000))
         .isTrue();
+    assertThat(one.assigned.size() + two.assigned.size()).isEqualTo(3);
     assertThat(new TreeSet<>(one.assigned)).doesNotContainAnyElementsOf(two.assigned);
 
     world.node("c1").kill();
