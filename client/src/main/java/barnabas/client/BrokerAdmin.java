@@ -3,6 +3,7 @@ package barnabas.client;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeLogDirsRequest;
 import barnabas.wire.DescribeLogDirsResponse;
+import barnabas.wire.DescribeQuorumResponse;
 import barnabas.wire.UpdateFeaturesRequest;
 import barnabas.wire.UpdateFeaturesResponse;
 import java.util.List;
@@ -31,6 +32,17 @@ public final class BrokerAdmin {
     Admin.Part<ApiVersionsResponse, ApiVersionsResponse> whole =
         new Admin.Part<>(List::of, ApiVersionsResponse::errorCode, _ -> null);
     admin.at(brokerId, call, whole, outcome);
+  }
+
+  /// Who keeps the cluster's metadata, and how far each is.
+  public void quorum(Reply<DescribeQuorumResponse.PartitionData> outcome) {
+    Admin.Part<DescribeQuorumResponse, DescribeQuorumResponse.PartitionData> only =
+        new Admin.Part<>(
+            response -> response.topics().getFirst().partitions(),
+            DescribeQuorumResponse.PartitionData::errorCode,
+            DescribeQuorumResponse.PartitionData::errorMessage);
+    new ClusterAdmin(admin)
+        .quorum(outcome.after(response -> only.judge(response, outcome, outcome::failed)));
   }
 
   /// Brings a feature of the cluster to another level (KIP-584).
