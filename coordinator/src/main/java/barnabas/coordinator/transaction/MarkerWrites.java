@@ -38,6 +38,11 @@ final class MarkerWrites {
   private static final long REPEAT_MS_MAX = 8_000;
   private static final long COMPLETE_MS = 20;
 
+  /// How soon, and how often, a marker is repeated that came before its leader had taken the lead.
+  private static final long EARLY_REPEAT_MS = 10;
+
+  private static final int EARLY_REPEATS_MAX = 20;
+
   private final TransactionContext context;
   private final Destination.Finder destinations;
   private final TransactionLink link;
@@ -138,6 +143,7 @@ final class MarkerWrites {
     private Loop.@Nullable Timer timer;
     private Loop.@Nullable Timer waitTimer;
     private ErrorCode lastError = ErrorCode.REQUEST_TIMED_OUT;
+    private int earlyRepeats;
     private boolean warned;
     private boolean done;
 
@@ -205,6 +211,11 @@ final class MarkerWrites {
     private void answered(PartitionName partition, Destination from, ErrorCode answer) {
       if (!isFinal(answer)) {
         lastError = answer;
+        if (answer == ErrorCode.UNKNOWN_LEADER_EPOCH
+            && isUnderWay()
+            && earlyRepeats++ < EARLY_REPEATS_MAX) {
+          schedule(EARLY_REPEAT_MS, () -> attempt(REPEAT_MS));
+        }
       } else if (isNewest(partition, from)) {
         settle(partition);
         finishIfMarked();
