@@ -78,10 +78,15 @@ import org.slf4j.LoggerFactory;
 public final class GroupCoordinator implements Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinator.class);
 
+  /// For so long after its lead was confirmed, a coordinator answers heartbeats without asking
+  /// again. Its successor gives the members that much more time.
+  public static final int LEASE_MS = 3_000;
+
   /// Answers that wait to be committed, at most; what is asked beyond is refused.
   private static final int HELD_MAX = 100_000;
 
   private final Engine<StoredGroups, GroupEvent> engine;
+  private final EventLog<GroupEvent> log;
   private final CoordinatorContext context;
   private final ClassicGroups classicGroups;
   private final PendingMembers pending;
@@ -117,6 +122,7 @@ public final class GroupCoordinator implements Coordinator {
       TrustedClock clock,
       TopicCatalogue topics,
       EventLog<GroupEvent> log) {
+    this.log = log;
     engine = new Engine<>(new StoredGroups(memory), log, HELD_MAX);
     context =
         new CoordinatorContext(
@@ -173,13 +179,14 @@ public final class GroupCoordinator implements Coordinator {
   private void open(long beganNanos) {
     closed = null;
     expiry.begin();
+    int graceMs = log.isReplicated() ? LEASE_MS : 0;
     for (String groupId : context.stored().groupIds()) {
       ClassicGroup stored = context.stored().group(groupId);
       if (stored != null && !stored.members().isEmpty()) {
-        revive(groupId, stored);
+        revive(groupId, stored, graceMs);
       }
     }
-    consumerGroups.revive();
+    consumerGroups.revive(graceMs);
     int count = context.stored().groupIds().size();
     if (count > 0) {
       LOG.info(
@@ -192,14 +199,14 @@ public final class GroupCoordinator implements Coordinator {
   }
 
   /// Gives every member of a stored group a session.
-  private void revive(String groupId, ClassicGroup stored) {
+  private void revive(String groupId, ClassicGroup stored, int graceMs) {
     LiveGroup group = classicGroups.create(groupId, stored.protocolType());
     group.assignedBytes(stored.assignedBytes());
     for (ClassicGroupMember member : stored.members()) {
       LiveMember live = LiveMember.of(member, stored.protocol());
       live.sync(!stored.unassigned());
       rebalances.add(group, live);
-      live.touch();
+      live.session().resume(graceMs);
     }
     if (stored.unassigned()) {
       rebalances.armSync(group);

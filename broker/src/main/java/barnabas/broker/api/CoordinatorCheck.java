@@ -21,8 +21,7 @@ import java.util.function.Function;
 ///
 /// The quorum can confirm a coordinator. While there is none, the replicas of its partition can.
 final class CoordinatorCheck {
-  /// For so long after a confirmation, heartbeats need no other. Shorter than a member's session.
-  private static final long TRUST_NANOS = 3_000_000_000L;
+  private static final long LEASE_NANOS = GroupCoordinator.LEASE_MS * 1_000_000L;
 
   /// These make a member give up its partitions, or a producer its transaction.
   private static final Set<ErrorCode> EXPELLING =
@@ -114,6 +113,6 @@ final class CoordinatorCheck {
       return false;
     }
     Long lastNanos = confirmedNanos.get(parts.groups().partitionOf(groupId));
-    return lastNanos == null || parts.shard().loop().nanos() - lastNanos > TRUST_NANOS;
+    return lastNanos == null || parts.shard().loop().nanos() - lastNanos > LEASE_NANOS;
   }
 }

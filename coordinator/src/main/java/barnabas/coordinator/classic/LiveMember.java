@@ -83,7 +83,7 @@ public final class LiveMember {
     session().touch();
   }
 
-  MemberSession session() {
+  public MemberSession session() {
     if (session == null) {
       throw new IllegalStateException("the member is in no group");
     }

@@ -234,8 +234,8 @@ public final class ConsumerGroups {
     }
   }
 
-  /// Gives every member of a stored group a session.
-  public void revive() {
+  /// Gives every member of a stored group a session, which lasts `graceMs` longer at first.
+  public void revive(int graceMs) {
     context
         .stored()
         .consumers()
@@ -245,7 +245,7 @@ public final class ConsumerGroups {
                 LiveConsumerGroup group = group(groupId);
                 LiveConsumer member = sessions.member(group, id);
                 group.members.put(id, member);
-                member.session.touch();
+                member.session.resume(graceMs);
                 sessions.expect(group, member, stored.currentAssignment(id));
               }
             });

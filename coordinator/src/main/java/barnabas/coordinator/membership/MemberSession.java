@@ -50,6 +50,13 @@ public final class MemberSession {
     extend(owner.timeoutMs());
   }
 
+  /// Begins the session of a member that was loaded from the log.
+  ///
+  /// @param graceMs for how long a former coordinator may still answer its heartbeats
+  public void resume(int graceMs) {
+    extend((int) Math.min(Integer.MAX_VALUE, (long) owner.timeoutMs() + graceMs));
+  }
+
   /// The member may be silent for so long from now on.
   public void extend(int ms) {
     deadlineNanos = loop.nanos() + ms * CoordinatorContext.NANOS_PER_MS;
