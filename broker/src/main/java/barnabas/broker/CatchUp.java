@@ -53,6 +53,11 @@ public final class CatchUp {
     readIfWanted();
   }
 
+  /// The same for a client's question, which also waits for [ExpectedFencings].
+  public void beforeDescribing(Runnable task) {
+    then(_ -> shard.fencings().then(task));
+  }
+
   /// The same where it is enough to know as much as another broker did.
   void reach(long imageIndex, Consumer<Boolean> task) {
     if (hasReached(imageIndex)) {

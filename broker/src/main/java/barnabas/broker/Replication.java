@@ -54,6 +54,15 @@ final class Replication implements ClusterAccess {
   }
 
   @Override
+  public void linkChanged(int brokerId, boolean open) {
+    if (open) {
+      shard.fencings().settle(brokerId);
+    } else {
+      shard.fencings().expect(brokerId);
+    }
+  }
+
+  @Override
   public Partitions owner(PartitionId id) {
     return shard.owner(id.topicId(), id.index()).partitions();
   }

@@ -48,6 +48,7 @@ public final class Shard {
   private final TopicReads reads = new TopicReads();
   private final ArrayDeque<Early> early = new ArrayDeque<>();
   private final List<Consumer<ClusterDelta>> followers = new ArrayList<>();
+  private final ExpectedFencings fencings = new ExpectedFencings(this);
   private List<Shard> shards = List.of();
   private ClusterImage image = ClusterImage.EMPTY;
   private long imageIndex = -1;
@@ -111,6 +112,10 @@ public final class Shard {
     return endpoint == null
         ? null
         : new Peer(brokerId, new Network.Address(endpoint.host(), endpoint.port()));
+  }
+
+  public ExpectedFencings fencings() {
+    return fencings;
   }
 
   /// All shards of the node, this one among them.

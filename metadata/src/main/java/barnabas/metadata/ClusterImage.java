@@ -75,7 +75,7 @@ public record ClusterImage(
   }
 
   /// Whether a broker with another id is registered.
-  boolean hasBrokerBesides(int brokerId) {
+  public boolean hasBrokerBesides(int brokerId) {
     return brokers.size() > (brokers.containsKey(brokerId) ? 1 : 0);
   }
 

@@ -16,6 +16,9 @@ public interface ClusterAccess {
   /// Where a broker takes links, null if that is not known.
   @Nullable Peer peer(int brokerId);
 
+  /// Says that the link to a leader has opened or closed.
+  void linkChanged(int brokerId, boolean open);
+
   /// The partitions of the loop on which a partition is placed.
   Partitions owner(PartitionId id);
 

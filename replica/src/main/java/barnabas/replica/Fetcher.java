@@ -136,6 +136,7 @@ final class Fetcher implements LinkHandler {
   @Override
   public void opened(Link opened) {
     link = opened;
+    replicator.cluster().linkChanged(leaderId, true);
     followers.forEach(Follower::resume);
   }
 
@@ -174,6 +175,7 @@ final class Fetcher implements LinkHandler {
             followers.size(),
             reason);
       }
+      replicator.cluster().linkChanged(leaderId, false);
       disconnected();
     }
   }

@@ -124,7 +124,7 @@ public final class ApiTable implements Requests {
     if (handler == null || !context.key().serves(context.version())) {
       refuse(context);
     } else if (DESCRIBING.contains(context.key()) && catchUp != null && catchUp.isNeeded()) {
-      catchUp.then(_ -> context.step(() -> serve(handler, context)));
+      catchUp.beforeDescribing(() -> context.step(() -> serve(handler, context)));
     } else {
       serve(handler, context);
     }

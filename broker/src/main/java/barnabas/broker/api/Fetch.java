@@ -76,8 +76,9 @@ final class Fetch {
   void go(Runnable firstRead) {
     hasRead = firstRead;
     context.onClosed(this::abandon);
+    context.onHurry(this::endWait);
     if (session != null) {
-      session.onEnd(this::sessionEnded);
+      session.onEnd(this::endWait);
     }
     round();
   }
@@ -256,9 +257,9 @@ final class Fetch {
     }
   }
 
-  /// A client that ends its session wants nothing more of what it waits for, but gets the answers
-  /// in their order: a consumer that is closed would wait for all of `fetch.max.wait.ms`.
-  private void sessionEnded() {
+  /// Answers leave in order. A consumer that ends its session, or looks for its coordinator, would
+  /// else wait for all of `fetch.max.wait.ms`.
+  private void endWait() {
     if (!done && open == 0) {
       context.step(this::respond);
     }

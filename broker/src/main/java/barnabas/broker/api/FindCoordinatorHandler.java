@@ -59,6 +59,10 @@ final class FindCoordinatorHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     FindCoordinatorRequest request = FindCoordinatorRequest.read(context.body(), context.version());
+    if (parts.shard().image().hasBrokerBesides(parts.brokerId())) {
+      // The coordinator may just have failed over.
+      context.hurryEarlier();
+    }
     Kind kind = kind(request.keyType());
     if (kind == null
         || kind.topic.exists()

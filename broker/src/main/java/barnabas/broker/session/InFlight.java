@@ -87,6 +87,10 @@ final class InFlight {
     return first;
   }
 
+  void hurry() {
+    List.copyOf(requests).forEach(RequestContext::hurry);
+  }
+
   /// Nobody waits for their answers any more.
   void abandon() {
     for (RequestContext request : requests) {

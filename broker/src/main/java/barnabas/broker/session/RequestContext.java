@@ -45,6 +45,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
   private final Timeline timeline;
   private @Nullable List<Payload> response;
   private @Nullable Runnable onClosed;
+  private @Nullable Runnable onHurry;
   private boolean dropped;
   private boolean last;
   private boolean bytesReleased;
@@ -189,6 +190,16 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     onClosed = task;
   }
 
+  /// Calls `task` if a later request of the connection should not wait for this one.
+  public void onHurry(Runnable task) {
+    onHurry = task;
+  }
+
+  /// Asks the long polls of this connection to end, since answers leave in order.
+  public void hurryEarlier() {
+    session.inFlight().hurry();
+  }
+
   /// Keeps the bytes of this request from being used again, since somebody may still read them
   /// after the answer.
   public void keepBytes() {
@@ -327,6 +338,12 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return Objects.requireNonNull(response, "not answered");
   }
 
+  void hurry() {
+    if (onHurry != null) {
+      onHurry.run();
+    }
+  }
+
   void connectionClosed() {
     if (response != null) {
       releaseAll(response);
@@ -344,6 +361,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
       throw new IllegalStateException("answered twice: " + describe());
     }
     onClosed = null;
+    onHurry = null;
     if (!throttle().active()) {
       complete(message, responseVersion, 0);
       return;
