@@ -125,7 +125,7 @@ public final class Defences {
               gives("coordinator.GroupCoordinator", "revive", null)),
           late(
               "watch the sessions of members after a restart",
-              leavesOut("coordinator.GroupCoordinator", "revive", "touch", null)));
+              leavesOut("coordinator.GroupCoordinator", "revive", "resume", null)));
 
   private static final List<Defence> CONSUMER_GROUPS =
       List.of(
@@ -151,7 +151,7 @@ public final class Defences {
               gives("coordinator.consumer.ConsumerGroups", "lose", 1)),
           late(
               "watch the sessions of such members after a restart",
-              leavesOut("coordinator.consumer.ConsumerGroups", "revive", "touch", null)));
+              leavesOut("coordinator.consumer.ConsumerGroups", "revive", "resume", null)));
 
   private static final List<Defence> METADATA =
       List.of(
