@@ -42,7 +42,7 @@ public record Leadership(
   }
 
   /// Whether enough replicas are in sync for appends that wait for all of them.
-  boolean hasQuorum(int inSyncReplicasMin) {
+  boolean hasMinIsr(int inSyncReplicasMin) {
     return inSync.size() >= Math.min(inSyncReplicasMin, replicas.size());
   }
 }

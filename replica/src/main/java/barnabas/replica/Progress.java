@@ -103,7 +103,7 @@ final class Progress {
     if (isIsolated()) {
       return ISOLATED;
     }
-    return acks == AppendRequest.ACKS_ALL && !hasQuorum() ? TOO_FEW_REPLICAS : null;
+    return acks == AppendRequest.ACKS_ALL && !hasMinIsr() ? TOO_FEW_REPLICAS : null;
   }
 
   /// Takes a change within the leader epoch.
@@ -226,8 +226,8 @@ final class Progress {
     }
   }
 
-  private boolean hasQuorum() {
-    return leadership.hasQuorum(inSyncReplicasMin);
+  private boolean hasMinIsr() {
+    return leadership.hasMinIsr(inSyncReplicasMin);
   }
 
   private long lowWatermark() {
@@ -245,7 +245,7 @@ final class Progress {
 
   private boolean moveHighWatermark() {
     long reached = Math.min(log.safeOffset(), safeAtFollowers());
-    if (isStopped() || !hasQuorum() || reached <= highWatermark) {
+    if (isStopped() || !hasMinIsr() || reached <= highWatermark) {
       return false;
     }
     highWatermark = reached;

@@ -54,7 +54,7 @@ final class ClusterDefences {
               callsInstead("replica.Follower", "safeOffset", "safeOffset", "endOffset")),
           soon(
               "commit what the followers have", gives(PROGRESS, "safeAtFollowers", Long.MAX_VALUE)),
-          late("commit nothing below the minimum ISR", gives(PROGRESS, "hasQuorum", 1)),
+          late("commit nothing below the minimum ISR", gives(PROGRESS, "hasMinIsr", 1)),
           late(
               "join the ISR with all that is committed",
               gives("replica.IsrPolicy", "hasAllCommitted", 1)),
