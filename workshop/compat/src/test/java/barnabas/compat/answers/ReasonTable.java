@@ -28,6 +28,9 @@ final class ReasonTable {
         ApiVersions | * | *Features[barnabas.version] | absent | there
       This Apache Kafka names its voter without the directory.
         DescribeQuorum | cluster: quorum | *.currentVoters[1].replicaDirectoryId | none | an id
+      Barnabas notices a silent broker sooner.
+        DescribeConfigs | * | *[broker.session.timeout.ms].value | 9000 | 1500
+        DescribeConfigs | * | *[broker.heartbeat.interval.ms].value | 2000 | 250
       Barnabas acknowledges what is synced, unless a topic is set otherwise.
         CreateTopics or DescribeConfigs | * | *flush.*messages].value | 9223372036854775807 | 1
       Apache Kafka sets min.insync.replicas for the cluster once it knows eligible leaders (KIP-966).
