@@ -24,7 +24,11 @@ interface TestBroker extends AutoCloseable {
 
   /// Starts one by the name of its contender, which has to be on the class path.
   static TestBroker start(String contender) throws ReflectiveOperationException, IOException {
-    return contender.equals("kafka") ? new Kafka() : new Ours(Barnabas.start());
+    return switch (contender) {
+      case "kafka" -> new Kafka();
+      case "cluster" -> new Ours(Barnabas.cluster(3));
+      default -> new Ours(Barnabas.start());
+    };
   }
 
   /// The testkit's.
