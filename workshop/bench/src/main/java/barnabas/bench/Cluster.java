@@ -62,6 +62,7 @@ final class Cluster implements AutoCloseable {
         "log.dirs=" + folder(id).resolve("data"),
         "log.segment.delete.delay.ms=1000",
         "group.initial.rebalance.delay.ms=0",
+        "auto.create.topics.enable=false",
         "min.insync.replicas=2");
   }
 

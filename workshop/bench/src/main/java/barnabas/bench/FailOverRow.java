@@ -48,7 +48,9 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
       }
       return underLoad(cluster, victim, repeaters);
     } finally {
-      repeaters.values().forEach(Repeater::close);
+      for (Repeater each : repeaters.values()) {
+        each.stop();
+      }
     }
   }
 

@@ -4,16 +4,17 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/// A thread that runs an errand again and again, until it fails or is closed.
-final class Repeater implements AutoCloseable {
+/// A thread that runs an errand again and again, until it fails or is stopped.
+final class Repeater {
   private final Errand errand;
   private final Gap gap = new Gap();
+  private final Thread thread;
   private volatile boolean ends;
   private volatile @Nullable Exception failure;
 
   Repeater(Errand errand) {
     this.errand = errand;
-    Thread.ofPlatform().daemon().name("repeater").start(this::repeat);
+    this.thread = Thread.ofPlatform().daemon().name("repeater").start(this::repeat);
   }
 
   private void repeat() {
@@ -37,8 +38,9 @@ final class Repeater implements AutoCloseable {
     return gap;
   }
 
-  @Override
-  public void close() {
+  /// Waits for the client's end, or it would go on with the next cluster on these ports.
+  void stop() throws InterruptedException {
     ends = true;
+    thread.join();
   }
 }
