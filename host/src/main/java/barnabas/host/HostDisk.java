@@ -231,10 +231,18 @@ public final class HostDisk implements Disk {
   @Override
   public void write(
       Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
-    var hostFile = (HostFile) file;
-    gatherings
-        .computeIfAbsent((HostLoop) owner, loop -> new WriteGathering(loop, journal, threads))
-        .add(hostFile, position, bytes, outcome);
+    gatheringOf(owner).add((HostFile) file, position, bytes, false, outcome);
+  }
+
+  @Override
+  public void writeUncached(
+      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
+    gatheringOf(owner).add((HostFile) file, position, bytes, folder.hasDirectIo(), outcome);
+  }
+
+  private WriteGathering gatheringOf(Loop owner) {
+    return gatherings.computeIfAbsent(
+        (HostLoop) owner, loop -> new WriteGathering(loop, journal, threads));
   }
 
   @Override
@@ -313,7 +321,8 @@ public final class HostDisk implements Disk {
   }
 
   HostFile file(String path, FileChannel channel) {
-    return new HostFile(this, path, channel, new Warmth(clock));
+    return new HostFile(
+        this, path, channel, DirectAccess.to(directory.resolve(path)), new Warmth(clock));
   }
 
   void execute(Runnable piece) {

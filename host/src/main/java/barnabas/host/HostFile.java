@@ -2,6 +2,7 @@ package barnabas.host;
 
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
+import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.EOFException;
@@ -29,6 +30,7 @@ final class HostFile implements LeasedFile, SendableFile {
   private final HostDisk disk;
   private final String path;
   private final FileChannel channel;
+  private final DirectAccess directAccess;
   private final Warmth warmth;
   private final AtomicInteger leases = new AtomicInteger(1);
   private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>();
@@ -54,10 +56,12 @@ final class HostFile implements LeasedFile, SendableFile {
   /// An operation that has to follow the writes issued before it.
   private record AfterWrites(long writes, Runnable begin) {}
 
-  HostFile(HostDisk disk, String path, FileChannel channel, Warmth warmth) {
+  HostFile(
+      HostDisk disk, String path, FileChannel channel, DirectAccess directAccess, Warmth warmth) {
     this.disk = disk;
     this.path = path;
     this.channel = channel;
+    this.directAccess = directAccess;
     this.warmth = warmth;
   }
 
@@ -92,15 +96,57 @@ final class HostFile implements LeasedFile, SendableFile {
   @Override
   public void write(long position, ByteBuffer source) throws IOException {
     int size = source.remaining();
-    long at = position;
     try {
-      while (source.hasRemaining()) {
-        at += channel.write(source, at);
-      }
+      writeAll(channel, position, source);
     } finally {
       changed();
     }
     warmth.written(position, size);
+  }
+
+  /// Writes the whole blocks among the bytes with O_DIRECT, and both ends through the page cache.
+  ///
+  /// @param source at least a block
+  /// @param aligned memory to copy the blocks through
+  void writeUncached(long position, ByteBuffer source, ByteBuffer aligned) throws IOException {
+    FileChannel direct = directAccess.open();
+    if (direct == null) {
+      write(position, source);
+      return;
+    }
+    warmth.cut(position);
+    try (direct) {
+      long at =
+          writeAll(channel, position, take(source, Math.floorMod(-position, Folder.BLOCK_BYTES)));
+      while (source.remaining() >= Folder.BLOCK_BYTES) {
+        int size = Math.min(source.remaining(), aligned.capacity());
+        aligned.clear().put(take(source, size - size % Folder.BLOCK_BYTES)).flip();
+        at += direct.write(aligned, at);
+        if (aligned.hasRemaining()) {
+          // The disk is full. An ordinary write says so, wherever the short one ended.
+          at = writeAll(channel, at, aligned);
+        }
+      }
+      writeAll(channel, at, source);
+    } finally {
+      changed();
+    }
+  }
+
+  private static ByteBuffer take(ByteBuffer source, int size) {
+    ByteBuffer piece = source.slice(source.position(), size);
+    source.position(source.position() + size);
+    return piece;
+  }
+
+  /// @return the position behind the bytes
+  private static long writeAll(FileChannel target, long position, ByteBuffer source)
+      throws IOException {
+    long at = position;
+    while (source.hasRemaining()) {
+      at += target.write(source, at);
+    }
+    return at;
   }
 
   @Override

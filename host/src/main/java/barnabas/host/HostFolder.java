@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files of one log directory. Stateless, used by the directory's threads.
+/// The files of one log directory. Used by the directory's threads.
 final class HostFolder implements Folder {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
@@ -52,6 +52,8 @@ final class HostFolder implements Folder {
   private final Path root;
   private final IntFunction<ByteBuffer> contiguous;
 
+  private volatile boolean directIo;
+
   HostFolder(HostDisk disk, Path root, IntFunction<ByteBuffer> contiguous) {
     this.contiguous = contiguous;
     this.disk = disk;
@@ -76,6 +78,7 @@ final class HostFolder implements Folder {
       FileChannel direct = FileChannel.open(file, DURABLE_DIRECT);
       try {
         direct.read(Folder.alignedBuffer(BLOCK_BYTES), 0);
+        directIo = true;
         return direct;
       } catch (IOException e) {
         direct.close();
@@ -85,6 +88,11 @@ final class HostFolder implements Folder {
       LOG.info("{} is written without O_DIRECT: {}", file, e.getMessage());
     }
     return FileChannel.open(file, DURABLE);
+  }
+
+  /// Whether O_DIRECT has been seen to work here.
+  boolean hasDirectIo() {
+    return directIo;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package barnabas.host;
 
 import barnabas.sockets.HostLoop;
+import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,12 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// thread that writes their journal entries in the same moment, the directory's journal loop or
 /// this loop's own between two turns, and those that lie one behind the other in a file are one
 /// call; large ones, which would keep the journal from others, are a job of the directory's
-/// threads. A file changes between the two only when nothing of it is under way, so its writes keep
-/// their order.
+/// threads. Those that bypass the page cache wait for the device, so they queue apart. A file
+/// changes its route only when nothing of it is under way, so its writes keep their order.
 final class WriteGathering {
 
   /// Writes from here on are large.
   private static final int LARGE_BYTES = 64 << 10;
+
+  /// For less, O_DIRECT costs as much CPU time as it saves.
+  private static final int UNCACHED_BYTES_MIN = 256 << 10;
 
   /// A turn that has gathered this much hands it over before its end.
   private static final int GROUP_BYTES = 1 << 20;
@@ -32,12 +36,10 @@ final class WriteGathering {
   private final Route small;
   private final Route large;
 
-  /// Writes a group.
-  private interface Job {
-    /// @param scratch memory of the thread's to gather small writes in, if it has some
-    /// @return what to run on the loop
-    Runnable apply(@Nullable ByteBuffer scratch);
-  }
+  private final Route direct;
+
+  /// Made at first use. Owned by the lane of [#direct].
+  private @Nullable ByteBuffer aligned;
 
   private static final class Write {
     final HostFile file;
@@ -45,6 +47,7 @@ final class WriteGathering {
     final ByteBuffer bytes;
     final Outcome<Long> outcome;
     final int size;
+    boolean uncached;
     @Nullable IOException failure;
 
     Write(HostFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
@@ -78,31 +81,37 @@ final class WriteGathering {
     this.loop = loop;
     this.small = loop == journal ? betweenTurns(threads) : onJournalLoop(journal);
     var lane = new Lane(threads);
-    this.large = new Route(job -> lane.add(() -> loop.post(job.apply(null))));
+    this.large = new Route(group -> lane.add(() -> perform(group, null)));
+    var directLane = new Lane(threads);
+    this.direct = new Route(group -> directLane.add(() -> perform(group, null)));
   }
 
   /// The outcomes leave with what the journal answers in the same turn: one wake-up for both.
   private Route onJournalLoop(HostLoop journal) {
-    return new Route(job -> journal.post(() -> loop.post(job.apply(HostLoop.scratch()))));
+    return new Route(group -> journal.post(() -> perform(group, HostLoop.scratch())));
   }
 
   /// While a write hangs, the next ones wait behind it and hold up nobody.
   private Route betweenTurns(Executor threads) {
     var lane = new Lane(threads);
     return new Route(
-        job -> {
-          lane.prepare(() -> loop.post(job.apply(HostLoop.scratch())));
+        group -> {
+          lane.prepare(() -> perform(group, HostLoop.scratch()));
           loop.betweenTurns(lane::runWaiting);
         });
   }
 
-  void add(HostFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
+  /// @param uncached whether the bytes may bypass the page cache
+  void add(
+      HostFile file, long position, ByteBuffer bytes, boolean uncached, Outcome<Long> outcome) {
     var write = new Write(file, position, bytes, outcome);
+    Route wanted = routeFor(write.size, uncached);
     Route route = file.route;
     if (route == null || !file.hasWritesUnderWay()) {
-      route = write.size < LARGE_BYTES ? small : large;
+      route = wanted;
       file.route = route;
     }
+    write.uncached = wanted == direct && route == direct;
     file.beginLease();
     file.writeIssued();
     if (loop.blocking()) {
@@ -111,6 +120,21 @@ final class WriteGathering {
     } else {
       route.add(write);
     }
+  }
+
+  private Route routeFor(int size, boolean uncached) {
+    if (uncached && size >= UNCACHED_BYTES_MIN) {
+      return direct;
+    }
+    return size < LARGE_BYTES ? small : large;
+  }
+
+  /// Writes a group, and sends its outcomes to the loop.
+  ///
+  /// @param scratch memory of the thread's to gather small writes in, if it has some
+  private void perform(List<Write> group, @Nullable ByteBuffer scratch) {
+    performInOrder(byFile(group), scratch);
+    loop.post(() -> group.forEach(Write::deliver));
   }
 
   /// The same writes, those of each file together and in their order.
@@ -125,7 +149,7 @@ final class WriteGathering {
 
   /// Performs writes in order; those that lie one behind the other in a file are one call, as far
   /// as the scratch has room for them.
-  private static void perform(List<Write> group, @Nullable ByteBuffer scratch) {
+  private void performInOrder(List<Write> group, @Nullable ByteBuffer scratch) {
     int from = 0;
     while (from < group.size()) {
       int to = from + 1;
@@ -142,11 +166,16 @@ final class WriteGathering {
     }
   }
 
-  private static void performRun(List<Write> run, @Nullable ByteBuffer scratch) {
+  private void performRun(List<Write> run, @Nullable ByteBuffer scratch) {
     Write first = run.getFirst();
     IOException failure = null;
     try {
-      if (scratch == null || run.size() == 1) {
+      if (first.uncached) {
+        if (aligned == null) {
+          aligned = Folder.alignedBuffer(GROUP_BYTES);
+        }
+        first.file.writeUncached(first.position, first.bytes, aligned);
+      } else if (scratch == null || run.size() == 1) {
         first.file.write(first.position, first.bytes);
       } else {
         scratch.clear();
@@ -161,14 +190,14 @@ final class WriteGathering {
     }
   }
 
-  /// One of the two ways. Owned by the loop.
+  /// One way to the disk. Owned by the loop.
   final class Route {
-    private final Consumer<Job> performer;
+    private final Consumer<List<Write>> performer;
     private List<Write> gathered = new ArrayList<>();
     private int gatheredBytes;
     private boolean handOverDue;
 
-    private Route(Consumer<Job> performer) {
+    private Route(Consumer<List<Write>> performer) {
       this.performer = performer;
     }
 
@@ -195,11 +224,7 @@ final class WriteGathering {
       gathered = new ArrayList<>();
 
       gatheredBytes = 0;
-      performer.accept(
-          scratch -> {
-            perform(byFile(group), scratch);
-            return () -> group.forEach(Write::deliver);
-          });
+      performer.accept(group);
     }
   }
 }

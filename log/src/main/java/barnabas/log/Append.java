@@ -61,6 +61,11 @@ final class Append extends Durable implements JournalEntry {
     this.released = released;
   }
 
+  /// Whether the batches came from a leader: only those are lent.
+  boolean isCopy() {
+    return released != null;
+  }
+
   /// Keeps the file that it is written to, which the segment may close.
   void begin() {
     file = segment.file();

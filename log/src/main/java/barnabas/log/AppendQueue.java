@@ -136,14 +136,19 @@ final class AppendQueue {
       append.writtenFirst =
           journal.takes(append.bytes.remaining()) && state.listener().hasFollowers();
     }
-    disk.write(
-        loop,
-        append.file(),
-        append.position,
-        append.bytes.duplicate(),
-        Outcome.of(_ -> written(append), cause -> failedToWrite(append, cause)));
+    write(append);
     if (!append.relaxed && !append.writtenFirst) {
       makeDurable(append);
+    }
+  }
+
+  /// A follower's copy that nobody reads would only push the leaders' records out of the cache.
+  private void write(Append append) {
+    Outcome<Long> outcome = Outcome.of(_ -> written(append), cause -> failedToWrite(append, cause));
+    if (append.isCopy() && !append.relaxed && !state.wasReadLately(loop.nanos())) {
+      disk.writeUncached(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
+    } else {
+      disk.write(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
     }
   }
 

@@ -70,7 +70,9 @@ final class LogReader {
           });
       return;
     }
-    segment.used(environment.loop().nanos());
+    long nowNanos = environment.loop().nanos();
+    segment.used(nowNanos);
+    state.read(nowNanos);
     switch (ReadPlan.of(segment, wanted)) {
       case ReadPlan.Range(int position, int size, long nextOffset) ->
           result.accept(

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// What a log is at the moment, besides its segments. What works on the log holds this, and this
 /// holds nothing of it. Owned by the log's loop.
 final class LogState {
+  private static final long READ_LATELY_NANOS = 60_000_000_000L;
 
   private final LogId id;
   private final LogOffsets offsets;
@@ -30,6 +31,9 @@ final class LogState {
 
   /// Why everything is refused: the directory is offline or the log was closed.
   private @Nullable Refusal closed;
+
+  private boolean wasRead;
+  private long readNanos;
 
   LogState(RecoveredLog recovered, LogSettings settings, LogListener listener) {
     this.id = recovered.log();
@@ -175,5 +179,15 @@ final class LogState {
     offsets.cut(facts.startOffset(), recovered.endOffset());
     damages.clear(recovered.endOffset(), Long.MAX_VALUE);
     recovered.damages().forEach(damage -> damages.found(damage, listener));
+  }
+
+  /// Notes that records are read.
+  void read(long nowNanos) {
+    wasRead = true;
+    readNanos = nowNanos;
+  }
+
+  boolean wasReadLately(long nowNanos) {
+    return wasRead && nowNanos - readNanos < READ_LATELY_NANOS;
   }
 }

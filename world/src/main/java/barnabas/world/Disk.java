@@ -45,6 +45,12 @@ public interface Disk {
   /// belongs to the disk until the outcome.
   void write(Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome);
 
+  /// The same for bytes that are synced next and not read soon. They may bypass the page cache.
+  default void writeUncached(
+      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
+    write(owner, file, position, bytes, outcome);
+  }
+
   /// Fills `target` from `position`, or up to the end of the file; the number of bytes read is the
   /// outcome.
   void read(Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome);
