@@ -25,6 +25,6 @@ public record Asker(
         settings.put(each.getKey(), each.getValue());
       }
     }
-    return new Asker(configs.nodeId(), settings, Features.SUPPORTED);
+    return new Asker(configs.nodeId(), settings, Features.supported(configs));
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,8 +22,16 @@ public final class Features {
   /// (KIP-890). Clients choose their protocol by it.
   public static final String TRANSACTION_VERSION = "transaction.version";
 
-  /// What Barnabas may write into its metadata. Level 1: brokers are fenced. It is never lowered.
+  /// What Barnabas may store, and what its nodes may say to each other. Level 1: brokers are
+  /// fenced. Level 2: replicas move. It is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
+
+  /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
+  public static final short MOVES_LEVEL = 2;
+
+  /// A key of [Configs#fixed] for tests: the highest level of [#BARNABAS_VERSION] that the node
+  /// admits to know, so that it plays an earlier release.
+  public static final String LEVEL_MAX_KEY = "barnabas.version.max";
 
   /// The features that are whole here, by name. A client believes what it reads of them.
   public static final List<Feature> SUPPORTED =
@@ -30,7 +39,7 @@ public final class Features {
           new Feature(METADATA_VERSION, (short) 33, (short) 33),
           new Feature(GROUP_VERSION, (short) 0, (short) 1),
           new Feature(TRANSACTION_VERSION, (short) 0, (short) 2),
-          new Feature(BARNABAS_VERSION, (short) 0, (short) 1));
+          new Feature(BARNABAS_VERSION, (short) 0, MOVES_LEVEL));
 
   private Features() {}
 
@@ -57,6 +66,35 @@ public final class Features {
     }
     Feature feature = of(name);
     return feature == null ? 0 : feature.lowest();
+  }
+
+  /// What the node with this configuration supports.
+  public static List<Feature> supported(Configs configs) {
+    String levelMax = configs.fixed().get(LEVEL_MAX_KEY);
+    if (levelMax == null) {
+      return SUPPORTED;
+    }
+    Feature earlier = new Feature(BARNABAS_VERSION, (short) 0, Short.parseShort(levelMax));
+    return SUPPORTED.stream().map(f -> f.name().equals(BARNABAS_VERSION) ? earlier : f).toList();
+  }
+
+  /// Whether the cluster is at this level of [#BARNABAS_VERSION], or above.
+  public static boolean reached(ClusterImage image, short level) {
+    return level(image, BARNABAS_VERSION) >= level;
+  }
+
+  /// Refuses what needs a level of [#BARNABAS_VERSION] that the cluster has not reached.
+  ///
+  /// @param what begins the message, such as "Moving replicas"
+  public static Verdict check(ClusterImage image, short level, String what) {
+    return reached(image, level)
+        ? Verdict.NONE
+        : Verdict.of(
+            ErrorCode.UNSUPPORTED_VERSION,
+            "%s needs level %d of %s. When all nodes are upgraded, run: barnabas cluster finalize",
+            what,
+            level,
+            BARNABAS_VERSION);
   }
 
   /// The finalized features with their levels.
