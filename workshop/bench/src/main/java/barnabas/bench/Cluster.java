@@ -27,9 +27,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
 final class Cluster implements AutoCloseable {
   static final int NODES = 3;
 
+  /// The id of the broker that may be added.
+  static final int FOURTH = 4;
+
   private static final double AWAIT_SECONDS_MAX = 180;
   private static final double RETRY_SECONDS = 0.2;
 
+  private final String contender;
   private final Options options;
   private final Path folder;
   private final List<Contender> contenders = new ArrayList<>();
@@ -39,26 +43,40 @@ final class Cluster implements AutoCloseable {
   /// @param name of the contender, as on the command line
   /// @param folder empty, for all that the nodes write
   Cluster(String name, Options options, Path folder) throws IOException, InterruptedException {
+    this.contender = name;
     this.options = options;
     this.folder = folder;
     for (int id = 1; id <= NODES; id++) {
-      Path own = Files.createDirectory(folder(id));
-      contenders.add(Contender.node(name, options, own, settings(id)));
-      processes.add(BrokerProcess.start(contenders.getLast(), own));
+      launch(id);
     }
     this.admin = Admin.create(clientSettings());
+  }
+
+  private void launch(int id) throws IOException, InterruptedException {
+    Path own = Files.createDirectory(folder(id));
+    contenders.add(Contender.node(contender, options, own, settings(id)));
+    processes.add(BrokerProcess.start(contenders.getLast(), own));
+  }
+
+  /// Adds a broker without a vote. It stays, so no other row can follow.
+  void addFourth() throws IOException, InterruptedException {
+    launch(FOURTH);
+    await("the fourth broker", () -> admin.describeCluster().nodes().get().size() == FOURTH);
   }
 
   /// The same for all contenders. No timeout that bears on a fail-over is among them.
   private List<String> settings(int id) {
     int port = address(id).getPort();
+    boolean votes = id <= NODES;
     return List.of(
-        "process.roles=broker,controller",
+        "process.roles=broker" + (votes ? ",controller" : ""),
         "node.id=" + id,
         "controller.quorum.voters="
             + joined(voter -> voter + "@127.0.0.1:" + (address(voter).getPort() + 1)),
         "controller.listener.names=CONTROLLER",
-        "listeners=PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d".formatted(port, port + 1),
+        "listeners=PLAINTEXT://127.0.0.1:"
+            + port
+            + (votes ? ",CONTROLLER://127.0.0.1:" + (port + 1) : ""),
         "log.dirs=" + folder(id).resolve("data"),
         "log.segment.delete.delay.ms=1000",
         "group.initial.rebalance.delay.ms=0",

@@ -38,6 +38,7 @@ record ClusterRounds(Options options, Path scratch, Results results) {
       for (int round = 1; round <= options.kills(); round++) {
         measure(cluster, rows(FailOverRow.class), round);
       }
+      measure(cluster, rows(MoveRow.class), 1);
     } catch (IOException broken) {
       fail(cluster, "all further rows", broken);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
 /// One load on a cluster, or one fault of it, and the figures that it shows.
-sealed interface ClusterRow permits ReplicationRow, FailOverRow {
+sealed interface ClusterRow permits ReplicationRow, MoveRow, FailOverRow {
   /// In the table and for `--rows`.
   String name();
 

@@ -54,7 +54,9 @@ record Options(
           "curves",
           "soak",
           "nodes",
-          "kills");
+          "kills",
+          "move",
+          "throttle");
 
   /// @throws IllegalArgumentException with a line for the user
   static Options parse(String[] args) {
@@ -109,8 +111,8 @@ record Options(
         Path.of(given.getOrDefault("kafka", "")),
         given.containsKey("before") ? program(given.get("before")) : launcher,
         count("rounds", given.getOrDefault("rounds", profile == null && !soak ? "5" : "1")),
-        time("warm", given.getOrDefault("warm", "5")),
-        time("seconds", given.getOrDefault("seconds", profile == null ? "5" : "20")),
+        decimal("warm", given.getOrDefault("warm", "5")),
+        decimal("seconds", given.getOrDefault("seconds", profile == null ? "5" : "20")),
         rows,
         clusterRows,
         count("kills", given.getOrDefault("kills", "10")),
@@ -122,7 +124,7 @@ record Options(
 
   /// How many ports are needed, from `port` on.
   int ports() {
-    return 2 * (clusterRows.isEmpty() ? only.size() : Cluster.NODES);
+    return 2 * (clusterRows.isEmpty() ? only.size() : Cluster.FOURTH);
   }
 
   /// Each contender has this port and the next one.
@@ -143,7 +145,7 @@ record Options(
     return Integer.parseInt(text);
   }
 
-  private static double time(String name, String text) {
+  private static double decimal(String name, String text) {
     if (!text.matches("\\d*\\.?\\d+")) {
       throw new IllegalArgumentException("--" + name + " wants a number like 0.5, not " + text);
     }
@@ -173,12 +175,15 @@ record Options(
     }
     String minutes = given.get("soak");
     if (minutes != null) {
-      return List.of(new SoakRow(time("soak", minutes)));
+      return List.of(new SoakRow(decimal("soak", minutes)));
     }
     return given.containsKey("curves") ? Curve.rows() : named(given.getOrDefault("rows", ""));
   }
 
   private static List<ClusterRow> clusterRows(Map<String, String> given) {
+    if (given.containsKey("move") || given.containsKey("throttle")) {
+      return List.of(moveRow(given));
+    }
     int nodes = count("nodes", given.getOrDefault("nodes", "1"));
     if (nodes == 1 && !given.containsKey("kills")) {
       return List.of();
@@ -190,6 +195,19 @@ record Options(
       throw new IllegalArgumentException("--profile, --curves and --soak are for one node");
     }
     return chosen(ClusterRow.all(), ClusterRow::name, given.getOrDefault("rows", ""));
+  }
+
+  private static MoveRow moveRow(Map<String, String> given) {
+    String gigabytes = given.get("move");
+    if (gigabytes == null) {
+      throw new IllegalArgumentException("--throttle is for --move");
+    }
+    if (Stream.of("rows", "profile", "curves", "soak").anyMatch(given::containsKey)) {
+      throw new IllegalArgumentException(
+          "--move takes none of --rows, --profile, --curves and --soak");
+    }
+    double throttle = decimal("throttle", given.getOrDefault("throttle", "0"));
+    return new MoveRow(decimal("move", gigabytes), (long) (throttle * 1e6));
   }
 
   private static List<Row> named(String text) {

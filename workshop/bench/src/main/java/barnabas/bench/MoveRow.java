@@ -1,0 +1,159 @@
+package barnabas.bench;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// A fourth node takes over one of the three replicas of every partition of a large topic, all at
+/// once, while a producer writes to that topic at a steady rate. The leaders stay.
+///
+/// @param gigabytes of all replicas together, of which a third moves
+/// @param throttleBytesPerSecond of the fourth node; 0 for none
+record MoveRow(double gigabytes, long throttleBytesPerSecond) implements ClusterRow {
+  private static final String TOPIC = "moved";
+  private static final int PARTITIONS_EACH = 8;
+  private static final int RECORDS_PER_SECOND = 5_000;
+  private static final int KEYS = 256;
+
+  /// The row is measured once and begins cold, so it takes so many times as long as others do.
+  private static final int PERIODS = 4;
+
+  private static final double LOOK_SECONDS = 0.5;
+  private static final double MOVE_SECONDS_MAX = 3_600;
+
+  @Override
+  public String name() {
+    return "a fourth node takes over a third of %.1f GB".formatted(gigabytes);
+  }
+
+  @Override
+  public Map<String, Double> measure(Cluster cluster, Options options, int round)
+      throws IOException, InterruptedException, ExecutionException {
+    // The old replicas go only when the new ones are whole.
+    double neededBytes = 1.5e9 * gigabytes;
+    if (Files.getFileStore(cluster.folder(1)).getUsableSpace() < neededBytes) {
+      throw new IOException("the disk needs %.0f GB of free space".formatted(neededBytes / 1e9));
+    }
+    cluster.create(TOPIC, PARTITIONS_EACH);
+    fill(cluster);
+    cluster.addFourth();
+    if (throttleBytesPerSecond > 0) {
+      set(
+          cluster,
+          new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
+          "follower.replication.throttled.replicas",
+          "*");
+      set(
+          cluster,
+          new ConfigResource(ConfigResource.Type.BROKER, "" + Cluster.FOURTH),
+          "follower.replication.throttled.rate",
+          "" + throttleBytesPerSecond);
+    }
+    Stage.settle();
+    try (var producer =
+        new SteadyProducer(cluster.bootstrapServers(), TOPIC, RECORDS_PER_SECOND, KEYS)) {
+      Stage.pause(PERIODS * options.warmSeconds());
+      producer.takeAcknowledged();
+      return underLoad(cluster, producer, PERIODS * options.seconds());
+    }
+  }
+
+  private static Map<String, Double> underLoad(
+      Cluster cluster, SteadyProducer producer, double calmSeconds)
+      throws IOException, InterruptedException, ExecutionException {
+    Stage.pause(calmSeconds);
+    Latencies before = producer.takeAcknowledged();
+    double seconds = move(cluster.admin());
+    Latencies during = producer.takeAcknowledged();
+    long bytes = movedBytes(cluster.admin());
+    // The last of the old replicas are deleted in this time.
+    Stage.pause(calmSeconds);
+    producer.finish();
+
+    var figures = new LinkedHashMap<String, Double>();
+    figures.put("moved MB/s", bytes / 1e6 / seconds);
+    figures.put("the move, s", seconds);
+    figures.put("p50 before, µs", before.micros(0.5));
+    figures.put("p50 during, µs", during.micros(0.5));
+    figures.put("p99 before, µs", before.micros(0.99));
+    figures.put("p99 during, µs", during.micros(0.99));
+    figures.put("p99 after, µs", producer.takeAcknowledged().micros(0.99));
+    figures.put("longest during, µs", during.micros(1));
+    return figures;
+  }
+
+  private void fill(Cluster cluster) throws IOException {
+    for (int id = 1; id <= Cluster.NODES; id++) {
+      ByteBuffer request =
+          Requests.produce(
+              TOPIC, (id - 1) * PARTITIONS_EACH, PARTITIONS_EACH, Requests.batch(500, 1015));
+      double ledBytes = gigabytes * 1e9 / Cluster.NODES / Cluster.NODES;
+      Load.exchange(
+          cluster.address(id),
+          request,
+          (int) Math.ceil(ledBytes / request.limit()),
+          Answers::produced);
+    }
+  }
+
+  private static void set(Cluster cluster, ConfigResource resource, String key, String value)
+      throws InterruptedException, ExecutionException {
+    var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+    cluster.admin().incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
+  }
+
+  /// @return the seconds that it took
+  private static double move(Admin admin)
+      throws IOException, InterruptedException, ExecutionException {
+    var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+    for (TopicPartitionInfo each : partitions(admin)) {
+      var target =
+          List.of(each.replicas().get(0).id(), each.replicas().get(1).id(), Cluster.FOURTH);
+      moves.put(
+          new TopicPartition(TOPIC, each.partition()),
+          Optional.of(new NewPartitionReassignment(target)));
+    }
+    long began = System.nanoTime();
+    admin.alterPartitionReassignments(moves).all().get();
+    while (!partitions(admin).stream().allMatch(MoveRow::hasMoved)) {
+      if (System.nanoTime() - began > MOVE_SECONDS_MAX * 1e9) {
+        throw new IOException("the move has not ended in " + MOVE_SECONDS_MAX + " s");
+      }
+      Stage.pause(LOOK_SECONDS);
+    }
+    return (System.nanoTime() - began) / 1e9;
+  }
+
+  private static boolean hasMoved(TopicPartitionInfo partition) {
+    return partition.replicas().size() == Cluster.NODES
+        && partition.isr().stream().anyMatch(node -> node.id() == Cluster.FOURTH);
+  }
+
+  private static List<TopicPartitionInfo> partitions(Admin admin)
+      throws InterruptedException, ExecutionException {
+    return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().values().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .toList();
+  }
+
+  private static long movedBytes(Admin admin) throws InterruptedException, ExecutionException {
+    return admin.describeLogDirs(List.of(Cluster.FOURTH)).allDescriptions().get().values().stream()
+        .flatMap(directories -> directories.values().stream())
+        .flatMap(directory -> directory.replicaInfos().values().stream())
+        .mapToLong(replica -> replica.size())
+        .sum();
+  }
+}
