@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// @param index the last entry that the image has
 record ImageEvents(ClusterImage image, long index) {
 
-  /// The events, each made when it is asked for.
+  /// The events, made topic by topic as they are asked for.
   Iterator<Event> iterator() {
-    return Stream.<Stream<Event>>of(
-            cluster(), features(), brokers(), topics(), configs(), quotas(), counters())
+    // Joined by `concat`, since the iterator of a `flatMap` makes all of an inner stream at once.
+    Stream<Stream<Event>> first = Stream.of(cluster(), features(), brokers());
+    Stream<Stream<Event>> topics = image.topics().values().stream().map(ImageEvents::topic);
+    Stream<Stream<Event>> last = Stream.of(configs(), quotas(), counters());
+    return Stream.concat(Stream.concat(first, topics), last)
         .flatMap(events -> events)
         .map(new UnknownTags(image.unknownTags())::restore)
         .iterator();
@@ -38,13 +41,9 @@ record ImageEvents(ClusterImage image, long index) {
     return image.brokers().values().stream().flatMap(this::broker);
   }
 
-  private Stream<Event> topics() {
-    return image.topics().values().stream()
-        .flatMap(
-            topic ->
-                Stream.concat(
-                    Stream.of(new TopicCreated(topic.id(), topic.name(), List.of())),
-                    partitions(topic)));
+  private static Stream<Event> topic(Topic topic) {
+    return Stream.concat(
+        Stream.of(new TopicCreated(topic.id(), topic.name(), List.of())), partitions(topic));
   }
 
   private static Stream<Event> partitions(Topic topic) {

@@ -5,15 +5,24 @@ import barnabas.quorum.raft.LogSnapshot;
 import barnabas.quorum.raft.Operation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the listener what is committed, and takes its snapshots. Owned by a [Driver].
+///
+/// A large snapshot is encoded in steps, so that votes and heartbeats don't wait for it.
 final class CommittedStream {
+  /// About a thousand partitions.
+  private static final int STEP_BYTES = 64 << 10;
+
   private final QuorumSettings settings;
   private final Consensus.Listener listener;
   private long heardIndex;
   private long snapshotIndex;
   private long grownBytes;
+  private @Nullable Unfinished unfinished;
 
   CommittedStream(QuorumSettings settings, Consensus.Listener listener) {
     this.settings = settings;
@@ -27,6 +36,7 @@ final class CommittedStream {
 
   void restore(LogSnapshot snapshot) {
     heardIndex = snapshot.index();
+    unfinished = null;
     beginBehindSnapshot();
     listener.restored(
         heardIndex, snapshot.pieces().stream().map(ByteBuffer::asReadOnlyBuffer).toList());
@@ -41,23 +51,41 @@ final class CommittedStream {
     }
   }
 
-  boolean isSnapshotDue() {
+  /// Goes on with a snapshot, or begins one at [#heardIndex] if that is due, and says whether
+  /// another step is needed. A snapshot never ends at one of Raft's own entries, so each index that
+  /// one node's listener has heard is reached by all others.
+  ///
+  /// @param finished takes the pieces and the index of their last entry
+  boolean stepSnapshot(ObjLongConsumer<List<ByteBuffer>> finished) {
+    if (unfinished == null && isSnapshotDue()) {
+      beginBehindSnapshot();
+      unfinished = new Unfinished(listener.snapshot().pieces().iterator(), new ArrayList<>());
+    }
+    Unfinished snapshot = unfinished;
+    if (snapshot == null) {
+      return false;
+    }
+    for (long bytes = 0; snapshot.left.hasNext(); bytes += snapshot.made.getLast().remaining()) {
+      if (bytes >= STEP_BYTES) {
+        return true;
+      }
+      snapshot.made.add(snapshot.left.next());
+    }
+    unfinished = null;
+    finished.accept(List.copyOf(snapshot.made), snapshotIndex);
+    return false;
+  }
+
+  private boolean isSnapshotDue() {
     long count = heardIndex - snapshotIndex;
     return count >= settings.snapshotAfterEntries()
         || (count > 0 && grownBytes > settings.snapshotAfterBytes());
-  }
-
-  /// The state at [#heardIndex]. A snapshot never ends at one of Raft's own entries, so each index
-  /// that one node's listener has heard is reached by all others.
-  List<ByteBuffer> takeSnapshot() {
-    beginBehindSnapshot();
-    List<ByteBuffer> pieces = new ArrayList<>();
-    listener.snapshot().pieces().forEach(pieces::add);
-    return List.copyOf(pieces);
   }
 
   private void beginBehindSnapshot() {
     snapshotIndex = heardIndex;
     grownBytes = 0;
   }
+
+  private record Unfinished(Iterator<ByteBuffer> left, List<ByteBuffer> made) {}
 }

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// may propose while it is being told something.
 final class Driver {
   private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
+  private static final long SNAPSHOT_PAUSE_MS = 1;
 
   private final Loop loop;
   private final NodeKey self;
@@ -161,8 +162,9 @@ final class Driver {
     if (stopped) {
       return;
     }
-    if (stream.isSnapshotDue()) {
-      input().compact(stream.heardIndex(), stream.takeSnapshot());
+    // Behind the effects, of which a snapshot from the leader ends this node's own.
+    if (stream.stepSnapshot((pieces, index) -> input().compact(index, pieces))) {
+      loop.after(SNAPSHOT_PAUSE_MS, this::flushLater);
     }
     if (isBeyondRepair() && !store.isBusy()) {
       owner.failed(olderCopyOfOnlyVoter());
