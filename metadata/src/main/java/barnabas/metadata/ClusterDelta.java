@@ -47,6 +47,11 @@ public record ClusterDelta(
         List.copyOf(after.brokers().keySet()));
   }
 
+  /// Whether topics or partitions came or went, rather than changed their replicas or leaders.
+  public boolean addsOrRemovesPartitions() {
+    return !deletedTopics.isEmpty() || before.partitionCount() != after.partitionCount();
+  }
+
   /// The change that these events made.
   static ClusterDelta of(
       long index, ClusterImage before, ClusterImage after, List<? extends Event> events) {

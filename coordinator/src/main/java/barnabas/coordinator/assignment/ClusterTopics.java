@@ -35,7 +35,7 @@ public final class ClusterTopics implements TopicCatalogue {
   /// Takes over a change of the cluster.
   public void follow(ClusterDelta delta) {
     image = delta.after();
-    if (delta.deletedTopics().isEmpty() && delta.changedPartitions().isEmpty()) {
+    if (!delta.addsOrRemovesPartitions()) {
       return;
     }
     version++;
