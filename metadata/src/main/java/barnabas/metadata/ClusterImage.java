@@ -22,6 +22,7 @@ import org.pcollections.TreePMap;
 /// @param features finalized levels
 /// @param quotas limits of clients, by whose they are, then by key
 /// @param partitionCount over all topics
+/// @param leaders of all partitions
 /// @param nextBrokerEpoch larger than every broker epoch that was given
 /// @param nextProducerId larger than every producer id that was given
 /// @param unknownTags what a newer release wrote into events, by what it is about
@@ -35,6 +36,7 @@ public record ClusterImage(
     PSortedMap<String, Short> features,
     PSortedMap<QuotaEntity, PSortedMap<String, Double>> quotas,
     int partitionCount,
+    LeaderTally leaders,
     long nextBrokerEpoch,
     long nextProducerId,
     PSortedMap<String, List<UnknownTag>> unknownTags) {
@@ -51,6 +53,7 @@ public record ClusterImage(
           TreePMap.empty(),
           TreePMap.empty(),
           0,
+          LeaderTally.EMPTY,
           1,
           0,
           TreePMap.empty());

@@ -23,6 +23,7 @@ final class ImageDraft {
   private PSortedMap<String, Short> features;
   private PSortedMap<QuotaEntity, PSortedMap<String, Double>> quotas;
   private int partitionCount;
+  private LeaderTally leaders;
   private long nextBrokerEpoch;
   private long nextProducerId;
   private final UnknownTags unknownTags;
@@ -40,6 +41,7 @@ final class ImageDraft {
     features = from.features();
     quotas = from.quotas();
     partitionCount = from.partitionCount();
+    leaders = from.leaders();
     nextBrokerEpoch = from.nextBrokerEpoch();
     nextProducerId = from.nextProducerId();
     unknownTags = new UnknownTags(from.unknownTags());
@@ -57,6 +59,7 @@ final class ImageDraft {
         features,
         quotas,
         partitionCount,
+        leaders,
         nextBrokerEpoch,
         nextProducerId,
         unknownTags.kept());
@@ -148,7 +151,7 @@ final class ImageDraft {
         partitions = partitions.with(index, partition.ledAnewBy(leader));
       }
     }
-    open = new Topic(topic.name(), topic.id(), partitions);
+    open = new Topic(topic.name(), topic.id(), partitions, topic.leaders());
     closeTopic();
   }
 
@@ -160,7 +163,7 @@ final class ImageDraft {
     if (TopicNames.mayCollide(event.name())) {
       legibleNames = legibleNames.plus(TopicNames.legible(event.name()), event.name());
     }
-    open = new Topic(event.name(), event.topicId(), TreePVector.empty());
+    open = new Topic(event.name(), event.topicId(), TreePVector.empty(), LeaderTally.EMPTY);
   }
 
   private void delete(TopicDeleted event) {
@@ -171,6 +174,7 @@ final class ImageDraft {
     legibleNames = legibleNames.minus(TopicNames.legible(topic.name()));
     configs = configs.minus(ConfigResource.topic(topic.name()));
     partitionCount -= topic.partitions().size();
+    leaders = leaders.minus(topic.leaders());
     unknownTags.forgetTopic(topic);
   }
 
@@ -192,13 +196,14 @@ final class ImageDraft {
             event.adding(),
             event.lost(),
             event.uncleanEpoch());
-    boolean added = event.index() == partitions.size();
-    partitionCount += added ? 1 : 0;
-    open =
-        new Topic(
-            topic.name(),
-            topic.id(),
-            added ? partitions.plus(partition) : partitions.with(event.index(), partition));
+    if (event.index() == partitions.size()) {
+      partitionCount++;
+      leaders = leaders.plus(partition.leader(), 1);
+      open = topic.plus(partition);
+    } else {
+      leaders = leaders.moved(partitions.get(event.index()).leader(), partition.leader());
+      open = topic.with(event.index(), partition);
+    }
   }
 
   private void setConfig(ConfigSet event) {

@@ -4,7 +4,9 @@ import barnabas.wire.Uuid;
 import org.pcollections.PVector;
 
 /// A topic and its partitions, by index.
-public record Topic(String name, Uuid id, PVector<PartitionState> partitions) {
+///
+/// @param leaders of these partitions
+public record Topic(String name, Uuid id, PVector<PartitionState> partitions, LeaderTally leaders) {
 
   /// The number of replicas of the first partition; 0 of a topic without partitions.
   public int replicationFactor() {
@@ -26,5 +28,17 @@ public record Topic(String name, Uuid id, PVector<PartitionState> partitions) {
   /// Whether clients may not write to it or delete it by mistake: Kafka's own topics.
   public boolean internal() {
     return TopicNames.internal(name);
+  }
+
+  /// The same with one more partition.
+  Topic plus(PartitionState added) {
+    return new Topic(name, id, partitions.plus(added), leaders.plus(added.leader(), 1));
+  }
+
+  /// The same with another state of a partition.
+  Topic with(int index, PartitionState is) {
+    PartitionState was = partitions.get(index);
+    return new Topic(
+        name, id, partitions.with(index, is), leaders.moved(was.leader(), is.leader()));
   }
 }

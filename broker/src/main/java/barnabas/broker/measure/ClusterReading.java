@@ -23,7 +23,7 @@ public record ClusterReading(
   }
 
   public long leaderlessPartitions() {
-    return partitions().filter(PartitionState::leaderless).count();
+    return image.leaders().of(PartitionState.NO_LEADER);
   }
 
   /// Partitions that another than their first replica leads.
