@@ -12,19 +12,15 @@ import barnabas.log.compaction.CompactionPass;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.compaction.LogCompaction;
 import barnabas.log.file.Checkpoint;
-import barnabas.log.file.LogFacts;
-import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
-import barnabas.log.file.RecoveryPoint;
 import barnabas.log.journal.JournalInlet;
 import barnabas.log.producer.ProducerStates;
-import barnabas.log.recovery.LogRecovery;
+import barnabas.log.recovery.LogCreation;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Disk;
-import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.OutOfRoom;
@@ -111,7 +107,7 @@ public final class LogShelf {
                 floor ->
                     run(
                         log,
-                        folder -> created(folder, log, floor),
+                        folder -> LogCreation.run(folder, log, floor),
                         Outcome.of(
                             recovered -> {
                               directory.created(log, recovered.checkpoint());
@@ -122,39 +118,10 @@ public final class LogShelf {
   }
 
   private void notCreated(IOException cause, Outcome<PartitionLog> outcome) {
-    if (!OutOfRoom.causedBy(cause) && !(cause instanceof LogExists)) {
+    if (!OutOfRoom.causedBy(cause) && !(cause instanceof LogCreation.LogExists)) {
       failed(cause);
     }
     outcome.failed(cause);
-  }
-
-  private static RecoveredLog created(Folder folder, LogId log, long journalFloor)
-      throws IOException {
-    String path = log.folderName();
-    if (folder.exists(path + "/" + LogFiles.FACTS)) {
-      throw new LogExists(log);
-    }
-    try {
-      folder.makeFolders(path);
-      folder.open(LogFiles.segment(log, 0)).close();
-      LogFacts facts = new LogFacts(0, 0, journalFloor, RecoveryPoint.start(0));
-      facts.store(folder, log);
-      folder.sync("");
-      return LogRecovery.of(folder, log, facts, List.of());
-    } catch (IOException cause) {
-      undoCreated(folder, path, cause);
-      throw cause;
-    }
-  }
-
-  /// Leaves nothing of a log that could not be made, or at least not what says that it was.
-  private static void undoCreated(Folder folder, String path, IOException cause) {
-    try {
-      LogTasks.deleteIfThere(folder, path + "/" + LogFiles.FACTS);
-      LogTasks.deleteFolder(folder, path);
-    } catch (IOException left) {
-      cause.addSuppressed(left);
-    }
   }
 
   /// Deletes a log. It is gone for good when the outcome comes; its files go after that. What is
@@ -443,15 +410,6 @@ public final class LogShelf {
         entries.put(log.id(), entry);
       }
       advance();
-    }
-  }
-
-  /// No fault of the disk.
-  private static final class LogExists extends IOException {
-    private static final long serialVersionUID = 1;
-
-    LogExists(LogId log) {
-      super("log " + log + " exists already");
     }
   }
 }

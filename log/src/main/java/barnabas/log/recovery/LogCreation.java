@@ -1,0 +1,69 @@
+package barnabas.log.recovery;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.EpochHistory;
+import barnabas.log.file.LogFacts;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.log.file.LogTasks;
+import barnabas.log.file.RecoveryPoint;
+import barnabas.log.file.SegmentFacts;
+import barnabas.log.producer.ProducerStates;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.util.List;
+
+/// Makes the folder of a new, empty log. Its facts come last: a start deletes a folder that has
+/// neither facts nor records. A disk task's work.
+public final class LogCreation {
+  private LogCreation() {}
+
+  /// Gives the log as recovery would find it, once its folder is durable.
+  ///
+  /// @param journalFloor entries of earlier journal groups are void for this log
+  public static RecoveredLog run(Folder folder, LogId log, long journalFloor) throws IOException {
+    String path = log.folderName();
+    if (folder.exists(path + "/" + LogFiles.FACTS)) {
+      throw new LogExists(log);
+    }
+    LogFacts facts = new LogFacts(0, 0, journalFloor, RecoveryPoint.start(0));
+    try {
+      folder.makeFolders(path);
+      folder.open(LogFiles.segment(log, 0)).close();
+      facts.store(folder, log);
+      folder.sync("");
+    } catch (IOException cause) {
+      undo(folder, path, cause);
+      throw cause;
+    }
+    return new RecoveredLog(
+        log,
+        facts,
+        List.of(new SegmentFacts(0, 0, 0)),
+        0,
+        new Checkpoint.Entry(0, 0, facts.cut(), false),
+        new EpochHistory(List.of()),
+        new ProducerStates(),
+        List.of(),
+        0);
+  }
+
+  /// Leaves nothing of a log that could not be made, or at least not what says that it was.
+  private static void undo(Folder folder, String path, IOException cause) {
+    try {
+      LogTasks.deleteIfThere(folder, path + "/" + LogFiles.FACTS);
+      LogTasks.deleteFolder(folder, path);
+    } catch (IOException left) {
+      cause.addSuppressed(left);
+    }
+  }
+
+  /// No fault of the disk.
+  public static final class LogExists extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private LogExists(LogId log) {
+      super("log " + log + " exists already");
+    }
+  }
+}
