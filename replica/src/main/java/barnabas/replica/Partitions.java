@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The partitions that are placed on one loop, of those that this broker holds. Owned by that loop.
 public final class Partitions {
-  private static final long OVERDUE_CHECK_MS = 500;
   private static final long SWEEP_MS = 5_000;
 
   private final int brokerId;
@@ -43,7 +42,7 @@ public final class Partitions {
   private long brokerEpoch = -1;
   private @Nullable ClusterAccess cluster;
   private @Nullable Replicator replicator;
-  private boolean checkingOverdue;
+  private @Nullable ReplicaNews news;
   private boolean sweeping;
   private boolean stopped;
 
@@ -71,7 +70,7 @@ public final class Partitions {
             brokerId,
             loop,
             new BatchWork(loop, work, batchBytesMax),
-            this::watchOverdue,
+            new OverdueCheck(loop)::watch,
             bugs,
             () -> image.brokers().size() > 1,
             () -> cluster == null ? null : replicator());
@@ -168,6 +167,13 @@ public final class Partitions {
     return openings;
   }
 
+  ReplicaNews news() {
+    if (news == null) {
+      news = new ReplicaNews(loop);
+    }
+    return news;
+  }
+
   boolean isStopped() {
     return stopped;
   }
@@ -238,27 +244,14 @@ public final class Partitions {
   private void delete(PartitionId id) {
     Partition partition = partitions.remove(id);
     if (partition != null) {
+      news()
+          .add(
+              image.topic(id.topicId()) == null
+                  ? "deleted with their topic"
+                  : "deleted, since this broker is no longer their replica",
+              partition.replica());
       partition.replica().deleted();
       openings.delete(partition);
-    }
-  }
-
-  private void watchOverdue() {
-    if (!checkingOverdue) {
-      checkingOverdue = true;
-      loop.after(OVERDUE_CHECK_MS, this::refuseOverdue);
-    }
-  }
-
-  private void refuseOverdue() {
-    boolean stillWaiting = false;
-    long nowNanos = loop.nanos();
-    for (Partition partition : List.copyOf(partitions.values())) {
-      stillWaiting |= partition.replica().refuseOverdue(nowNanos);
-    }
-    checkingOverdue = false;
-    if (stillWaiting) {
-      watchOverdue();
     }
   }
 }

@@ -190,7 +190,6 @@ final class Replica {
   }
 
   void deleted() {
-    LOG.info("{}: deleted", name());
     deleted = true;
     goOffline(DELETED);
   }
@@ -359,7 +358,7 @@ final class Replica {
   }
 
   private void parked() {
-    surroundings.parked().run();
+    surroundings.parked().accept(this);
     watch();
   }
 

@@ -33,7 +33,7 @@ final class Replicator {
   Replicator(Partitions partitions, ClusterAccess cluster) {
     this.partitions = partitions;
     this.cluster = cluster;
-    this.news = new ReplicaNews(partitions.loop());
+    this.news = partitions.news();
     this.repairs = new Repairs(partitions, cluster);
     this.requests = new IsrRequests(partitions, cluster);
     this.memory = new ReceiveMemory(cluster, () -> fetchers.values().forEach(Fetcher::memoryFreed));

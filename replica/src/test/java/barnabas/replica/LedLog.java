@@ -50,7 +50,7 @@ final class LedLog {
         1,
         loop,
         work,
-        () -> {},
+        _ -> {},
         (words, bug) -> {
           throw new AssertionError(words, bug);
         },

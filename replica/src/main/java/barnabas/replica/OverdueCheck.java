@@ -1,0 +1,38 @@
+package barnabas.replica;
+
+import barnabas.world.Loop;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Has the replicas of one loop refuse what has waited too long. It looks only at those where
+/// something has waited, and has no timer while there are none. Owned by that loop.
+final class OverdueCheck {
+  private static final long INTERVAL_MS = 500;
+
+  private final Loop loop;
+  private final Set<Replica> waiting = new LinkedHashSet<>();
+
+  OverdueCheck(Loop loop) {
+    this.loop = loop;
+  }
+
+  /// Something waits at this replica.
+  void watch(Replica replica) {
+    if (waiting.isEmpty()) {
+      loop.after(INTERVAL_MS, this::check);
+    }
+    waiting.add(replica);
+  }
+
+  private void check() {
+    long nowNanos = loop.nanos();
+    List<Replica> due = List.copyOf(waiting);
+    waiting.clear();
+    for (Replica replica : due) {
+      if (replica.refuseOverdue(nowNanos)) {
+        watch(replica);
+      }
+    }
+  }
+}
