@@ -161,9 +161,8 @@ final class Cluster implements AutoCloseable {
     processes.get(id - 1).close();
   }
 
-  /// Starts the nodes that are down, and waits until all replicas are in sync and the preferred
-  /// ones lead.
-  void makeWhole() throws IOException, InterruptedException {
+  /// Starts the nodes that are down, and waits until all replicas are in sync.
+  void bringInSync() throws IOException, InterruptedException {
     for (int id = 1; id <= NODES; id++) {
       if (!processes.get(id - 1).isAlive()) {
         processes.set(id - 1, BrokerProcess.startAgain(contenders.get(id - 1), folder(id)));
@@ -171,6 +170,11 @@ final class Cluster implements AutoCloseable {
     }
     await("all brokers", () -> admin.describeCluster().nodes().get().size() == NODES);
     await("replicas in sync", () -> partitions().allMatch(each -> each.isr().size() == NODES));
+  }
+
+  /// The same, and until the preferred replicas lead.
+  void makeWhole() throws IOException, InterruptedException {
+    bringInSync();
     await(
         "the preferred leaders",
         () -> {

@@ -39,6 +39,7 @@ record ClusterRounds(Options options, Path scratch, Results results) {
         measure(cluster, rows(FailOverRow.class), round);
       }
       measure(cluster, rows(MoveRow.class), 1);
+      measure(cluster, rows(ManyPartitionsRow.class), 1);
     } catch (IOException broken) {
       fail(cluster, "all further rows", broken);
     }

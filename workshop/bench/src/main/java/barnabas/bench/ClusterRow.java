@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
 /// One load on a cluster, or one fault of it, and the figures that it shows.
-sealed interface ClusterRow permits ReplicationRow, MoveRow, FailOverRow {
+sealed interface ClusterRow permits ReplicationRow, MoveRow, FailOverRow, ManyPartitionsRow {
   /// In the table and for `--rows`.
   String name();
 
@@ -24,6 +24,7 @@ sealed interface ClusterRow permits ReplicationRow, MoveRow, FailOverRow {
             "RF 3, six connections, 15 KiB to each of six partitions", 6, 6, 15, 1015),
         new ReplicationRow("RF 3, six connections, 900 KiB", 6, 1, 900, 1015),
         new FailOverRow("SIGKILL of a leader and coordinator", false),
-        new FailOverRow("SIGKILL of one that is also the controller", true));
+        new FailOverRow("SIGKILL of one that is also the controller", true),
+        new ManyPartitionsRow());
   }
 }
