@@ -98,6 +98,7 @@ class AuthorizationTest {
       case DESCRIBE_TRANSACTIONS -> List.of("DESCRIBE TRANSACTIONAL_ID");
       case WRITE_TXN_MARKERS,
           ELECT_LEADERS,
+          ALTER_PARTITION_REASSIGNMENTS,
           UPDATE_FEATURES,
           ADD_RAFT_VOTER,
           REMOVE_RAFT_VOTER,

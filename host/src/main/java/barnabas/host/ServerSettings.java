@@ -3,6 +3,7 @@ package barnabas.host;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.ConfigKey;
 import barnabas.metadata.ConfigReview;
+import barnabas.metadata.Cordons;
 import barnabas.quorum.Identity;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.world.Network;
@@ -84,12 +85,14 @@ public record ServerSettings(
     }
     Network.Address metrics = MetricsSetting.parse(given, warnings);
     ConnectionLimits limits = connectionLimits(given, OpenFiles.limit(), warnings);
+    List<Path> directories = DataFolders.of(settings, catalogue, warnings);
+    checkCordons(given.get(Cordons.KEY), directories);
     return new ServerSettings(
         fixed,
         nodeId,
         clusterId(given),
         membership,
-        DataFolders.of(settings, catalogue, warnings),
+        directories,
         metrics,
         limits,
         List.copyOf(warnings));
@@ -173,6 +176,17 @@ public record ServerSettings(
               .collect(Collectors.joining("\n")));
     }
     review.warnings().forEach((key, line) -> warnings.add(given.about(key, line)));
+  }
+
+  private static void checkCordons(@Nullable String value, List<Path> directories)
+      throws StartRefused {
+    String fault =
+        value == null
+            ? null
+            : Cordons.fault(value, directories.stream().map(Path::toString).toList());
+    if (fault != null) {
+      throw StartRefused.of(Cordons.KEY, fault);
+    }
   }
 
   private static int nodeId(SortedMap<String, String> given, ConfigCatalogue catalogue)

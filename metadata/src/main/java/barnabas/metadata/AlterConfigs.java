@@ -90,17 +90,23 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       return new Decision<>(events, answer);
     }
     Elections elections = new Elections(situation, events);
+    for (Broker broker : situation.image().brokers().values()) {
+      if (Cordons.covers(situation.image(), broker)) {
+        InternalTopics.growOnto(broker.id(), situation.configs(), elections);
+      }
+    }
     elections.settleAll();
     return elections.decision(answer, "the configs of replication changed");
   }
 
-  /// A lower `min.insync.replicas` lets the high watermark pass the eligible leader replicas.
+  /// A lower `min.insync.replicas` lets the high watermark pass the eligible leader replicas. A
+  /// broker that is uncordoned may be what internal topics have waited for.
   private static boolean bearsOnElections(List<Event> events) {
     return events.stream()
         .anyMatch(
             event ->
                 event instanceof ConfigSet set
-                    && (set.key().equals(MinIsr.KEY) || set.key().equals(Elections.UNCLEAN_KEY)));
+                    && List.of(MinIsr.KEY, Elections.UNCLEAN_KEY, Cordons.KEY).contains(set.key()));
   }
 
   private Verdict alter(Situation situation, Change change, List<Event> events) {
@@ -259,7 +265,12 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return switch (resource.kind()) {
       case TOPIC ->
           ConfigRules.topic(situation.configs(), situation.image(), resource.name(), after);
-      case BROKER -> ConfigRules.broker(configsOf(situation, resource), after, changed);
+      case BROKER -> {
+        Verdict cordon = ConfigRules.cordon(situation.image(), resource, changed);
+        yield cordon.refused()
+            ? cordon
+            : ConfigRules.broker(configsOf(situation, resource), after, changed);
+      }
       case GROUP -> ConfigRules.group(situation.configs(), situation.image(), changed);
     };
   }

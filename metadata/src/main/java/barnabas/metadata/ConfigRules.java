@@ -101,6 +101,16 @@ final class ConfigRules {
         : connections(configs, set);
   }
 
+  /// Whether a cordon among these configs may be set. An earlier release would pay no heed to it.
+  static Verdict cordon(ClusterImage image, ConfigResource broker, Map<String, String> changed) {
+    if (!changed.containsKey(Cordons.KEY)) {
+      return Verdict.NONE;
+    }
+    return broker.name().isEmpty()
+        ? Verdict.of(INVALID_REQUEST, "%s can be set for one broker, not for all.", Cordons.KEY)
+        : Features.check(image, Features.MOVES_LEVEL, Cordons.KEY);
+  }
+
   private static Verdict unknown(ErrorCode code, String kind, Set<String> known, String name) {
     return Verdict.of(
         code,

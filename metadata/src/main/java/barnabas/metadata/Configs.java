@@ -67,10 +67,10 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return topic(dynamic(image), own, name);
   }
 
-  /// How many replicas of a topic must be in sync for its high watermark to move:
+  /// How many replicas of a partition must be in sync for its high watermark to move:
   /// `min.insync.replicas`, but no more than it has. The same on every node.
-  public int inSyncReplicasMin(ClusterImage image, String topic) {
-    return MinIsr.of(image, topic);
+  public int inSyncReplicasMin(ClusterImage image, String topic, PartitionState partition) {
+    return MinIsr.inForce(MinIsr.of(image, topic), partition.settledReplicas());
   }
 
   /// What counts on another broker, as far as it has registered its static configuration.
@@ -261,12 +261,15 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
 
   /// Two defaults grow with the cluster.
   private static @Nullable String defaultValue(ClusterImage image, ConfigKey key) {
-    int replicas = Math.clamp(image.brokers().size(), 1, DEFAULT_REPLICAS);
     return switch (key.name()) {
-      case "default.replication.factor" -> Integer.toString(replicas);
-      case MinIsr.KEY -> MinIsr.byDefault(replicas);
+      case "default.replication.factor" -> Integer.toString(defaultReplicas(image));
+      case MinIsr.KEY -> Integer.toString(MinIsr.byDefault(defaultReplicas(image)));
       default -> key.defaultValue();
     };
+  }
+
+  private static int defaultReplicas(ClusterImage image) {
+    return Math.clamp(Cordons.uncordoned(image).size(), 1, DEFAULT_REPLICAS);
   }
 
   /// What a topic's key inherits, in the broker's units: what is set anywhere comes before any

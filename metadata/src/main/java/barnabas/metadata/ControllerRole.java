@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What a node does around its [Controller] while that is the active one: it begins the cluster,
-/// watches the brokers, and holds back requests that come too early. Owned by the quorum's loop.
+/// watches the brokers, returns leaders, and holds back requests that come too early. Owned by the
+/// quorum's loop.
 final class ControllerRole {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerRole.class);
 
@@ -29,6 +30,7 @@ final class ControllerRole {
   private final Configs configs;
   private final Asker self;
   private @Nullable BrokerSessions sessions;
+  private @Nullable PreferredLeaders leaders;
   private @Nullable Long joinedNanos;
   private String warned = "";
 
@@ -64,15 +66,13 @@ final class ControllerRole {
     controller.activate();
     begin(false);
     if (controller.isActive() && !isAlone()) {
-      sessions().watch(predecessor);
+      watch(predecessor);
       submit(new SettlePartitions(), () -> {});
     }
   }
 
   void leaveOffice() {
-    if (sessions != null) {
-      sessions.rest();
-    }
+    rest();
     controller.deactivate();
   }
 
@@ -94,9 +94,34 @@ final class ControllerRole {
       sessions.update();
     }
     if (controller.isActive() && !isAlone()) {
-      sessions().watch(Consensus.Leadership.NOBODY);
-    } else if (sessions != null) {
+      watch(Consensus.Leadership.NOBODY);
+    } else {
+      rest();
+    }
+  }
+
+  void partitionsChanged(ClusterDelta delta) {
+    if (leaders != null) {
+      leaders.changed(delta);
+    }
+  }
+
+  private void watch(int predecessor) {
+    if (leaders == null
+        && Boolean.parseBoolean(configs.broker(committed.image(), PreferredLeaders.KEY))) {
+      leaders = new PreferredLeaders(links.loop(), committed, configs, this::submit);
+      leaders.start();
+    }
+    sessions().watch(predecessor);
+  }
+
+  private void rest() {
+    if (sessions != null) {
       sessions.rest();
+    }
+    if (leaders != null) {
+      leaders.stop();
+      leaders = null;
     }
   }
 

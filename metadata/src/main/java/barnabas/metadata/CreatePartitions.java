@@ -121,7 +121,7 @@ public record CreatePartitions(List<Wanted> topics, boolean validateOnly)
     if (brokers.refused()) {
       return brokers;
     }
-    ReplicaPlacement placement = ReplicaPlacement.over(image.brokers(), situation.randomness());
+    ReplicaPlacement placement = ReplicaPlacement.over(image, situation.randomness());
     for (int i = before; i < wanted.count(); i++) {
       replicas.add(placement.replicas(i, factor));
     }

@@ -196,7 +196,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       if (brokers.refused()) {
         return brokers;
       }
-      ReplicaPlacement placement = ReplicaPlacement.over(image.brokers(), situation.randomness());
+      ReplicaPlacement placement = ReplicaPlacement.over(image, situation.randomness());
       for (int i = 0; i < partitions; i++) {
         replicas.add(placement.replicas(i, factor));
       }
@@ -238,7 +238,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       for (Config config : wanted.configs()) {
         set.put(config.key(), Objects.requireNonNull(config.value()));
       }
-      int minIsr = MinIsr.of(image, wanted.name(), replicas.getFirst().size(), set);
+      int minIsr = MinIsr.of(image, wanted.name(), set);
       for (int i = 0; i < replicas.size(); i++) {
         PartitionState fresh = Eligibility.fresh(replicas.get(i), image::isActive, minIsr);
         own.add(ImageEvents.partition(id, i, fresh));

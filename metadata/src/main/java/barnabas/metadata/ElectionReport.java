@@ -12,6 +12,7 @@ final class ElectionReport {
   /// Where records may be lost, a line names more.
   private static final int LOSSES_NAMED_MAX = 100;
 
+  private final MoveReport moves = new MoveReport();
   private final Group moved = new Group(NAMED_MAX);
   private final Group changed = new Group(NAMED_MAX);
   private final Group offline = new Group(NAMED_MAX);
@@ -26,7 +27,10 @@ final class ElectionReport {
           case DOUBTFUL -> doubtful;
           case CLEAN, NONE -> lossless(was, is);
         };
-    group.add(topic, index, is);
+    boolean told = moves.add(topic, index, was, is);
+    if (!told || is.leaderless() || election != Election.NONE) {
+      group.add(topic, index, is);
+    }
   }
 
   private Group lossless(PartitionState was, PartitionState is) {
@@ -39,8 +43,10 @@ final class ElectionReport {
   List<Note> notes(String why) {
     String leaders = moved.count == 0 ? "" : "; a new leader for " + moved;
     String others = changed.count == 0 ? "" : "; a change of " + changed;
-    List<Note> notes = new ArrayList<>();
-    notes.add(Note.info(why + leaders + others));
+    List<Note> notes = new ArrayList<>(moves.notes(why));
+    if (notes.isEmpty() || moved.count + changed.count > 0) {
+      notes.addFirst(Note.info(why + leaders + others));
+    }
     offline.warn(notes, "no leader until an eligible replica is back");
     stranded.warn(
         notes, "no replica is known to have all records; only an unclean election finds a leader");

@@ -39,20 +39,31 @@ final class Elections {
     this.leaders = new LeaderCounts(before);
   }
 
+  /// The image with the causes, and without the changes of partitions.
+  ClusterImage after() {
+    return after;
+  }
+
   /// A partition with the changes so far, or null if there is none.
   @Nullable PartitionState partition(PartitionId id) {
     PartitionState newest = changed.get(id);
     return newest != null ? newest : before.partition(id);
   }
 
-  /// Says what happened to a partition, and elects a leader if it then needs one.
+  /// Says what happened to a partition, and elects a leader if it then needs one. No config lets
+  /// that be a half-filled new replica: its move would end, and delete the complete ones.
   PartitionState change(PartitionId id, Consumer<Eligibility> happened) {
-    return change(id, happened, allowsUnclean(id));
+    return change(id, happened, replicas -> allowsUnclean(id) && !replicas.hasOnlyNewReplicas());
   }
 
   /// Elects a leader, even one that lacks committed records.
   PartitionState electUncleanly(PartitionId id) {
-    return change(id, _ -> {}, true);
+    return change(id, _ -> {}, _ -> true);
+  }
+
+  boolean hasMinIsr(PartitionId id) {
+    PartitionState partition = Objects.requireNonNull(partition(id));
+    return partition.isr().size() >= rules(topic(id)).minIsr(partition.settledReplicas());
   }
 
   /// The order in which replicas are taken as a partition's leader.
@@ -60,8 +71,8 @@ final class Elections {
     return leaders.fewestFirst(topic(id));
   }
 
-  /// Takes brokers that are not active out of all ISRs, finds leaders where that is possible, and
-  /// empties the ELRs that the high watermark may pass.
+  /// Takes brokers that are not active out of all ISRs, finds leaders where that is possible,
+  /// empties the ELRs that the high watermark may pass, and ends the moves that are done.
   void settleAll() {
     for (PartitionId id : select(this::isUnsettled)) {
       change(id, _ -> {});
@@ -99,16 +110,18 @@ final class Elections {
       }
     }
     return partition.leaderless()
+        || partition.move() != null
         || !partition.elr().isEmpty()
         || !partition.lastKnownElr().isEmpty();
   }
 
-  private PartitionState change(PartitionId id, Consumer<Eligibility> happened, boolean unclean) {
+  private PartitionState change(
+      PartitionId id, Consumer<Eligibility> happened, Predicate<Eligibility> unclean) {
     Topic topic = topic(id);
     PartitionState was = Objects.requireNonNull(partition(id));
-    Eligibility eligibility = new Eligibility(was, after::isActive, rules(topic).minIsr());
+    Eligibility eligibility = new Eligibility(was, after::isActive, rules(topic)::minIsr);
     happened.accept(eligibility);
-    Eligibility.Election election = eligibility.elect(preference(id), unclean);
+    Eligibility.Election election = eligibility.elect(preference(id), unclean.test(eligibility));
     PartitionState is = eligibility.result();
     if (is == null) {
       return was;
@@ -131,16 +144,21 @@ final class Elections {
     return rules.computeIfAbsent(topic.name(), this::readRules);
   }
 
-  /// Leaders may see these changes under either minimum; the lower one keeps fewer replicas
-  /// eligible.
   private Rules readRules(String topic) {
     Map<String, String> own = after.configs(ConfigResource.topic(topic));
     boolean unclean = Boolean.parseBoolean(configs.topic(after, own, UNCLEAN_KEY));
     for (Broker broker : after.brokers().values()) {
       unclean |= Boolean.parseBoolean(configs.of(broker).topic(after, own, UNCLEAN_KEY));
     }
-    return new Rules(Math.min(MinIsr.of(before, topic), MinIsr.of(after, topic)), unclean);
+    return new Rules(MinIsr.of(before, topic), MinIsr.of(after, topic), unclean);
   }
 
-  private record Rules(int minIsr, boolean unclean) {}
+  private record Rules(int minIsrBefore, int minIsrAfter, boolean unclean) {
+    /// Leaders may see these changes under either minimum; the lower one keeps fewer replicas
+    /// eligible.
+    int minIsr(int replicas) {
+      return Math.min(
+          MinIsr.inForce(minIsrBefore, replicas), MinIsr.inForce(minIsrAfter, replicas));
+    }
+  }
 }

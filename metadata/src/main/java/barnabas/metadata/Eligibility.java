@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of ISR, eligible leader replicas and elections (KIP-966, ADR 15), as one change of one
@@ -22,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class Eligibility {
   private final PartitionState before;
   private final IntPredicate active;
-  private final int minIsr;
+  private final IntUnaryOperator minIsr;
   private final List<Integer> replicas;
   private final Set<Integer> isr;
   private final Set<Integer> elr;
   private final LinkedHashSet<Integer> doubtful;
   private final Set<Integer> adding;
   private final Set<Integer> lost;
+  private @Nullable Move move;
   private int leader;
   private boolean deposed;
   private boolean altered;
@@ -49,7 +51,8 @@ final class Eligibility {
   /// Brokers that are not active leave the ISR and the lead at once.
   ///
   /// @param active whether a broker is registered and not fenced
-  Eligibility(PartitionState before, IntPredicate active, int minIsr) {
+  /// @param minIsr by the number of settled replicas
+  Eligibility(PartitionState before, IntPredicate active, IntUnaryOperator minIsr) {
     this.before = before;
     this.active = active;
     this.minIsr = minIsr;
@@ -59,6 +62,7 @@ final class Eligibility {
     doubtful = new LinkedHashSet<>(before.lastKnownElr());
     adding = new TreeSet<>(before.adding());
     lost = new TreeSet<>(before.lost());
+    move = before.move();
     leader = before.leader();
     for (int member : before.isr()) {
       if (!active.test(member)) {
@@ -68,13 +72,14 @@ final class Eligibility {
   }
 
   /// A new partition. All its replicas are complete, but only the active ones are in sync.
-  static PartitionState fresh(List<Integer> replicas, IntPredicate active, int minIsr) {
+  static PartitionState fresh(List<Integer> replicas, IntPredicate active, int minIsrSetting) {
     List<Integer> isr = new ArrayList<>();
     List<Integer> fenced = new ArrayList<>();
     for (int replica : replicas) {
       (active.test(replica) ? isr : fenced).add(replica);
     }
-    List<Integer> elr = isr.size() < minIsr ? fenced : List.of();
+    List<Integer> elr =
+        isr.size() < MinIsr.inForce(minIsrSetting, replicas.size()) ? fenced : List.of();
     return new PartitionState(replicas, isr, isr.getFirst(), 0, 0, elr, List.of());
   }
 
@@ -155,6 +160,14 @@ final class Eligibility {
     adding.add(replica);
   }
 
+  /// Begins a [Move], or gives it another target.
+  void moveTo(List<Integer> target) {
+    move = new Move(original(), target);
+    target.stream().filter(replica -> !replicas.contains(replica)).forEach(adding::add);
+    replicas.removeAll(target);
+    replicas.addAll(0, target);
+  }
+
   /// Gives the lead to the first replica, if that is in sync.
   void preferFirst() {
     if (isr.contains(replicas.getFirst())) {
@@ -189,6 +202,11 @@ final class Eligibility {
     lead(any);
     mayLose = true;
     return Election.UNCLEAN;
+  }
+
+  /// Whether only replicas are active that a move is still filling.
+  boolean hasOnlyNewReplicas() {
+    return move != null && replicas.stream().filter(active::test).allMatch(adding::contains);
   }
 
   private boolean awaitsCompleteReplica() {
@@ -238,10 +256,44 @@ final class Eligibility {
     doubtful.clear();
   }
 
+  private List<Integer> original() {
+    return move == null ? replicas : move.original();
+  }
+
+  private int minIsrInForce() {
+    return minIsr.applyAsInt(PartitionState.settled(original(), adding));
+  }
+
+  private void settleEligible() {
+    if (isr.size() >= minIsrInForce()) {
+      forgetEligible();
+    }
+  }
+
+  /// Takes away the replicas that the move can do without by now.
+  private void advance(Move moving) {
+    remove(moving.spare(state(before.partitionEpoch()), minIsrInForce()));
+    PartitionState now = state(before.partitionEpoch());
+    if (moving.isDone(now, minIsr)) {
+      move = null;
+      remove(moving.removing(now));
+      settleEligible();
+    }
+  }
+
+  private void remove(List<Integer> gone) {
+    replicas.removeAll(gone);
+    List.of(isr, elr, doubtful, adding, lost).forEach(each -> each.removeAll(gone));
+    if (gone.contains(leader)) {
+      leader = ordered(isr).getFirst();
+    }
+  }
+
   /// The partition in its next epoch, or null if nothing has changed.
   @Nullable PartitionState result() {
-    if (isr.size() >= minIsr) {
-      forgetEligible();
+    settleEligible();
+    if (move != null) {
+      advance(move);
     }
     if (leader == NO_LEADER ? !isr.isEmpty() : !isr.contains(leader)) {
       throw new IllegalStateException("leader " + leader + " with ISR " + isr + " after " + before);
@@ -253,7 +305,13 @@ final class Eligibility {
   }
 
   private boolean needsNewLeaderEpoch() {
-    return deposed || leader != before.leader();
+    return deposed || leader != before.leader() || hasRemovedReplica();
+  }
+
+  /// The replica may be added again, empty. A leader that learns both at once must not believe what
+  /// it had reported before.
+  private boolean hasRemovedReplica() {
+    return !replicas.containsAll(before.replicas());
   }
 
   private PartitionState state(int partitionEpoch) {
@@ -268,7 +326,8 @@ final class Eligibility {
         List.copyOf(doubtful),
         ordered(adding),
         ordered(lost),
-        mayLose ? leaderEpoch : before.uncleanEpoch());
+        mayLose ? leaderEpoch : before.uncleanEpoch(),
+        move);
   }
 
   private List<Integer> ordered(Set<Integer> some) {

@@ -120,14 +120,20 @@ public final class Features {
 
   /// Asserts that every node of the cluster can read these events.
   static void requireReadable(ClusterImage image, List<Event> events) {
-    if (level(image, BARNABAS_VERSION) > 0) {
-      return;
-    }
+    short level = level(image, BARNABAS_VERSION);
     for (Event event : events) {
-      if (event instanceof BrokerStateSet) {
-        throw new IllegalStateException(event + " needs level 1 of " + BARNABAS_VERSION);
+      if (levelNeeded(event) > level) {
+        throw new IllegalStateException(
+            event + " needs level " + levelNeeded(event) + " of " + BARNABAS_VERSION);
       }
     }
+  }
+
+  private static int levelNeeded(Event event) {
+    if (event instanceof PartitionSet set && !set.target().isEmpty()) {
+      return MOVES_LEVEL;
+    }
+    return event instanceof BrokerStateSet ? 1 : 0;
   }
 
   /// What a new cluster begins with: all that this release can do.

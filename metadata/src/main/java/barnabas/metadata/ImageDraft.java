@@ -195,7 +195,8 @@ final class ImageDraft {
             event.lastKnownElr(),
             event.adding(),
             event.lost(),
-            event.uncleanEpoch());
+            event.uncleanEpoch(),
+            event.target().isEmpty() ? null : new Move(event.original(), event.target()));
     if (event.index() == partitions.size()) {
       partitionCount++;
       leaders = leaders.plus(partition.leader(), 1);

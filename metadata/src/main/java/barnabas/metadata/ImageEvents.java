@@ -113,6 +113,7 @@ record ImageEvents(ClusterImage image, long index) {
   }
 
   static PartitionSet partition(Uuid topicId, int index, PartitionState partition) {
+    boolean moves = partition.move() != null;
     return new PartitionSet(
         topicId,
         index,
@@ -126,6 +127,8 @@ record ImageEvents(ClusterImage image, long index) {
         partition.adding(),
         partition.lost(),
         partition.uncleanEpoch(),
+        moves ? partition.original() : List.of(),
+        moves ? partition.target() : List.of(),
         List.of());
   }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -94,13 +95,36 @@ public final class InternalTopics {
             : (int) configs.brokerNumber(image, form.prefix + ".num.partitions"),
         assigned || wanted.replicationFactor() != -1
             ? wanted.replicationFactor()
-            : Math.clamp(image.brokers().size(), 1, replicasWanted(configs, image, wanted.name())),
+            : Math.clamp(
+                Cordons.uncordoned(image).size(), 1, replicasWanted(configs, image, wanted.name())),
         wanted.assignments(),
         all);
   }
 
+  /// Gives a broker, unless it is cordoned, a replica of each internal partition that has too few
+  /// and does not move. It becomes the preferred leader of its share.
+  static void growOnto(int brokerId, Configs configs, Elections elections) {
+    ClusterImage image = elections.after();
+    if (Cordons.covers(image, Objects.requireNonNull(image.brokers().get(brokerId)))) {
+      return;
+    }
+    for (String name : NAMES) {
+      Topic topic = image.topic(name);
+      int wanted = replicasWanted(configs, image, name);
+      for (int index = 0; topic != null && index < topic.partitions().size(); index++) {
+        PartitionId id = new PartitionId(topic.id(), index);
+        PartitionState partition = Objects.requireNonNull(elections.partition(id));
+        List<Integer> has = partition.replicas();
+        if (has.size() < wanted && !has.contains(brokerId) && partition.move() == null) {
+          int position = index % (has.size() + 1);
+          elections.change(id, replicas -> replicas.add(brokerId, position));
+        }
+      }
+    }
+  }
+
   /// The replicas that a topic grows to as brokers join; 0 unless it is an internal one.
-  static int replicasWanted(Configs configs, ClusterImage image, String topic) {
+  private static int replicasWanted(Configs configs, ClusterImage image, String topic) {
     Form form = form(topic);
     return form == null
         ? 0

@@ -193,6 +193,7 @@ public final class Metadata {
     }
     if (!stopped) {
       listener.changed(delta);
+      role.partitionsChanged(delta);
       requests.imageChanged();
     }
   }

@@ -11,41 +11,63 @@ import org.jspecify.annotations.Nullable;
 /// The `min.insync.replicas` of topics. It is read from the image alone, because eligible leader
 /// replicas are safe only while leader and controller agree on it (KIP-966). Brokers register their
 /// static values; where brokers differ, the largest counts.
-final class MinIsr {
+///
+/// A topic has a setting. What is in force for a partition also depends on its replicas, so it
+/// changes in the same event as they do.
+public final class MinIsr {
+  /// The setting of a topic for which nothing is configured.
+  private static final int UNSET = 0;
+
   static final String KEY = "min.insync.replicas";
   static final String TRANSACTIONS_KEY = "transaction.state.log.min.isr";
 
   private MinIsr() {}
 
-  /// The value in force for a topic; 1 if there is no such topic.
-  static int of(ClusterImage image, String name) {
-    Topic topic = image.topic(name);
-    return topic == null
-        ? 1
-        : of(image, name, topic.settledReplicas(), image.configs(ConfigResource.topic(name)));
+  /// The value in force for a partition: never more than its replicas.
+  ///
+  /// @param setting its topic's
+  /// @param replicas its [PartitionState#settledReplicas]
+  public static int inForce(int setting, int replicas) {
+    return Math.max(1, Math.min(replicas, setting == UNSET ? byDefault(replicas) : setting));
   }
 
-  /// The value in force for a topic with these replicas and configs: never more than its replicas.
-  static int of(ClusterImage image, String topic, int replicas, Map<String, String> own) {
-    return Math.max(
-        1, Math.min(replicas, number(synonyms(image, topic, replicas, own).getFirst())));
+  /// A topic's setting. Below level 2, the partition of an internal topic that has grown least
+  /// decides for all, as it does on the nodes of earlier releases.
+  static int of(ClusterImage image, String name) {
+    int setting = of(image, name, image.configs(ConfigResource.topic(name)));
+    Topic topic = image.topic(name);
+    return topic != null && topic.internal() && !Features.reached(image, Features.MOVES_LEVEL)
+        ? inForce(setting, topic.settledReplicas())
+        : setting;
+  }
+
+  /// The setting of a new topic with these configs.
+  static int of(ClusterImage image, String topic, Map<String, String> own) {
+    List<Synonym> configured = configured(image, topic, own);
+    return configured.isEmpty() ? UNSET : number(configured.getFirst());
   }
 
   /// Where it is set for a topic, the place that counts first.
   static List<Synonym> synonyms(
       ClusterImage image, String topic, int replicas, Map<String, String> own) {
+    List<Synonym> synonyms = configured(image, topic, own);
+    synonyms.add(new Synonym(KEY, Integer.toString(byDefault(replicas)), Source.DEFAULT));
+    return synonyms;
+  }
+
+  private static List<Synonym> configured(
+      ClusterImage image, String topic, Map<String, String> own) {
     List<Synonym> synonyms = new ArrayList<>(2);
     add(synonyms, set(own, KEY, Source.TOPIC));
     if (topic.equals(TopicNames.TRANSACTION_STATE)) {
       add(synonyms, largest(image, TRANSACTIONS_KEY));
     }
     add(synonyms, largest(image, KEY));
-    synonyms.add(new Synonym(KEY, byDefault(replicas), Source.DEFAULT));
     return synonyms;
   }
 
-  static String byDefault(int replicas) {
-    return replicas >= 3 ? "2" : "1";
+  static int byDefault(int replicas) {
+    return replicas >= 3 ? 2 : 1;
   }
 
   /// What the brokers say for topics without a value of their own, or 0.

@@ -5,10 +5,11 @@ import static barnabas.wire.ErrorCode.INVALID_REPLICA_ASSIGNMENT;
 import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
-/// What holds of partitions that are to be made, whichever way. Checked before anything as large as
-/// the request's numbers is made.
+/// What holds of partitions that are to be made or moved, whichever way. Checked before anything as
+/// large as the request's numbers is made.
 final class PartitionRules {
   private PartitionRules() {}
 
@@ -45,37 +46,28 @@ final class PartitionRules {
 
   /// Whether there are brokers for so many replicas.
   static Verdict factor(ClusterImage image, int factor) {
-    int brokers = image.brokers().size();
-    if (brokers > 0 && image.brokers().values().stream().allMatch(Broker::fenced)) {
-      return Verdict.of(INVALID_REPLICATION_FACTOR, "All brokers are fenced.");
+    List<Broker> open = Cordons.uncordoned(image);
+    int cordoned = image.brokers().size() - open.size();
+    String besides = cordoned == 0 ? "" : ", not counting " + cordoned + " cordoned";
+    if (!open.isEmpty() && open.stream().allMatch(Broker::fenced)) {
+      return Verdict.of(INVALID_REPLICATION_FACTOR, "All brokers are fenced%s.", besides);
     }
-    return factor <= brokers
+    return factor <= open.size()
         ? Verdict.NONE
         : Verdict.of(
             INVALID_REPLICATION_FACTOR,
-            "Replication factor: %d larger than available brokers: %d.",
+            "Replication factor: %d larger than available brokers: %d%s.",
             factor,
-            brokers);
+            open.size(),
+            besides);
   }
 
-  /// Whether these replicas can be: all brokers known, none twice, as many for each partition.
+  /// Whether new partitions may have these replicas: as many for each, and one that can lead.
   static Verdict assignment(ClusterImage image, List<List<Integer>> partitions, int factor) {
     for (List<Integer> replicas : partitions) {
-      if (replicas.isEmpty()) {
-        return Verdict.of(
-            INVALID_REPLICA_ASSIGNMENT, "A partition must have one replica at least.");
-      }
-      if (new TreeSet<>(replicas).size() != replicas.size()) {
-        return Verdict.of(
-            INVALID_REPLICA_ASSIGNMENT, "A partition has a broker twice: %s.", shown(replicas));
-      }
-      for (int broker : replicas) {
-        if (!image.brokers().containsKey(broker)) {
-          return Verdict.of(
-              INVALID_REPLICA_ASSIGNMENT,
-              "Broker %d of a manual assignment is not registered.",
-              broker);
-        }
+      Verdict verdict = replicas(image, replicas, List.of());
+      if (verdict.refused()) {
+        return verdict;
       }
       if (replicas.stream().noneMatch(image::isActive)) {
         return Verdict.of(
@@ -89,6 +81,32 @@ final class PartitionRules {
             "A partition has %d replicas, another one %d.",
             replicas.size(),
             factor);
+      }
+    }
+    return Verdict.NONE;
+  }
+
+  /// Whether a partition may have these replicas.
+  ///
+  /// @param present those that it has; they may stay whatever has become of their brokers
+  static Verdict replicas(ClusterImage image, List<Integer> replicas, List<Integer> present) {
+    if (replicas.isEmpty()) {
+      return Verdict.of(INVALID_REPLICA_ASSIGNMENT, "A partition must have one replica at least.");
+    }
+    Set<Integer> added = new TreeSet<>(replicas);
+    if (added.size() != replicas.size()) {
+      return Verdict.of(
+          INVALID_REPLICA_ASSIGNMENT, "A partition has a broker twice: %s.", shown(replicas));
+    }
+    added.removeAll(present);
+    for (int id : added) {
+      Broker broker = image.brokers().get(id);
+      if (broker == null || Cordons.covers(image, broker)) {
+        return Verdict.of(
+            INVALID_REPLICA_ASSIGNMENT,
+            "Broker %d of a manual assignment is %s.",
+            id,
+            broker == null ? "not registered" : "cordoned");
       }
     }
     return Verdict.NONE;

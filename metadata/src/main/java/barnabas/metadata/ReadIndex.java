@@ -2,7 +2,7 @@ package barnabas.metadata;
 
 /// Changes nothing. Like every answer, its own comes once the asker's image has all that was
 /// committed when it asked.
-record ReadIndex() implements Command<Verdict> {
+public record ReadIndex() implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {
     return Decision.nothing(Verdict.NONE);

@@ -53,6 +53,7 @@ public record RegisterBroker(
           MinIsr.KEY,
           MinIsr.TRANSACTIONS_KEY,
           Elections.UNCLEAN_KEY,
+          Cordons.KEY,
           HeartbeatSender.INTERVAL_KEY,
           BrokerSessions.TIMEOUT_KEY,
           "log.flush.interval.messages");
@@ -91,7 +92,7 @@ public record RegisterBroker(
     Elections elections =
         new Elections(situation, List.of(ImageEvents.registration(broker, false)));
     restartReplicas(situation, known, elections);
-    joinInternalTopics(situation, elections);
+    InternalTopics.growOnto(brokerId, situation.configs(), elections);
     elections.settleAll();
     String after =
         known == null ? "" : cleanStart ? " after a clean stop" : " after an unclean stop";
@@ -219,21 +220,5 @@ public record RegisterBroker(
       }
     }
     return relaxed;
-  }
-
-  /// It becomes the preferred leader of its share.
-  private void joinInternalTopics(Situation situation, Elections elections) {
-    for (String name : InternalTopics.NAMES) {
-      Topic topic = situation.image().topic(name);
-      int wanted = InternalTopics.replicasWanted(situation.configs(), situation.image(), name);
-      for (int index = 0; topic != null && index < topic.partitions().size(); index++) {
-        List<Integer> has = topic.partitions().get(index).replicas();
-        if (has.size() < wanted && !has.contains(brokerId)) {
-          int position = index % (has.size() + 1);
-          elections.change(
-              new PartitionId(topic.id(), index), replicas -> replicas.add(brokerId, position));
-        }
-      }
-    }
   }
 }

@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.pcollections.PSortedMap;
 
 /// Chooses the brokers of new partitions: leaders go round all brokers from a random one on, the
 /// other replicas follow at a distance that grows with every round, so that the partitions which
 /// share a leader don't all share the next broker too. Where brokers have racks, each replica goes
 /// to a rack that has the fewest so far. Fenced brokers are taken only where the others are too
-/// few.
+/// few, cordoned ones never.
 final class ReplicaPlacement {
   private final List<Broker> ring;
   private final List<Broker> fenced;
@@ -25,10 +24,11 @@ final class ReplicaPlacement {
     this.first = first;
   }
 
-  /// @param brokers at least one that is not fenced
-  static ReplicaPlacement over(PSortedMap<Integer, Broker> brokers, Randomness randomness) {
-    List<Broker> ring = ring(brokers.values().stream().filter(each -> !each.fenced()).toList());
-    List<Broker> fenced = ring(brokers.values().stream().filter(Broker::fenced).toList());
+  /// @param image has a broker that is neither fenced nor cordoned
+  static ReplicaPlacement over(ClusterImage image, Randomness randomness) {
+    List<Broker> brokers = Cordons.uncordoned(image);
+    List<Broker> ring = ring(brokers.stream().filter(each -> !each.fenced()).toList());
+    List<Broker> fenced = ring(brokers.stream().filter(Broker::fenced).toList());
     return new ReplicaPlacement(ring, fenced, randomness.nextInt(ring.size()));
   }
 
@@ -45,13 +45,17 @@ final class ReplicaPlacement {
     for (int i = 0; i < size - 1; i++) {
       others.add(ring.get((leader + 1 + (round + i) % (size - 1)) % size));
     }
-    while (chosen.size() < Math.min(replicas, size)) {
-      chosen.add(others.remove(firstInEmptiestRack(others, chosen)));
-    }
-    for (int i = 0; chosen.size() < replicas; i++) {
-      chosen.add(fenced.get((index + i) % fenced.size()));
-    }
+    fill(chosen, others, replicas);
+    List<Broker> reserve = new ArrayList<>(fenced);
+    Collections.rotate(reserve, -index);
+    fill(chosen, reserve, replicas);
     return chosen.stream().map(Broker::id).toList();
+  }
+
+  private static void fill(List<Broker> chosen, List<Broker> candidates, int replicas) {
+    while (chosen.size() < replicas && !candidates.isEmpty()) {
+      chosen.add(candidates.remove(firstInEmptiestRack(candidates, chosen)));
+    }
   }
 
   private static int firstInEmptiestRack(List<Broker> candidates, List<Broker> chosen) {

@@ -32,7 +32,9 @@ final class RequestCodec {
           UpdateFeatures.class,
           QuorumRequest.Describe.class,
           QuorumRequest.AddVoter.class,
-          QuorumRequest.RemoveVoter.class);
+          QuorumRequest.RemoveVoter.class,
+          MovePartitions.class,
+          ReturnLeaders.class);
 
   private RequestCodec() {}
 

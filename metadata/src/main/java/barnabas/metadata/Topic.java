@@ -8,19 +8,16 @@ import org.pcollections.PVector;
 /// @param leaders of these partitions
 public record Topic(String name, Uuid id, PVector<PartitionState> partitions, LeaderTally leaders) {
 
-  /// The number of replicas of the first partition; 0 of a topic without partitions.
+  /// The number of replicas that the first partition is to have; 0 of a topic without partitions.
   public int replicationFactor() {
-    return partitions.isEmpty() ? 0 : partitions.get(0).replicas().size();
+    return partitions.isEmpty() ? 0 : partitions.get(0).target().size();
   }
 
-  /// The number of replicas that every partition has, without those that are still being added.
-  /// Only internal topics gain replicas.
+  /// The least [PartitionState#settledReplicas]. It reads all partitions.
   public int settledReplicas() {
-    int settled = replicationFactor();
-    if (internal()) {
-      for (PartitionState partition : partitions) {
-        settled = Math.min(settled, partition.replicas().size() - partition.adding().size());
-      }
+    int settled = partitions.isEmpty() ? 0 : Integer.MAX_VALUE;
+    for (PartitionState partition : partitions) {
+      settled = Math.min(settled, partition.settledReplicas());
     }
     return settled;
   }

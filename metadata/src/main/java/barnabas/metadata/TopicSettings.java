@@ -6,6 +6,8 @@ import java.util.Map;
 ///
 /// Sizes are in bytes, times in milliseconds. `Long.MAX_VALUE` is for ever where the config says
 /// so, -1 is no limit for `retentionMs` and `retentionBytes`.
+///
+/// @param minInsyncReplicas the setting for [MinIsr#inForce]
 public record TopicSettings(
     boolean compacted,
     boolean deleted,
@@ -40,8 +42,7 @@ public record TopicSettings(
   /// The settings of the topic of that name; those of a topic without configs if there is none.
   public static TopicSettings of(Configs configs, ClusterImage image, String topic) {
     Map<String, String> own = InternalTopics.configs(image, topic);
-    return of(
-        new Source(configs, configs.dynamic(image), own), configs.inSyncReplicasMin(image, topic));
+    return of(new Source(configs, configs.dynamic(image), own), MinIsr.of(image, topic));
   }
 
   private static TopicSettings of(Source from, int minInsyncReplicas) {

@@ -3,9 +3,10 @@ package barnabas.metadata;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// A broker leaves for good. Its replicas stay assigned to its id, but no election waits for them
-/// any more. If its process still runs, that stops.
+/// any more, and moves to it are cancelled. If its process still runs, that stops.
 public record UnregisterBroker(int brokerId) implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {
@@ -27,7 +28,15 @@ public record UnregisterBroker(int brokerId) implements Command<Verdict> {
     removal.add(new BrokerRemoved(brokerId, List.of()));
     Elections elections = new Elections(situation, removal);
     for (PartitionId id : elections.select(each -> each.replicas().contains(brokerId))) {
-      elections.change(id, replicas -> replicas.doubtLog(brokerId));
+      Move move = Objects.requireNonNull(elections.partition(id)).move();
+      elections.change(
+          id,
+          replicas -> {
+            replicas.doubtLog(brokerId);
+            if (move != null && move.adding().contains(brokerId)) {
+              replicas.moveTo(move.original());
+            }
+          });
     }
     elections.settleAll();
     return elections.decision(Verdict.NONE, "broker " + brokerId + " is unregistered on request");

@@ -178,11 +178,14 @@ class ElectionsTest {
     assertThat(shownMinIsr(plain, 3)).isEqualTo("2 DEFAULT");
 
     rulings.configs = new Configs(House.CATALOGUE, 2, new TreeMap<>(Map.of(MinIsr.KEY, "3")));
-    assertThat(rulings.configs.inSyncReplicasMin(rulings.image, "t")).isEqualTo(2);
+    assertThat(rulings.minIsr("t", 0)).isEqualTo(2);
     rulings.decide(House.broker(rulings.image, 2, true));
 
     assertThat(shownMinIsr(plain, 3)).isEqualTo("3 FIXED");
-    assertThat(plain.inSyncReplicasMin(rulings.image, "t")).isEqualTo(3);
+    assertThat(
+            plain.inSyncReplicasMin(
+                rulings.image, "t", rulings.image.topic("t").partitions().get(0)))
+        .isEqualTo(3);
     assertThat(rulings.delta.changedConfigs()).containsExactly(ConfigResource.ALL_BROKERS);
   }
 

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Holds the rules of elections against a model of who has which records. Brokers act on images
-/// that lag, their requests come late, and they restart in any order, in some runs with a loss.
+/// that lag, their requests come late, and they restart in any order, in some runs with a loss. In
+/// half of the runs the partition keeps moving.
 class EligibilityTest {
   private static final int SEEDS = 150;
   private static final int STEPS = 1_000;
@@ -25,14 +26,17 @@ class EligibilityTest {
   void whoeverMayLeadWithoutAWarningHasEveryCommittedRecord() {
     int committed = 0;
     int fromElr = 0;
+    int removed = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
       Run run = new Run(seed);
       run.play();
       committed += run.committed.size();
       fromElr += run.electedFromElr;
+      removed += run.removals;
     }
     assertThat(committed).isGreaterThan(10 * SEEDS);
     assertThat(fromElr).isGreaterThan(SEEDS);
+    assertThat(removed).isGreaterThan(SEEDS);
   }
 
   /// How far a follower's process had copied when it last fetched.
@@ -50,6 +54,7 @@ class EligibilityTest {
     private List<Integer> committed = List.of();
     private int lastRecord;
     private int electedFromElr;
+    private int removals;
     private boolean warnedOfLoss;
 
     Run(long seed) {
@@ -57,7 +62,7 @@ class EligibilityTest {
       chance = new SimRandomness(seed);
       int count = 2 + chance.nextInt(4);
       lossy = chance.chance(50);
-      rulings = new Rulings(seed, new TreeMap<>()).brokers(count);
+      rulings = new Rulings(seed, new TreeMap<>()).finalized().brokers(count);
       var topic = House.topic("t", 1, count, "flush.messages", lossy ? "100" : "1");
       partition = new PartitionId(rulings.create(topic).topicId(), 0);
       history.add(rulings.image);
@@ -88,7 +93,19 @@ class EligibilityTest {
         case 4, 5 -> changeMinIsr(one);
         case 6 -> decide(new ElectLeaders(false, null));
         case 7 -> one.stepAside();
+        case 8, 9 -> move(one);
         default -> one.set(ACTIVE);
+      }
+    }
+
+    private void move(Replica first) {
+      first.set(ACTIVE);
+      List<Integer> target = new ArrayList<>(List.of(first.id));
+      replicas.stream()
+          .filter(each -> each != first && chance.chance(40))
+          .forEach(each -> target.add(each.id));
+      if (seed % 2 == 0) {
+        decide(Rulings.move("t", chance.chance(25) ? null : target));
       }
     }
 
@@ -127,6 +144,7 @@ class EligibilityTest {
       if (!rulings.last.isEmpty()) {
         history.add(rulings.image);
       }
+      removals += state().replicas().containsAll(was.replicas()) ? 0 : 1;
       electedFromElr += was.elr().contains(state().leader()) ? 1 : 0;
       if (rulings.warnings.stream().anyMatch(line -> line.contains("one was elected"))) {
         assertThat(state().elr()).as("seed %d", seed).isEmpty();
@@ -182,7 +200,7 @@ class EligibilityTest {
           log.add(++lastRecord);
           commit();
           proposeIsr();
-        } else if (!view().leaderless()) {
+        } else if (!view().leaderless() && view().replicas().contains(id)) {
           fetch(replicas.get(view().leader() - 1));
         }
         if (!underWay.isEmpty() && chance.chance(40)) {
@@ -220,7 +238,9 @@ class EligibilityTest {
         decide(
             House.broker(rulings.image, id, lossy ? !unsynced : chance.chance(50), absent, lost));
         require(
-            state().leader() != id || state().leaderEpoch() > leaderEpoch,
+            state().leader() != id
+                || state().replicas().size() == 1
+                || state().leaderEpoch() > leaderEpoch,
             "two processes lead in one epoch");
         see(history.size() - 1);
       }
@@ -228,6 +248,9 @@ class EligibilityTest {
       private void see(int next) {
         PartitionState was = view();
         seen = next;
+        if (!view().replicas().contains(id)) {
+          log.clear();
+        }
         if (view().leaderEpoch() != was.leaderEpoch()) {
           followers.clear();
           needed = log.size();
@@ -238,7 +261,8 @@ class EligibilityTest {
       }
 
       private void fetch(Replica leader) {
-        if (leader.view().leaderEpoch() == view().leaderEpoch()) {
+        if (leader.view().leaderEpoch() == view().leaderEpoch()
+            && leader.view().replicas().contains(id)) {
           log = new ArrayList<>(leader.log);
           leader.followers.put(id, new Fetched(epoch(), log.size()));
         }
@@ -246,7 +270,8 @@ class EligibilityTest {
 
       private void commit() {
         followers.put(id, new Fetched(epoch(), log.size()));
-        if (view().isr().size() >= MinIsr.of(history.get(seen), "t")) {
+        if (view().isr().size()
+            >= rulings.configs.inSyncReplicasMin(history.get(seen), "t", view())) {
           int end =
               Stream.concat(view().isr().stream(), proposed.stream())
                   .mapToInt(each -> followers.containsKey(each) ? followers.get(each).end() : 0)

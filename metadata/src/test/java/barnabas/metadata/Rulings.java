@@ -15,6 +15,7 @@ final class Rulings {
   Configs configs;
   List<Event> last = List.of();
   List<String> warnings = List.of();
+  List<String> lines = List.of();
   ClusterDelta delta;
   private final SimRandomness randomness;
 
@@ -25,6 +26,14 @@ final class Rulings {
 
   Rulings() {
     this(1, new TreeMap<>());
+  }
+
+  /// Sets the level of `barnabas.version` at which replicas move.
+  Rulings finalized() {
+    image =
+        image.with(
+            List.of(new FeatureSet(Features.BARNABAS_VERSION, Features.MOVES_LEVEL, List.of())));
+    return this;
   }
 
   Rulings brokers(int count) {
@@ -38,6 +47,7 @@ final class Rulings {
     Decision<A> decision =
         command.decide(new Situation(image, configs, Asker.of(configs), 1, randomness));
     last = decision.events();
+    lines = decision.notes().stream().map(Command.Note::text).toList();
     warnings =
         decision.notes().stream().filter(Command.Note::warns).map(Command.Note::text).toList();
     delta = ClusterDelta.of(0, image, image.with(last), last);
@@ -75,6 +85,15 @@ final class Rulings {
         new CreateTopics.Wanted(
             name, -1, -1, new TreeMap<>(Map.of(0, List.of(replicas))), List.of());
     return new PartitionId(create(wanted).topicId(), 0);
+  }
+
+  int minIsr(String topic, int index) {
+    return configs.inSyncReplicasMin(image, topic, image.topic(topic).partitions().get(index));
+  }
+
+  /// Moves a topic's first partition; null cancels.
+  static MovePartitions move(String topic, List<Integer> target) {
+    return new MovePartitions(List.of(new MovePartitions.Wanted(topic, 0, target)), true, "a test");
   }
 
   /// What the leader would ask for now.

@@ -98,7 +98,7 @@ final class IsrPolicy {
 
   /// Whether too few followers reach this leader, while enough of them live to do without it.
   boolean isCutOff() {
-    int needed = replica.settings().leader().inSyncReplicasMin();
+    int needed = progress.leadership().minIsr(replica.settings().leader().inSyncReplicasMin());
     int active = 0;
     int reached = 0;
     for (FollowerState follower : followers) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`
 /// @param compression what `compression.type` asks for, null if it leaves it to the producer
-/// @param inSyncReplicasMin `min.insync.replicas`
+/// @param inSyncReplicasMin the topic's setting for [Leadership#minIsr]
 /// @param keysNeeded whether `cleanup.policy` has `compact`, so that every record needs a key
 /// @param deletable whether `cleanup.policy` has `delete`, so that DeleteRecords is allowed
 public record LeaderSettings(

@@ -1,5 +1,6 @@
 package barnabas.replica;
 
+import barnabas.metadata.MinIsr;
 import barnabas.metadata.PartitionState;
 import java.util.List;
 
@@ -9,6 +10,7 @@ import java.util.List;
 /// @param leaderEpoch how often the leader has changed
 /// @param partitionEpoch how often anything of this has changed
 /// @param replicas all brokers that hold it
+/// @param settledReplicas how many they are without the new ones
 /// @param inSync those whose copy is complete
 /// @param eligible those outside the ISR that have all committed records (KIP-966)
 /// @param unclean whether the leader was elected without being known to have them
@@ -17,6 +19,7 @@ public record Leadership(
     int leaderEpoch,
     int partitionEpoch,
     List<Integer> replicas,
+    int settledReplicas,
     List<Integer> inSync,
     List<Integer> eligible,
     boolean unclean) {
@@ -27,6 +30,7 @@ public record Leadership(
         state.leaderEpoch(),
         state.partitionEpoch(),
         state.replicas(),
+        state.settledReplicas(),
         state.isr(),
         state.elr(),
         state.unclean());
@@ -43,6 +47,11 @@ public record Leadership(
 
   /// Whether enough replicas are in sync for appends that wait for all of them.
   boolean hasMinIsr(int inSyncReplicasMin) {
-    return inSync.size() >= Math.min(inSyncReplicasMin, replicas.size());
+    return inSync.size() >= minIsr(inSyncReplicasMin);
+  }
+
+  /// The `min.insync.replicas` in force, given its topic's setting.
+  int minIsr(int setting) {
+    return MinIsr.inForce(setting, settledReplicas);
   }
 }

@@ -29,7 +29,7 @@ final class LedLog {
   final Progress progress = new Progress(loop, log, leadership(0), 1, () -> {}, () -> {});
 
   static Leadership leadership(int epoch) {
-    return new Leadership(1, epoch, 0, List.of(1), List.of(1), List.of(), false);
+    return new Leadership(1, epoch, 0, List.of(1), 1, List.of(1), List.of(), false);
   }
 
   /// A partition that has no log yet.

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Appends have their acks for a slot.
 class ProgressTest {
   private static final Leadership TWO_IN_SYNC =
-      new Leadership(1, 0, 1, List.of(1, 2), List.of(1, 2), List.of(), false);
+      new Leadership(1, 0, 1, List.of(1, 2), 2, List.of(1, 2), List.of(), false);
 
   private final LedLog led = new LedLog();
   private final Answers answers = new Answers();
@@ -46,7 +46,7 @@ class ProgressTest {
     led.on(
         () ->
             led.progress.changed(
-                new Leadership(1, 0, 2, List.of(1, 2), List.of(1), List.of(), false), 1));
+                new Leadership(1, 0, 2, List.of(1, 2), 2, List.of(1), List.of(), false), 1));
 
     assertThat(heard).containsExactly("1 NONE", "-1 NONE", "moved");
   }

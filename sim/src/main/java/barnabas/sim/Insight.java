@@ -90,8 +90,15 @@ final class Insight {
     return quorum.voters().stream().map(QuorumStatus.Member::nodeId).toList();
   }
 
-  int inSyncMin(String topic) {
-    return configs.inSyncReplicasMin(image, topic);
+  /// The least minimum ISR of a topic's partitions; 1 if there is no such topic.
+  int inSyncMin(String name) {
+    Topic topic = image.topic(name);
+    return topic == null
+        ? 1
+        : topic.partitions().stream()
+            .mapToInt(each -> configs.inSyncReplicasMin(image, name, each))
+            .min()
+            .orElse(1);
   }
 
   /// A partition by any number, modulo their count; null if there is no such topic.

@@ -7,8 +7,10 @@ import barnabas.broker.session.Resource;
 import barnabas.metadata.AlterConfigs;
 import barnabas.metadata.AlterConfigs.Operation;
 import barnabas.metadata.ConfigResource;
+import barnabas.metadata.Cordons;
 import barnabas.metadata.Verdict;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Disk;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -50,6 +52,9 @@ final class ConfigChanges {
       refuse(type, name, "Resources of type " + type + " have no configs here.");
     } else if (operations == null) {
       refuse(type, name, "There is no such operation.");
+    } else if (kind == ConfigResource.Kind.BROKER
+        && cordonFault(name, operations) instanceof String fault) {
+      refuse(type, name, fault);
     } else {
       changes.add(new AlterConfigs.Change(new ConfigResource(kind, name), operations));
       asked.add(new Asked(type, name, null));
@@ -68,6 +73,23 @@ final class ConfigChanges {
         new AlterConfigs(changes, replaceAll, validateOnly),
         TIMEOUT_MS,
         answer -> done.accept(altered(answer)));
+  }
+
+  /// The controller does not know the paths of log directories, so they are checked here.
+  private @Nullable String cordonFault(String broker, List<Operation> operations) {
+    for (Operation each : operations) {
+      boolean adds =
+          each.deed() == AlterConfigs.Deed.SET || each.deed() == AlterConfigs.Deed.APPEND;
+      if (adds && each.key().equals(Cordons.KEY) && each.value() instanceof String value) {
+        if (broker.equals(Integer.toString(parts.brokerId()))) {
+          return Cordons.fault(value, parts.disks().stream().map(Disk::path).toList());
+        }
+        return Cordons.fault(value, List.of()) == null
+            ? null
+            : "Only the broker itself takes paths in " + Cordons.KEY + "; others take *.";
+      }
+    }
+    return null;
   }
 
   private void refuse(byte type, String name, String words) {

@@ -4,31 +4,95 @@ import static barnabas.broker.session.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Move;
+import barnabas.metadata.PartitionState;
+import barnabas.metadata.ReadIndex;
+import barnabas.metadata.Topic;
+import barnabas.metadata.Verdict;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListPartitionReassignmentsRequest;
 import barnabas.wire.ListPartitionReassignmentsResponse;
+import barnabas.wire.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
+import barnabas.wire.ListPartitionReassignmentsResponse.OngoingTopicReassignment;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /// ListPartitionReassignments, key 46, version 0: lists partitions that are moving to other brokers
 /// (KIP-455).
 ///
-/// Always empty, because no API moves replicas. Kafka's tools ask for it.
+/// Tools take a move that is not listed for finished, so the broker first catches up with the
+/// controller. A request without a timeout gets what the broker knows, also without a quorum.
 final class ListPartitionReassignmentsHandler implements Handler {
+  private final ApiParts parts;
+
+  ListPartitionReassignmentsHandler(ApiParts parts) {
+    this.parts = parts;
+  }
 
   @Override
   public void handle(RequestContext context) {
-    ListPartitionReassignmentsRequest.read(context.body(), context.version());
+    var request = ListPartitionReassignmentsRequest.read(context.body(), context.version());
     if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
       return;
     }
-    context.answer(ListPartitionReassignmentsResponse.DEFAULT.withErrorMessage(null));
+    if (request.timeoutMs() <= 0) {
+      context.answer(moves(request));
+      return;
+    }
+    parts.submit(
+        context,
+        new ReadIndex(),
+        request.timeoutMs(),
+        verdict -> context.answer(verdict.refused() ? response(verdict) : moves(request)));
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(new Verdict(error, message));
+  }
+
+  private static ListPartitionReassignmentsResponse response(Verdict verdict) {
     return ListPartitionReassignmentsResponse.DEFAULT
-        .withErrorCode(error.code())
-        .withErrorMessage(message);
+        .withErrorCode(verdict.code().code())
+        .withErrorMessage(verdict.message());
+  }
+
+  private ListPartitionReassignmentsResponse moves(ListPartitionReassignmentsRequest request) {
+    ClusterImage image = parts.shard().image();
+    var asked = request.topics();
+    List<OngoingTopicReassignment> topics = new ArrayList<>();
+    if (asked == null) {
+      for (Topic topic : image.topics().values()) {
+        topics.add(moves(topic, IntStream.range(0, topic.partitions().size()).boxed().toList()));
+      }
+    } else {
+      for (var each : asked) {
+        Topic topic = image.topic(each.name());
+        if (topic != null) {
+          topics.add(moves(topic, each.partitionIndexes()));
+        }
+      }
+    }
+    topics.removeIf(topic -> topic.partitions().isEmpty());
+    return response(Verdict.NONE).withTopics(topics);
+  }
+
+  private static OngoingTopicReassignment moves(Topic topic, List<Integer> indexes) {
+    List<OngoingPartitionReassignment> moves = new ArrayList<>();
+    for (int index : new TreeSet<>(indexes).subSet(0, topic.partitions().size())) {
+      PartitionState partition = topic.partitions().get(index);
+      Move move = partition.move();
+      if (move != null) {
+        moves.add(
+            new OngoingPartitionReassignment(
+                index, partition.replicas(), move.adding(), move.removing(partition), List.of()));
+      }
+    }
+    return new OngoingTopicReassignment(topic.name(), moves, List.of());
   }
 }

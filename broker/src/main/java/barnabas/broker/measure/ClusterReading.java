@@ -2,6 +2,7 @@ package barnabas.broker.measure;
 
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Cordons;
 import barnabas.metadata.PartitionState;
 import barnabas.quorum.QuorumStatus;
 import java.util.List;
@@ -31,6 +32,19 @@ public record ClusterReading(
     return partitions()
         .filter(each -> !each.leaderless() && each.leader() != each.replicas().getFirst())
         .count();
+  }
+
+  public long movingPartitions() {
+    return partitions().filter(each -> each.move() != null).count();
+  }
+
+  /// Replicas that were added, and have not been in sync yet.
+  public long addingReplicas() {
+    return partitions().mapToLong(each -> each.adding().size()).sum();
+  }
+
+  public long cordonedBrokers() {
+    return image.brokers().values().stream().filter(each -> Cordons.covers(image, each)).count();
   }
 
   private Stream<PartitionState> partitions() {

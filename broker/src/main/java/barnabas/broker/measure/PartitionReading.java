@@ -9,6 +9,7 @@ import java.util.List;
 /// How a partition on this broker stands at a moment.
 ///
 /// @param offline whether it serves nothing because of its log or its disk
+/// @param settledReplicas without those that are being added: as in Kafka, a move raises no alert
 /// @param replicaLag by how many records this replica is behind its leader
 /// @param startOffset the first offset that is kept, -1 while its log is not open
 /// @param highWatermark the end of what is committed, -1 while this broker does not lead
@@ -22,6 +23,7 @@ public record PartitionReading(
     boolean leading,
     boolean offline,
     int replicas,
+    int settledReplicas,
     int inSync,
     int inSyncMin,
     long replicaLag,
@@ -43,6 +45,7 @@ public record PartitionReading(
         partition.isLeading(),
         partition.isOffline(),
         partition.leadership().replicas().size(),
+        partition.leadership().settledReplicas(),
         partition.leadership().inSync().size(),
         inSyncMin,
         partition.replicaLag(),
@@ -58,7 +61,7 @@ public record PartitionReading(
 
   /// Whether a replica is not in sync. Only the leader says so, so that it counts once.
   public boolean underReplicated() {
-    return leading && inSync < replicas;
+    return leading && inSync < settledReplicas;
   }
 
   /// Whether it has lost replicas, and can't lose another without refusing writes.

@@ -2,8 +2,12 @@ package barnabas.broker.measure;
 
 import barnabas.broker.Shard;
 import barnabas.broker.session.Desk;
+import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;
+import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
+import barnabas.replica.Partition;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,11 +49,14 @@ public record ShardReading(
         shard.writers().lentBytes(),
         shard.requests().read(),
         shard.partitions().all().stream()
-            .map(
-                each ->
-                    PartitionReading.of(
-                        each, configs.inSyncReplicasMin(shard.image(), each.topic())))
+            .map(each -> PartitionReading.of(each, inSyncMin(each, shard.image(), configs)))
             .toList(),
         read);
+  }
+
+  private static int inSyncMin(Partition partition, ClusterImage image, Configs configs) {
+    PartitionId id = new PartitionId(partition.id().topicId(), partition.id().partition());
+    PartitionState state = image.partition(id);
+    return state == null ? 1 : configs.inSyncReplicasMin(image, partition.topic(), state);
   }
 }

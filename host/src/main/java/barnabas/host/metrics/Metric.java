@@ -62,6 +62,10 @@ enum Metric {
   CLUSTER_PARTITIONS_LEADERLESS(GAUGE, "Partitions of the cluster that have no leader."),
   CLUSTER_LEADERS_NOT_PREFERRED(
       GAUGE, "Partitions of the cluster that another than their first replica leads."),
+  CLUSTER_PARTITIONS_REASSIGNING(
+      GAUGE, "Partitions of the cluster that are moving to other brokers."),
+  CLUSTER_REPLICAS_ADDING(GAUGE, "New replicas in the cluster that have not caught up yet."),
+  CLUSTER_BROKERS_CORDONED(GAUGE, "Brokers that take no new replicas."),
   CONTROLLER_ACTIVE(GAUGE, "Whether this node is the active controller: 1 or 0."),
   QUORUM_LEADER(GAUGE, "The node id of the active controller, -1 if this node knows none."),
   QUORUM_TERM(GAUGE, "The term of the metadata quorum; it grows with each election."),

@@ -53,6 +53,9 @@ final class Page {
     families.add(Metric.CLUSTER_BROKERS_FENCED, cluster.fencedBrokers());
     families.add(Metric.CLUSTER_PARTITIONS_LEADERLESS, cluster.leaderlessPartitions());
     families.add(Metric.CLUSTER_LEADERS_NOT_PREFERRED, cluster.displacedLeaders());
+    families.add(Metric.CLUSTER_PARTITIONS_REASSIGNING, cluster.movingPartitions());
+    families.add(Metric.CLUSTER_REPLICAS_ADDING, cluster.addingReplicas());
+    families.add(Metric.CLUSTER_BROKERS_CORDONED, cluster.cordonedBrokers());
   }
 
   private void quorum(NodeReading node) {
