@@ -10,12 +10,14 @@ import barnabas.metadata.Configs;
 /// @param fetchSessionsMax `max.incremental.fetch.session.cache.slots`
 /// @param describedPartitionsMax `max.request.partition.size.limit`
 /// @param partitionsOfTopic `num.partitions`
+/// @param followersServe whether `replica.selector.class` sends consumers to their rack
 public record BrokerSettings(
     boolean autoCreateTopics,
     int fetchBytesMax,
     int fetchSessionsMax,
     int describedPartitionsMax,
-    int partitionsOfTopic) {
+    int partitionsOfTopic,
+    boolean followersServe) {
 
   static BrokerSettings of(Configs configs, ClusterImage image) {
     return new BrokerSettings(
@@ -23,7 +25,8 @@ public record BrokerSettings(
         number(configs, image, "fetch.max.bytes"),
         number(configs, image, "max.incremental.fetch.session.cache.slots"),
         number(configs, image, "max.request.partition.size.limit"),
-        number(configs, image, "num.partitions"));
+        number(configs, image, "num.partitions"),
+        ReplicaSelector.isRackAware(configs));
   }
 
   private static int number(Configs configs, ClusterImage image, String key) {

@@ -100,6 +100,7 @@ public final class Node {
     }
     Shard.introduce(shards);
 
+    ReplicaSelector.warnIfUnknown(settings.configs());
     for (Shard shard : shards) {
       if (settings.cluster().interBrokerListener() != null) {
         replications.add(new Replication(shard, control));

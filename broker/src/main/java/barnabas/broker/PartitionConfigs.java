@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.log.Compaction;
 import barnabas.log.LogSettings;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ConfigResource;
 import barnabas.metadata.Configs;
 import barnabas.metadata.TopicNames;
 import barnabas.metadata.TopicSettings;
@@ -10,6 +11,9 @@ import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
 import barnabas.replica.LeaderSettings;
 import barnabas.replica.PartitionSettings;
+import barnabas.replica.ThrottleSettings;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A topic's configs, as its partitions need them.
@@ -24,7 +28,40 @@ final class PartitionConfigs {
         leader(settings),
         log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")),
         configs.brokerNumber(image, "replica.lag.time.max.ms"),
-        (int) configs.brokerNumber(image, "replica.fetch.max.bytes"));
+        (int) configs.brokerNumber(image, "replica.fetch.max.bytes"),
+        throttle(
+            configs,
+            image,
+            topic,
+            "leader.replication.throttled.rate",
+            "leader.replication.throttled.replicas"),
+        throttle(
+            configs,
+            image,
+            topic,
+            "follower.replication.throttled.rate",
+            "follower.replication.throttled.replicas"),
+        ReplicaSelector.isRackAware(configs));
+  }
+
+  private static ThrottleSettings throttle(
+      Configs configs, ClusterImage image, String topic, String rateKey, String replicasKey) {
+    String replicas = image.configs(ConfigResource.topic(topic)).get(replicasKey);
+    if (replicas == null || replicas.isBlank()) {
+      return ThrottleSettings.NONE;
+    }
+    long rate = configs.brokerNumber(image, rateKey);
+    if (replicas.contains("*")) {
+      return new ThrottleSettings(rate, _ -> true);
+    }
+    Set<Integer> partitions = new HashSet<>();
+    for (String replica : replicas.split(",", -1)) {
+      String[] pair = replica.trim().split(":", -1);
+      if (pair.length == 2 && Integer.parseInt(pair[1]) == configs.nodeId()) {
+        partitions.add(Integer.parseInt(pair[0]));
+      }
+    }
+    return new ThrottleSettings(rate, partitions::contains);
   }
 
   private static LeaderSettings leader(TopicSettings settings) {

@@ -9,6 +9,7 @@ import barnabas.replica.ClusterAccess;
 import barnabas.replica.Partitions;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,11 @@ final class Replication implements ClusterAccess {
   @Override
   public Partitions owner(PartitionId id) {
     return shard.owner(id.topicId(), id.index()).partitions();
+  }
+
+  @Override
+  public List<Partitions> loops() {
+    return shard.shards().stream().map(Shard::partitions).toList();
   }
 
   @Override

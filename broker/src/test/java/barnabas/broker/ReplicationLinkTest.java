@@ -52,7 +52,7 @@ class ReplicationLinkTest {
     open(complete.withSafeOffset(0));
     assertThat(highWatermark()).isZero();
 
-    send(poll.withReports(List.of(new Poll.Report(1_000, 0, 1, List.of()))));
+    send(poll.withReports(List.of(Poll.Report.DEFAULT.withStream(1_000).withSafeOffset(1))));
     assertThat(highWatermark()).isEqualTo(1);
   }
 
@@ -71,7 +71,7 @@ class ReplicationLinkTest {
   @Test
   void aDivergingLogCountsForNothing() {
     open(complete.withSafeOffset(5).withEndOffset(5));
-    send(poll.withReports(List.of(new Poll.Report(1_000, 0, 5, List.of()))));
+    send(poll.withReports(List.of(Poll.Report.DEFAULT.withStream(1_000).withSafeOffset(5))));
 
     assertThat(highWatermark()).isZero();
     assertThat(corrections).containsExactly(new Delivery.Correction(1_000, 0, 1, -1, List.of()));

@@ -72,6 +72,11 @@ public final class PartitionLog {
     return state.name();
   }
 
+  /// The path of its log directory.
+  public String directory() {
+    return environment.disk().path();
+  }
+
   /// The first offset that may be read.
   public long startOffset() {
     return offsets.start();

@@ -5,6 +5,7 @@ import barnabas.link.Peer;
 import barnabas.metadata.Command;
 import barnabas.metadata.PartitionId;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public interface ClusterAccess {
 
   /// The partitions of the loop on which a partition is placed.
   Partitions owner(PartitionId id);
+
+  /// The partitions of each loop of this broker.
+  List<Partitions> loops();
 
   /// Hands a command to the controller. The answer comes later, on this loop.
   <A> void submit(Command<A> command, int timeoutMs, Consumer<A> answer);

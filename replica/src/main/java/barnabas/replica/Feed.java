@@ -153,7 +153,7 @@ final class Feed {
 
   private void open(Poll.Open open) {
     partitions.replicator().feeds().add(this);
-    FeedStream stream = new FeedStream(this, open);
+    FeedStream stream = new FeedStream(this, open, partitions.replicator());
     streams.put(open.stream(), stream);
     held.put(stream.partition(), stream);
     offer(stream.partition());
@@ -162,7 +162,7 @@ final class Feed {
   private void endLinger() {
     lingerDue = false;
     while (!lingering.isEmpty()) {
-      lingering.removeFirst().wake();
+      lingering.removeFirst().tell();
     }
   }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class FeedStream {
   private final Feed feed;
   private final Poll.Open position;
-  private long startOffset;
-  private long safeOffset;
+  private final Allowance allowance;
+  private Poll.Report reported;
   private long nextOffset;
   private @Nullable Source source;
   private boolean reading;
@@ -23,11 +23,14 @@ final class FeedStream {
   /// Whether the last read failed. The next one waits for a tick.
   private boolean failed;
 
-  FeedStream(Feed feed, Poll.Open position) {
+  FeedStream(Feed feed, Poll.Open position, Replicator replicator) {
     this.feed = feed;
     this.position = position;
-    this.startOffset = position.startOffset();
-    this.safeOffset = position.safeOffset();
+    this.allowance = new Allowance(replicator, this::resume);
+    this.reported =
+        Poll.Report.DEFAULT
+            .withStartOffset(position.startOffset())
+            .withSafeOffset(position.safeOffset());
     this.nextOffset = position.endOffset();
   }
 
@@ -44,29 +47,61 @@ final class FeedStream {
     return new PartitionId(position.topicId(), position.partition());
   }
 
+  /// Whether the follower would serve a consumer at an offset.
+  boolean servesConsumersAt(long offset) {
+    return reported.serving()
+        && offset >= reported.startOffset()
+        && offset <= reported.safeOffset();
+  }
+
   /// From now on records are sent, and reports count.
   void serve(Followers followers, FollowerState follower) {
     source = new Source(followers, follower);
-    wake();
+    tell();
     count();
   }
 
   void take(Poll.Report report) {
-    startOffset = report.startOffset();
-    safeOffset = report.safeOffset();
+    if (report.watched() && !reported.watched()) {
+      tell();
+    }
+    reported = report;
+    if (allowance.take(report)) {
+      resume();
+    }
     count();
   }
 
-  /// There is something to send.
+  /// There is something to send. Of records that have to wait, the follower hears in a while.
   void wake() {
+    if (source != null && allowedBytes(source) == 0) {
+      feed.linger(this);
+    } else {
+      tell();
+    }
+  }
+
+  /// Records that had to wait may be allowed now.
+  void resume() {
+    if (source != null && hasBacklog(source) && allowedBytes(source) > 0) {
+      tell();
+    }
+  }
+
+  /// Sends a part soon, with or without records.
+  void tell() {
     if (source != null && !reading && !failed) {
       feed.ready(this, source.follower.isAwaited());
     }
   }
 
-  /// There are offsets to send, which can wait.
-  void wakeLater() {
-    feed.linger(this);
+  /// There are offsets to send. They can wait, unless consumers wait for them.
+  void offsetsMoved() {
+    if (reported.watched()) {
+      tell();
+    } else {
+      feed.linger(this);
+    }
   }
 
   /// Reads again if the last read failed.
@@ -81,6 +116,7 @@ final class FeedStream {
     Source served = source;
     source = null;
     feed.forget(this);
+    allowance.spend(0);
     if (served != null) {
       served.follower.streamEnded();
       served.followers.watch();
@@ -113,17 +149,19 @@ final class FeedStream {
     int epoch = log.epochs().epochAt(nextOffset);
     EpochHistory.EpochEnd end =
         epoch == log.epochs().latest() ? null : log.epochs().endOf(epoch, log.endOffset());
-    long limit = Math.min(log.writtenOffset(), end == null ? Long.MAX_VALUE : end.endOffset());
+    long epochEnd = Math.min(log.writtenOffset(), end == null ? Long.MAX_VALUE : end.endOffset());
+    int allowedBytes = allowedBytes(source);
+    long limit = allowedBytes == 0 ? nextOffset : epochEnd;
     reading = true;
     log.read(
         nextOffset,
-        bytesMax,
+        Math.min(bytesMax, allowedBytes),
         limit,
         true,
         result -> {
           reading = false;
           if (source != null) {
-            deliver(source.followers, result, epoch, limit);
+            deliver(source, result, epoch, limit);
           } else if (result instanceof ReadResult.Batches batches) {
             batches.payload().release();
           }
@@ -131,27 +169,43 @@ final class FeedStream {
         });
   }
 
-  private void deliver(Followers followers, ReadResult result, int epoch, long limit) {
+  private int allowedBytes(Source served) {
+    return isExempt(served.follower) || !hasBacklog(served)
+        ? Integer.MAX_VALUE
+        : allowance.claim(served.followers.replica());
+  }
+
+  /// Nothing slows down a follower for which producers wait.
+  private static boolean isExempt(FollowerState follower) {
+    return follower.isAwaited();
+  }
+
+  private boolean hasBacklog(Source served) {
+    return nextOffset < served.followers.log().writtenOffset();
+  }
+
+  private void deliver(Source served, ReadResult result, int epoch, long limit) {
     switch (result) {
       case ReadResult.Batches(Payload records, long next) -> {
         failed = records.size() == 0 && nextOffset < limit;
         nextOffset = next;
-        feed.deliver(followers.part(position.stream(), epoch, records));
-        if (nextOffset < followers.log().writtenOffset()) {
-          wake();
+        if (records.size() > 0) {
+          allowance.spend(records.size());
         }
+        feed.deliver(served.followers.part(served.follower, position.stream(), epoch, records));
+        resume();
       }
       case ReadResult.OutOfRange _ -> end(Delivery.Correction.DEFAULT);
       case ReadResult.Refused _ -> {
         failed = true;
-        followers.unreadable(nextOffset);
+        served.followers.unreadable(nextOffset);
       }
     }
   }
 
   private void count() {
     if (source != null) {
-      source.follower.reported(startOffset, Math.min(safeOffset, nextOffset));
+      source.follower.reported(reported.startOffset(), Math.min(reported.safeOffset(), nextOffset));
       source.followers.advanced(source.follower);
     }
   }

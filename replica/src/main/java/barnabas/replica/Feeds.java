@@ -1,12 +1,17 @@
 package barnabas.replica;
 
 import barnabas.metadata.PartitionId;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// The feeds of one loop. Owned by that loop.
 final class Feeds {
   private final Set<Feed> feeds = new LinkedHashSet<>();
+
+  /// The follower at the other end of each link to this broker, on whatever loop.
+  private final List<Integer> linked = new ArrayList<>();
 
   void add(Feed feed) {
     feeds.add(feed);
@@ -16,9 +21,17 @@ final class Feeds {
     feeds.remove(feed);
   }
 
-  /// Whether a broker has a link on which it has asked for partitions of this loop.
+  void linkOpened(int brokerId) {
+    linked.add(brokerId);
+  }
+
+  void linkClosed(int brokerId) {
+    linked.remove(Integer.valueOf(brokerId));
+  }
+
+  /// Whether a broker has a link here. It may still be opening its logs.
   boolean reach(int brokerId) {
-    return feeds.stream().anyMatch(feed -> feed.brokerId() == brokerId);
+    return linked.contains(brokerId);
   }
 
   /// Serves the streams that have waited for a partition, if that can be done now.

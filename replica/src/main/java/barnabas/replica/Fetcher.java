@@ -48,11 +48,25 @@ final class Fetcher implements LinkHandler {
   private long receivedBytes;
   private int offeredBytes;
   private int unusedTicks;
+  private boolean expected;
   private boolean pollDue;
 
   Fetcher(Replicator replicator, int leaderId) {
     this.replicator = replicator;
     this.leaderId = leaderId;
+  }
+
+  Replicator replicator() {
+    return replicator;
+  }
+
+  /// Keeps a link for another tick, for a replica whose log is not open yet. By it the leader knows
+  /// that this broker reaches it.
+  void expect() {
+    expected = true;
+    if (dialer == null) {
+      dial();
+    }
   }
 
   void add(Follower follower) {
@@ -86,7 +100,7 @@ final class Fetcher implements LinkHandler {
     }
   }
 
-  /// Tells the leader how far the log of an open stream has come.
+  /// Tells the leader the news of an open stream.
   void report(Follower follower) {
     reporting.add(follower);
     pollSoon();
@@ -121,7 +135,8 @@ final class Fetcher implements LinkHandler {
 
   /// Whether it is still needed is the result.
   boolean tick() {
-    unusedTicks = followers.isEmpty() ? unusedTicks + 1 : 0;
+    unusedTicks = followers.isEmpty() && !expected ? unusedTicks + 1 : 0;
+    expected = false;
     if (unusedTicks > (isConnected() ? UNUSED_TICKS_MAX : 0)) {
       hangUp();
       return false;

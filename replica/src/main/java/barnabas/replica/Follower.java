@@ -11,6 +11,7 @@ import barnabas.world.Outcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +28,18 @@ final class Follower {
   private final Replica replica;
   private final PartitionLog log;
   private final Fetcher fetcher;
+  private final Replicator replicator;
   private final Leadership leadership;
   private long stream = NO_STREAM;
 
   /// What the leader said last on this stream; null until it has found that the logs agree.
   private @Nullable LeaderOffsets leader;
+
+  /// Null without a stream.
+  private @Nullable Intake intake;
+
+  /// Null without a stream, or if only leaders serve consumers.
+  private @Nullable FollowerReads reads;
 
   private long leaderEndOffset;
   private boolean served;
@@ -43,6 +51,7 @@ final class Follower {
     this.replica = replica;
     this.log = log;
     this.fetcher = fetcher;
+    this.replicator = fetcher.replicator();
     this.leadership = replica.leadership();
   }
 
@@ -66,15 +75,44 @@ final class Follower {
     return leader == null ? 0 : leader.everywhere;
   }
 
-  /// Opens a stream, if there is none and link and log are ready.
+  void read(ReadRequest request, Consumer<ReadAnswer> answer) {
+    if (reads == null) {
+      answer.accept(FollowerReads.ASK_LEADER);
+    } else {
+      reads.read(request, answer);
+    }
+  }
+
+  /// See [Partition#watch].
+  @Nullable Watch watch(long seenHighWatermark, Runnable moved) {
+    return reads == null ? null : reads.watch(seenHighWatermark, moved);
+  }
+
+  /// Goes on by the present metadata and settings. Opens a stream, if there is none and link and
+  /// log are ready.
   void resume() {
-    ReplicaHealth health = Objects.requireNonNull(replica.health());
-    if (stream != NO_STREAM
-        || stopped
-        || !fetcher.isConnected()
-        || !log.takesAppends()
-        || health.isTroubled()) {
-      return;
+    if (stream == NO_STREAM && isReady()) {
+      if (isDirectoryHung()) {
+        replica.watch();
+      } else {
+        open();
+      }
+    }
+    review();
+  }
+
+  private boolean isReady() {
+    return !stopped
+        && fetcher.isConnected()
+        && log.takesAppends()
+        && !Objects.requireNonNull(replica.health()).isTroubled();
+  }
+
+  private void open() {
+    Runnable changed = () -> fetcher.report(this);
+    intake = new Intake(replica, log, replicator, changed);
+    if (replica.settings().followersServe()) {
+      reads = new FollowerReads(replica, log, replicator, changed);
     }
     stream =
         fetcher.open(
@@ -100,11 +138,26 @@ final class Follower {
       fetcher.close(stream);
       stream = NO_STREAM;
       leader = null;
+      Objects.requireNonNull(intake).endTurn();
+      intake = null;
+    }
+    if (reads != null) {
+      reads.stop();
+      reads = null;
     }
   }
 
   Poll.Report report() {
-    return new Poll.Report(stream, log.startOffset(), safeOffset(), List.of());
+    Intake wanted = Objects.requireNonNull(intake);
+    return new Poll.Report(
+        stream,
+        log.startOffset(),
+        safeOffset(),
+        wanted.isMetered(),
+        wanted.takeGrant(),
+        reads != null && reads.isServing(),
+        reads != null && reads.isWatched(),
+        List.of());
   }
 
   /// The log's start or safe end has moved.
@@ -117,6 +170,11 @@ final class Follower {
 
   /// Takes the next part of the stream, whose records lie in `memory`.
   void take(Delivery.Part part, ReceiveMemory.Lease memory) {
+    if (part.records().size() > 0 && isDirectoryHung()) {
+      replica.troubled("its log directory makes no progress");
+      return;
+    }
+    Objects.requireNonNull(intake).arrived(part);
     served = true;
     leader = new LeaderOffsets(part.startOffset(), part.highWatermark(), part.everywhereOffset());
     leaderEndOffset = part.endOffset();
@@ -150,6 +208,10 @@ final class Follower {
     }
   }
 
+  private boolean isDirectoryHung() {
+    return replicator.memory().isHung(log.directory());
+  }
+
   /// What the leader may count on.
   private long safeOffset() {
     return log.safeOffset();
@@ -167,7 +229,7 @@ final class Follower {
 
   private void append(ByteBuffer batches, ReceiveMemory.Lease memory) {
     replica.watch();
-    if (!(log.appendCopied(batches, memory.hold())
+    if (!(log.appendCopied(batches, memory.hold(log.directory()))
         instanceof AppendResult.Refused(Refusal refusal))) {
       damaged = false;
       replica.partition().counts().copied(batches.remaining());
@@ -194,7 +256,7 @@ final class Follower {
       refuse("a batch begins at " + baseOffset);
       return;
     }
-    Runnable release = memory.hold();
+    Runnable release = memory.hold(log.directory());
     log.restartAt(
         baseOffset,
         afterCut(
@@ -260,6 +322,16 @@ final class Follower {
     if (leader != null) {
       log.noteCommitted(leader.highWatermark);
       moveStart(leader.start);
+    }
+    review();
+  }
+
+  private void review() {
+    if (intake != null) {
+      intake.review();
+    }
+    if (reads != null && leader != null) {
+      reads.review(leader.highWatermark);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ final class FollowerSession implements LinkHandler {
   @Override
   public void opened(Link opened) {
     link = opened;
+    tellAllLoops(opened.peerId(), Feeds::linkOpened);
   }
 
   @Override
@@ -91,7 +93,16 @@ final class FollowerSession implements LinkHandler {
     for (Branch branch : branches.values()) {
       branch.owner.post(() -> branch.feed.close(silentTicks));
     }
+    if (link != null) {
+      tellAllLoops(link.peerId(), Feeds::linkClosed);
+    }
     ended.accept(this);
+  }
+
+  private void tellAllLoops(int brokerId, ObjIntConsumer<Feeds> news) {
+    for (Partitions each : cluster.loops()) {
+      runOn(each.loop(), () -> news.accept(each.replicator().feeds(), brokerId));
+    }
   }
 
   private void open(Link from, long brokerEpoch, Poll.Open open) {

@@ -77,6 +77,9 @@ final class FollowerState {
   void standing(Standing next) {
     standing = next;
     paceTicks = 0;
+    if (stream != null) {
+      stream.resume();
+    }
   }
 
   boolean isAwaited() {
@@ -86,6 +89,11 @@ final class FollowerState {
   /// Whether the controller may have it in the ISR.
   boolean mayBeInSync() {
     return standing == Standing.IN_SYNC || standing == Standing.PROPOSED;
+  }
+
+  /// Whether a consumer at an offset may be sent to it.
+  boolean servesConsumersAt(long offset) {
+    return standing == Standing.IN_SYNC && stream != null && stream.servesConsumersAt(offset);
   }
 
   /// Takes its broker's registration. What an earlier process had may be gone (KIP-903).

@@ -30,6 +30,10 @@ final class Followers {
     changed();
   }
 
+  Replica replica() {
+    return replica;
+  }
+
   PartitionLog log() {
     return log;
   }
@@ -69,7 +73,22 @@ final class Followers {
     return Math.max(0, least);
   }
 
-  /// Takes the partition's metadata. A new partition epoch settles all that was proposed.
+  /// The follower to which a consumer is sent, null if it stays with the leader (KIP-392).
+  @Nullable FollowerState nearTo(ReadRequest request) {
+    List<Integer> near = request.nearBrokers();
+    if (near.isEmpty() || near.contains(replicator.brokerId())) {
+      return null;
+    }
+    for (FollowerState follower : all) {
+      if (near.contains(follower.brokerId()) && follower.servesConsumersAt(request.offset())) {
+        return follower;
+      }
+    }
+    return null;
+  }
+
+  /// Takes the partition's metadata and settings. A new partition epoch settles all that was
+  /// proposed.
   void changed() {
     Leadership leadership = progress.leadership();
     if (leadership.partitionEpoch() != partitionEpoch) {
@@ -78,15 +97,16 @@ final class Followers {
       isr.settled();
     }
     brokersChanged();
+    eachStream(FeedStream::resume);
   }
 
   void brokersChanged() {
     for (FollowerState follower : all) {
       follower.registered(replicator.partitions().image().brokers().get(follower.brokerId()));
       isr.consider(follower);
+      watchUnlessAtRest(follower);
     }
     isr.review();
-    watch();
   }
 
   /// Whether a stream is of this leader epoch, and from the registered process of a replica.
@@ -126,21 +146,22 @@ final class Followers {
 
   /// The log's start or written end has moved.
   void logMoved() {
+    replicator.noteProduced();
     eachStream(FeedStream::wake);
     watch();
   }
 
-  /// Lets the followers know in a while how far all have come, if that is news.
+  /// Lets the followers know how far all have come, if that is news.
   void spreadOffsets() {
     long everywhere = everywhereOffset();
     if (spreadHighWatermark != progress.highWatermark() || spreadEverywhereOffset != everywhere) {
       spreadHighWatermark = progress.highWatermark();
       spreadEverywhereOffset = everywhere;
-      eachStream(FeedStream::wakeLater);
+      eachStream(FeedStream::offsetsMoved);
     }
   }
 
-  Delivery.Part part(long stream, int batchEpoch, Payload records) {
+  Delivery.Part part(FollowerState to, long stream, int batchEpoch, Payload records) {
     return new Delivery.Part(
         stream,
         log.startOffset(),
@@ -150,6 +171,7 @@ final class Followers {
         purgedOffset(),
         batchEpoch,
         records,
+        !to.isAwaited() && replicator.isBusy(),
         List.of());
   }
 
@@ -170,9 +192,7 @@ final class Followers {
       follower.tick(
           log.writtenOffset(),
           follower.stream() != null || replicator.feeds().reach(follower.brokerId()));
-      if (!follower.isAtRest(log.writtenOffset())) {
-        watch();
-      }
+      watchUnlessAtRest(follower);
     }
     isr.tick();
     progress.advance();
@@ -180,6 +200,12 @@ final class Followers {
 
   void stop() {
     eachStream(FeedStream::end);
+  }
+
+  private void watchUnlessAtRest(FollowerState follower) {
+    if (!follower.isAtRest(log.writtenOffset())) {
+      watch();
+    }
   }
 
   private boolean isOfThisEpoch(FeedStream stream) {

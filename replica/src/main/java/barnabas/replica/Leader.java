@@ -1,14 +1,11 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.log.ReadResult;
-import barnabas.log.file.EpochHistory;
-import barnabas.log.producer.AbortedTransaction;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Outcome;
-import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +23,7 @@ final class Leader {
 
   private final PartitionLog log;
   private final Progress progress;
+  private final CommittedLog committed;
   private final Appender appender;
   private final Transactions transactions;
   private final Runnable startMoved;
@@ -40,6 +38,9 @@ final class Leader {
       Runnable startMoved) {
     this.log = log;
     this.progress = progress;
+    this.committed =
+        new CommittedLog(
+            log, progress.leadership().leaderEpoch(), progress::highWatermark, progress::isStopped);
     this.appender = appender;
     this.transactions = transactions;
     this.settings = settings;
@@ -56,11 +57,6 @@ final class Leader {
 
   long lastStableOffset() {
     return log.lastStableOffset(highWatermark());
-  }
-
-  /// Up to where a consumer may read.
-  private long readableEnd(boolean readCommitted) {
-    return readCommitted ? lastStableOffset() : highWatermark();
   }
 
   /// Takes markers.
@@ -93,104 +89,45 @@ final class Leader {
   }
 
   void read(ReadRequest request, Consumer<ReadAnswer> answer) {
-    ErrorCode epoch = checkEpoch(request.leaderEpoch());
-    if (epoch != ErrorCode.NONE) {
-      answer.accept(ReadAnswer.refused(epoch));
-      return;
+    ReadAnswer instead = committed.objection(request);
+    if (instead == null) {
+      instead = elsewhere(request);
     }
-    if (request.lastFetchedEpoch() >= 0) {
-      EpochEndAnswer end = endOf(request.lastFetchedEpoch());
-      if (end.epoch() < 0) {
-        // Whoever has records of an epoch that this log never had can't tell where they part.
-        answer.accept(outOfRange());
-        return;
-      }
-      if (end.epoch() < request.lastFetchedEpoch() || end.offset() < request.offset()) {
-        answer.accept(empty(ErrorCode.NONE).divergingAt(end));
-        return;
-      }
-    }
-    if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
-      if (LOG.isDebugEnabled()) {
-        LOG.debug(
-            "{}: a read at {} is out of range, which goes from {} to {}",
-            log.id(),
-            request.offset(),
-            log.startOffset(),
-            log.endOffset());
-      }
-      answer.accept(outOfRange());
-    } else if (request.offset() >= readableEnd(request.readCommitted())) {
-      answer.accept(nothingNew());
+    if (instead == null) {
+      committed.read(request, answer);
     } else {
-      readRecords(request, answer);
+      answer.accept(instead);
     }
   }
 
-  /// An isolated leader serves what it has, but the log may go on at its successor.
-  private ReadAnswer nothingNew() {
-    return progress.isIsolated()
-        ? ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-        : empty(ErrorCode.NONE);
-  }
-
-  private void readRecords(ReadRequest request, Consumer<ReadAnswer> answer) {
-    int bytesMax = Math.max(0, request.bytesMax());
-    if (request.readCommitted()) {
-      log.readStable(
-          request.offset(),
-          bytesMax,
-          highWatermark(),
-          (result, aborted) -> answer.accept(answerOf(result, aborted)));
-    } else {
-      log.read(
-          request.offset(),
-          bytesMax,
-          highWatermark(),
-          true,
-          result -> answer.accept(answerOf(result, List.of())));
-    }
-  }
-
-  private ReadAnswer answerOf(ReadResult result, List<AbortedTransaction> aborted) {
-    if (progress.isStopped()) {
-      // The log may have been cut since the read began.
-      if (result instanceof ReadResult.Batches batches) {
-        batches.payload().release();
-      }
+  /// The answer that sends a reader to another broker, null if it is served here.
+  private @Nullable ReadAnswer elsewhere(ReadRequest request) {
+    // An isolated leader serves what it has, but the log may go on at its successor.
+    if (progress.isIsolated()
+        && request.offset() >= committed.readableEnd(request.readCommitted())) {
       return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
-    return switch (result) {
-      case ReadResult.Batches batches -> empty(ErrorCode.NONE).with(batches, aborted);
-      case ReadResult.OutOfRange _ -> outOfRange();
-      case ReadResult.Refused(Refusal refusal) -> empty(refusal.code());
-    };
-  }
-
-  private ReadAnswer outOfRange() {
-    return empty(ErrorCode.OFFSET_OUT_OF_RANGE);
-  }
-
-  private ReadAnswer empty(ErrorCode error) {
-    return ReadAnswer.empty(error, highWatermark(), lastStableOffset(), log.startOffset());
+    Followers followers = progress.followers();
+    FollowerState near = followers == null ? null : followers.nearTo(request);
+    return near == null ? null : committed.empty(ErrorCode.NONE).preferring(near.brokerId());
   }
 
   /// The offset that belongs to a timestamp, among what the consumer may read.
   void listOffset(
       long timestampMs, int leaderEpoch, boolean readCommitted, Consumer<ListedOffset> answer) {
-    ErrorCode epoch = checkEpoch(leaderEpoch);
+    ErrorCode epoch = committed.checkEpoch(leaderEpoch);
     if (epoch != ErrorCode.NONE) {
       answer.accept(ListedOffset.refused(epoch));
     } else if (dependsOnEnd(timestampMs) && !progress.isEstablished()) {
       answer.accept(ListedOffset.refused(ErrorCode.OFFSET_NOT_AVAILABLE));
     } else if (timestampMs == LATEST) {
-      answer.accept(listed(readableEnd(readCommitted), leaderEpoch()));
+      answer.accept(listed(committed.readableEnd(readCommitted), leaderEpoch()));
     } else if (timestampMs == EARLIEST || timestampMs == EARLIEST_LOCAL) {
       answer.accept(listed(log.startOffset(), epochAt(log.startOffset())));
     } else if (timestampMs == LATEST_TIERED || timestampMs == EARLIEST_PENDING_UPLOAD) {
       answer.accept(ListedOffset.NONE);
     } else if (timestampMs == MAX_TIMESTAMP || timestampMs >= 0) {
-      search(timestampMs, readableEnd(readCommitted), answer);
+      search(timestampMs, committed.readableEnd(readCommitted), answer);
     } else {
       answer.accept(ListedOffset.refused(ErrorCode.UNSUPPORTED_VERSION));
     }
@@ -235,25 +172,8 @@ final class Leader {
 
   /// Where an epoch ended.
   EpochEndAnswer epochEnd(int currentLeaderEpoch, int epoch) {
-    ErrorCode error = checkEpoch(currentLeaderEpoch);
-    return error == ErrorCode.NONE ? endOf(epoch) : EpochEndAnswer.refused(error);
-  }
-
-  /// The leader's own epoch ends at the end of the log, even if nothing was written in it yet.
-  private EpochEndAnswer endOf(int epoch) {
-    if (epoch == leaderEpoch()) {
-      return new EpochEndAnswer(ErrorCode.NONE, epoch, log.endOffset());
-    }
-    EpochHistory history = log.epochs();
-    if (epoch > history.latest() && epoch < leaderEpoch()) {
-      // An empty log has an answer too: without one, a consumer gives up its position (KIP-320).
-      int ended = history.latest() == EpochHistory.NONE ? epoch : history.latest();
-      return new EpochEndAnswer(ErrorCode.NONE, ended, log.endOffset());
-    }
-    EpochHistory.EpochEnd end = history.endOf(epoch, log.endOffset());
-    return end == null
-        ? new EpochEndAnswer(ErrorCode.NONE, -1, -1)
-        : new EpochEndAnswer(ErrorCode.NONE, end.epoch(), end.endOffset());
+    ErrorCode error = committed.checkEpoch(currentLeaderEpoch);
+    return error == ErrorCode.NONE ? committed.endOf(epoch) : EpochEndAnswer.refused(error);
   }
 
   /// Deletes the records before an offset, -1 for all that is committed.
@@ -289,13 +209,5 @@ final class Leader {
 
   private int leaderEpoch() {
     return progress.leadership().leaderEpoch();
-  }
-
-  /// Compares what a client takes for the leader's epoch with what it is (KIP-320).
-  ErrorCode checkEpoch(int epoch) {
-    if (epoch < 0 || epoch == leaderEpoch()) {
-      return ErrorCode.NONE;
-    }
-    return epoch < leaderEpoch() ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
   }
 }

@@ -167,6 +167,7 @@ public final class Partition {
   public void read(ReadRequest request, Consumer<ReadAnswer> answer) {
     switch (role()) {
       case Role.Leading(Leader leader) -> leader.read(request, answer);
+      case Role.Following(Follower follower) -> follower.read(request, answer);
       case Role.NotLeading other ->
           other.defer(
               () -> read(request, answer),
@@ -175,13 +176,15 @@ public final class Partition {
   }
 
   /// Has `moved` called once when there is something behind the high watermark that was seen, or
-  /// when this broker stops leading; null if that is so already.
+  /// when this broker stops serving it; null if that is so already.
   public @Nullable Watch watch(long seenHighWatermark, Runnable moved) {
     if (role() instanceof Role.Leading(Leader leader)
         && leader.highWatermark() == seenHighWatermark) {
       return leader.progress().watch(moved);
     }
-    return null;
+    return role() instanceof Role.Following(Follower follower)
+        ? follower.watch(seenHighWatermark, moved)
+        : null;
   }
 
   /// The offset that belongs to a timestamp or to one of Kafka's special timestamps.

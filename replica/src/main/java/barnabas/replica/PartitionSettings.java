@@ -6,5 +6,12 @@ import barnabas.log.LogSettings;
 ///
 /// @param lagMsMax `replica.lag.time.max.ms`
 /// @param fetchBytesMax `replica.fetch.max.bytes`
+/// @param followersServe whether consumers may read from followers, by `replica.selector.class`
 public record PartitionSettings(
-    LeaderSettings leader, LogSettings log, long lagMsMax, int fetchBytesMax) {}
+    LeaderSettings leader,
+    LogSettings log,
+    long lagMsMax,
+    int fetchBytesMax,
+    ThrottleSettings leaderThrottle,
+    ThrottleSettings followerThrottle,
+    boolean followersServe) {}

@@ -17,6 +17,7 @@ import java.util.List;
 /// @param aborted the aborted transactions that reach into the records, for `read_committed`
 /// @param divergingEpoch the epoch at which the reader's log and this one part, or -1
 /// @param divergingEndOffset where they part, or -1
+/// @param preferredReplica the broker to read from instead, or -1
 public record ReadAnswer(
     ErrorCode error,
     long highWatermark,
@@ -26,7 +27,8 @@ public record ReadAnswer(
     long recordsEnd,
     List<AbortedTransaction> aborted,
     int divergingEpoch,
-    long divergingEndOffset) {
+    long divergingEndOffset,
+    int preferredReplica) {
 
   /// No records.
   static final Payload NOTHING = Payload.of(Reader.NO_BYTES);
@@ -39,7 +41,7 @@ public record ReadAnswer(
   static ReadAnswer empty(
       ErrorCode error, long highWatermark, long lastStableOffset, long logStartOffset) {
     return new ReadAnswer(
-        error, highWatermark, lastStableOffset, logStartOffset, NOTHING, -1, List.of(), -1, -1);
+        error, highWatermark, lastStableOffset, logStartOffset, NOTHING, -1, List.of(), -1, -1, -1);
   }
 
   ReadAnswer with(ReadResult.Batches batches, List<AbortedTransaction> among) {
@@ -51,6 +53,7 @@ public record ReadAnswer(
         batches.payload(),
         batches.nextOffset(),
         among,
+        -1,
         -1,
         -1);
   }
@@ -65,7 +68,28 @@ public record ReadAnswer(
         -1,
         List.of(),
         end.epoch(),
-        end.offset());
+        end.offset(),
+        -1);
+  }
+
+  /// An answer without records that sends the reader to a broker.
+  public ReadAnswer preferring(int brokerId) {
+    return new ReadAnswer(
+        error,
+        highWatermark,
+        lastStableOffset,
+        logStartOffset,
+        NOTHING,
+        -1,
+        List.of(),
+        -1,
+        -1,
+        brokerId);
+  }
+
+  /// Whether the reader has to go on at another offset or broker.
+  public boolean redirects() {
+    return divergingEpoch >= 0 || preferredReplica >= 0;
   }
 
   /// Whether readable records follow these: the read stopped at its limit, at a segment's end or

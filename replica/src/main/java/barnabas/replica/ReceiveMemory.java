@@ -1,15 +1,27 @@
 package barnabas.replica;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// The memory in which records arrive from leaders, and stay until their logs have written them.
 /// Owned by the followers' loop.
+///
+/// A log directory that sits on this memory while none is left counts as *hung*, until it has given
+/// all back. Its replicas take no more, and the other directories get a reserve.
 final class ReceiveMemory {
   static final int WINDOW_BYTES_MIN = 256 << 10;
   static final int WINDOW_BYTES_MAX = 8 << 20;
 
+  private static final int STALLED_TICKS_MAX = 3;
+
+  /// The reserve is this fraction of the memory.
+  private static final int RESERVE_DIVISOR = 4;
+
   private final ClusterAccess pool;
   private final Runnable freed;
+  private final Map<String, Account> directories = new LinkedHashMap<>();
   private long takenBytes;
 
   /// @param freed called when memory has come back
@@ -20,7 +32,7 @@ final class ReceiveMemory {
 
   /// How many bytes each of so many leaders may send; none while the disks are too far behind.
   int windowBytes(int leaders) {
-    long freeBytes = pool.memoryBytesMax() - takenBytes;
+    long freeBytes = freeBytes();
     return freeBytes <= 0 ? 0 : Math.clamp(freeBytes / leaders, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
   }
 
@@ -29,6 +41,61 @@ final class ReceiveMemory {
     ByteBuffer memory = pool.takeMemory(bytes).limit(bytes);
     takenBytes += memory.capacity();
     return new Lease(memory);
+  }
+
+  boolean isHung(String directory) {
+    return accountOf(directory).isHung();
+  }
+
+  void tick() {
+    if (directories.size() > 1 && freeBytes() <= 0) {
+      directories.values().forEach(Account::stall);
+      freed.run();
+    }
+  }
+
+  private long freeBytes() {
+    long hungBytes = 0;
+    for (Account account : directories.values()) {
+      hungBytes += account.isHung() ? account.heldBytes : 0;
+    }
+    long bytesMax = pool.memoryBytesMax();
+    return Math.max(bytesMax, hungBytes + bytesMax / RESERVE_DIVISOR) - takenBytes;
+  }
+
+  private Account accountOf(String directory) {
+    return directories.computeIfAbsent(directory, _ -> new Account());
+  }
+
+  /// The messages that one log directory keeps from being freed.
+  private static final class Account {
+    private final Map<Lease, Integer> holds = new HashMap<>();
+    private long heldBytes;
+    private int stalledTicks;
+
+    boolean isHung() {
+      return stalledTicks >= STALLED_TICKS_MAX;
+    }
+
+    void stall() {
+      stalledTicks += holds.isEmpty() ? 0 : 1;
+    }
+
+    void hold(Lease lease) {
+      if (holds.merge(lease, 1, Integer::sum) == 1) {
+        heldBytes += lease.bytes.capacity();
+      }
+    }
+
+    void release(Lease lease) {
+      if (holds.merge(lease, -1, Integer::sum) == 0) {
+        holds.remove(lease);
+        heldBytes -= lease.bytes.capacity();
+      }
+      if (holds.isEmpty() || !isHung()) {
+        stalledTicks = 0;
+      }
+    }
   }
 
   /// A message's memory, and how many still read it.
@@ -44,10 +111,15 @@ final class ReceiveMemory {
       return bytes;
     }
 
-    /// Adds a holder, who runs the result when it is done.
-    Runnable hold() {
+    /// Adds a holder in a log directory, who runs the result when it is done.
+    Runnable hold(String directory) {
+      Account account = accountOf(directory);
+      account.hold(this);
       holders++;
-      return this::release;
+      return () -> {
+        account.release(this);
+        release();
+      };
     }
 
     void release() {

@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
+import barnabas.metadata.PartitionState;
 import barnabas.metadata.StepAside;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ final class ReplicaHealth {
     watched = false;
     failureTicks = Math.max(0, failureTicks - 1);
     countStall();
+    dialEarly();
     Followers followers = replica.followers();
     if (followers != null) {
       followers.tick();
@@ -112,6 +114,16 @@ final class ReplicaHealth {
     }
     if (failureTicks > 0 || awaitsDisk() || (isTroubled() && isInSync())) {
       watch();
+    }
+  }
+
+  private void dialEarly() {
+    int leaderId = replica.leadership().leaderId();
+    if (replica.isWanted()
+        && leaderId != PartitionState.NO_LEADER
+        && !isElected()
+        && !isTroubled()) {
+      replicator.fetcher(leaderId).expect();
     }
   }
 

@@ -17,6 +17,9 @@ import java.util.TreeMap;
 final class Replicator {
   static final long TICK_MS = 1_000;
 
+  /// For so many ticks after its last record, a producer is taken to be there.
+  private static final int BUSY_TICKS = 5;
+
   private final Partitions partitions;
   private final ClusterAccess cluster;
   private final Feeds feeds = new Feeds();
@@ -24,10 +27,14 @@ final class Replicator {
   private final IsrRequests requests;
   private final ReceiveMemory memory;
   private final Repairs repairs;
+  private final Pace pace;
+  private final Throttle leaderThrottle;
+  private final Throttle followerThrottle;
   private final Map<Integer, Fetcher> fetchers = new TreeMap<>();
   private final Set<FollowerSession> sessions = new LinkedHashSet<>();
   private final ArrayDeque<ReplicaHealth> watched = new ArrayDeque<>();
   private long lastStream;
+  private int busyTicks;
   private boolean ticking;
 
   Replicator(Partitions partitions, ClusterAccess cluster) {
@@ -35,6 +42,9 @@ final class Replicator {
     this.cluster = cluster;
     this.news = partitions.news();
     this.repairs = new Repairs(partitions, cluster);
+    this.pace = new Pace(partitions.loop());
+    this.leaderThrottle = new Throttle(partitions.loop());
+    this.followerThrottle = new Throttle(partitions.loop());
     this.requests = new IsrRequests(partitions, cluster);
     this.memory = new ReceiveMemory(cluster, () -> fetchers.values().forEach(Fetcher::memoryFreed));
   }
@@ -73,6 +83,30 @@ final class Replicator {
 
   ReceiveMemory memory() {
     return memory;
+  }
+
+  Pace pace() {
+    return pace;
+  }
+
+  /// Used on the first loop only, see [Throttle#ask].
+  Throttle leaderThrottle() {
+    return leaderThrottle;
+  }
+
+  /// Likewise.
+  Throttle followerThrottle() {
+    return followerThrottle;
+  }
+
+  /// A leader or an in-sync follower of this loop has new records.
+  void noteProduced() {
+    busyTicks = BUSY_TICKS;
+  }
+
+  /// Whether producers have waited for this loop lately.
+  boolean isBusy() {
+    return busyTicks > 0;
   }
 
   /// How many bytes each leader may send now.
@@ -137,6 +171,8 @@ final class Replicator {
       return;
     }
     ticking = false;
+    busyTicks = Math.max(0, busyTicks - 1);
+    memory.tick();
     List.copyOf(sessions).forEach(FollowerSession::tick);
     fetchers.values().removeIf(fetcher -> !fetcher.tick());
     for (int left = watched.size(); left > 0; left--) {

@@ -40,7 +40,14 @@ final class LedLog {
         log.id(),
         "flights",
         surroundings(new BatchWork(loop, node.work(), 1 << 20)),
-        new PartitionSettings(leader, LogSettings.DEFAULT, 30_000, 1 << 20),
+        new PartitionSettings(
+            leader,
+            LogSettings.DEFAULT,
+            30_000,
+            1 << 20,
+            ThrottleSettings.NONE,
+            ThrottleSettings.NONE,
+            false),
         leadership(0));
   }
 

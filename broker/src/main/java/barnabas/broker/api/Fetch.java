@@ -38,6 +38,7 @@ final class Fetch {
   private final int bytesMax;
   private final long deadlineNanos;
   private final FetchWatch watch;
+  private final @Nullable FetchRack rack;
   private @Nullable Runnable hasRead;
   private Loop.@Nullable Timer timer;
   private Lead lead = Lead.ASSUMED;
@@ -70,15 +71,20 @@ final class Fetch {
     int waitMs = Math.clamp(request.maxWaitMs(), 0, WAIT_MS_MAX);
     this.deadlineNanos = shard.loop().nanos() + waitMs * 1_000_000L;
     this.watch = new FetchWatch(shard, this::moved);
+    this.rack =
+        parts.settings().followersServe() && !request.rackId().isEmpty()
+            ? FetchRack.of(parts.brokerId(), BrokerView.of(shard, context), request.rackId())
+            : null;
   }
 
   /// @param firstRead called once, when everything was read for the first time
   void go(Runnable firstRead) {
     hasRead = firstRead;
     context.onClosed(this::abandon);
-    context.onHurry(this::endWait);
+    Runnable endWait = this::endWait;
+    context.onHurry(endWait);
     if (session != null) {
-      session.onEnd(this::endWait);
+      session.onEnd(endWait);
     }
     round();
   }
@@ -131,14 +137,15 @@ final class Fetch {
 
   private ReadRequest bounded(FetchSession.Entry entry) {
     ReadRequest wanted = entry.wanted();
-    return wanted.bytesMax() <= bytesMax && !readsCommitted()
+    return wanted.bytesMax() <= bytesMax && !readsCommitted() && rack == null
         ? wanted
         : new ReadRequest(
             wanted.offset(),
             wanted.leaderEpoch(),
             wanted.lastFetchedEpoch(),
             Math.min(wanted.bytesMax(), bytesMax),
-            readsCommitted());
+            readsCommitted(),
+            rack == null ? List.of() : rack.brokers());
   }
 
   private boolean readsCommitted() {
@@ -157,11 +164,19 @@ final class Fetch {
   }
 
   private void answered(int slot, ReadAnswer answer) {
-    answers[slot] = answer;
+    answers[slot] = sentBack(slot, answer);
     if (lead == Lead.IN_DOUBT && mayBeAtSuccessor(slot)) {
       answers[slot] = ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     arrived();
+  }
+
+  private ReadAnswer sentBack(int slot, ReadAnswer answer) {
+    Topic topic = topics[slot];
+    if (rack == null || topic == null) {
+      return answer;
+    }
+    return rack.sendBack(answer, topic, entries.get(slot).key().partition());
   }
 
   private void arrived() {
@@ -186,8 +201,7 @@ final class Fetch {
     for (int slot = 0; slot < answers.length; slot++) {
       ReadAnswer answer = answer(slot);
       bytes += answer.records().size();
-      urgent |= answer.error() != ErrorCode.NONE || answer.divergingEpoch() >= 0;
-      urgent |= answer.stopsShort(readsCommitted());
+      urgent |= isUrgent(answer);
       ahead |= mayBeAtSuccessor(slot);
     }
     if (ahead && lead == Lead.ASSUMED) {
@@ -200,6 +214,14 @@ final class Fetch {
     } else {
       park();
     }
+  }
+
+  /// A follower that has not heard yet that an offset is committed soon will, so that is waited
+  /// for.
+  private boolean isUrgent(ReadAnswer answer) {
+    return (answer.error() != ErrorCode.NONE && answer.error() != ErrorCode.OFFSET_NOT_AVAILABLE)
+        || answer.redirects()
+        || answer.stopsShort(readsCommitted());
   }
 
   /// Whether the offset is behind the end here, but would not be if another broker led by now.

@@ -62,7 +62,7 @@ final class FetchAnswer {
             LeaderIdAndEpoch.DEFAULT,
             SnapshotId.DEFAULT,
             readCommitted ? aborted(answer) : null,
-            -1,
+            answer.preferredReplica(),
             answer.records(),
             List.of()));
   }

@@ -149,7 +149,7 @@ final class FetchSession implements Attachment {
           !told
               || answer.error() != ErrorCode.NONE
               || answer.records().size() > 0
-              || answer.divergingEpoch() >= 0
+              || answer.redirects()
               || answer.highWatermark() != toldHighWatermark
               || answer.lastStableOffset() != toldLastStableOffset
               || answer.logStartOffset() != toldLogStartOffset;

@@ -1,0 +1,143 @@
+package barnabas.replica;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.log.file.EpochHistory;
+import barnabas.log.producer.AbortedTransaction;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A log as consumers see it in one leader epoch: up to the high watermark. Owned by the
+/// partition's loop.
+final class CommittedLog {
+  private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
+
+  private final PartitionLog log;
+  private final int leaderEpoch;
+  private final LongSupplier highWatermark;
+  private final BooleanSupplier stopped;
+
+  /// @param stopped whether the replica has ceased to serve it
+  CommittedLog(
+      PartitionLog log, int leaderEpoch, LongSupplier highWatermark, BooleanSupplier stopped) {
+    this.log = log;
+    this.leaderEpoch = leaderEpoch;
+    this.highWatermark = highWatermark;
+    this.stopped = stopped;
+  }
+
+  /// Up to where a consumer may read.
+  long readableEnd(boolean readCommitted) {
+    return readCommitted ? log.lastStableOffset(highWatermark()) : highWatermark();
+  }
+
+  /// The answer to a reader whose epochs or offset don't fit this log; null if they do.
+  @Nullable ReadAnswer objection(ReadRequest request) {
+    ErrorCode epoch = checkEpoch(request.leaderEpoch());
+    if (epoch != ErrorCode.NONE) {
+      return ReadAnswer.refused(epoch);
+    }
+    if (request.lastFetchedEpoch() >= 0) {
+      EpochEndAnswer end = endOf(request.lastFetchedEpoch());
+      if (end.epoch() < 0) {
+        // Whoever has records of an epoch that this log never had can't tell where they part.
+        return outOfRange();
+      }
+      if (end.epoch() < request.lastFetchedEpoch() || end.offset() < request.offset()) {
+        return empty(ErrorCode.NONE).divergingAt(end);
+      }
+    }
+    if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
+      if (LOG.isDebugEnabled()) {
+        LOG.debug(
+            "{}: a read at {} is out of range, which goes from {} to {}",
+            log.id(),
+            request.offset(),
+            log.startOffset(),
+            log.endOffset());
+      }
+      return outOfRange();
+    }
+    return null;
+  }
+
+  /// Reads for a request without an [#objection].
+  void read(ReadRequest request, Consumer<ReadAnswer> answer) {
+    int bytesMax = Math.max(0, request.bytesMax());
+    if (request.offset() >= readableEnd(request.readCommitted())) {
+      answer.accept(empty(ErrorCode.NONE));
+    } else if (request.readCommitted()) {
+      log.readStable(
+          request.offset(),
+          bytesMax,
+          highWatermark(),
+          (result, aborted) -> answer.accept(answerOf(result, aborted)));
+    } else {
+      log.read(
+          request.offset(),
+          bytesMax,
+          highWatermark(),
+          true,
+          result -> answer.accept(answerOf(result, List.of())));
+    }
+  }
+
+  ReadAnswer empty(ErrorCode error) {
+    return ReadAnswer.empty(error, highWatermark(), readableEnd(true), log.startOffset());
+  }
+
+  /// The leader's own epoch ends at the end of the log, even if nothing was written in it yet.
+  EpochEndAnswer endOf(int epoch) {
+    if (epoch == leaderEpoch) {
+      return new EpochEndAnswer(ErrorCode.NONE, epoch, log.endOffset());
+    }
+    EpochHistory history = log.epochs();
+    if (epoch > history.latest() && epoch < leaderEpoch) {
+      // An empty log has an answer too: without one, a consumer gives up its position (KIP-320).
+      int ended = history.latest() == EpochHistory.NONE ? epoch : history.latest();
+      return new EpochEndAnswer(ErrorCode.NONE, ended, log.endOffset());
+    }
+    EpochHistory.EpochEnd end = history.endOf(epoch, log.endOffset());
+    return end == null
+        ? new EpochEndAnswer(ErrorCode.NONE, -1, -1)
+        : new EpochEndAnswer(ErrorCode.NONE, end.epoch(), end.endOffset());
+  }
+
+  /// Compares what a client takes for the leader's epoch with what it is (KIP-320).
+  ErrorCode checkEpoch(int epoch) {
+    if (epoch < 0 || epoch == leaderEpoch) {
+      return ErrorCode.NONE;
+    }
+    return epoch < leaderEpoch ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;
+  }
+
+  private ReadAnswer answerOf(ReadResult result, List<AbortedTransaction> aborted) {
+    if (stopped.getAsBoolean()) {
+      // The log may have been cut since the read began.
+      if (result instanceof ReadResult.Batches batches) {
+        batches.payload().release();
+      }
+      return ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    return switch (result) {
+      case ReadResult.Batches batches -> empty(ErrorCode.NONE).with(batches, aborted);
+      case ReadResult.OutOfRange _ -> outOfRange();
+      case ReadResult.Refused(Refusal refusal) -> empty(refusal.code());
+    };
+  }
+
+  private ReadAnswer outOfRange() {
+    return empty(ErrorCode.OFFSET_OUT_OF_RANGE);
+  }
+
+  private long highWatermark() {
+    return highWatermark.getAsLong();
+  }
+}

@@ -1,0 +1,128 @@
+package barnabas.replica;
+
+import barnabas.log.PartitionLog;
+import barnabas.wire.ErrorCode;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Serves consumers from a follower's log (KIP-392), while one stream lasts. Owned by the
+/// partition's loop.
+///
+/// It serves only while the leader's high watermark waits for this replica. Whatever it can't
+/// answer is left to the leader: it never makes a consumer give up its position.
+final class FollowerReads {
+  static final ReadAnswer ASK_LEADER = ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
+  /// For so long after a read, its consumer is expected back.
+  private static final long EXPECTED_NANOS = 10_000_000_000L;
+
+  /// For so long after a failed read, consumers stay with the leader.
+  private static final long FAILED_NANOS = 60_000_000_000L;
+
+  private final Replica replica;
+  private final PartitionLog log;
+  private final Replicator replicator;
+  private final Runnable changed;
+  private final CommittedLog committed;
+  private final Watches watches = new Watches();
+
+  /// -1 until the leader has found that the logs agree.
+  private long highWatermark = -1;
+
+  private long expectedUntilNanos;
+  private long failedUntilNanos;
+  private boolean serving;
+  private boolean watched;
+
+  /// @param changed called when there is something to report to the leader
+  FollowerReads(Replica replica, PartitionLog log, Replicator replicator, Runnable changed) {
+    this.replica = replica;
+    this.log = log;
+    this.replicator = replicator;
+    this.changed = changed;
+    this.committed =
+        new CommittedLog(
+            log, replica.leadership().leaderEpoch(), this::highWatermark, () -> !serving);
+    this.expectedUntilNanos = replicator.loop().nanos();
+    this.failedUntilNanos = expectedUntilNanos;
+  }
+
+  boolean isServing() {
+    return serving;
+  }
+
+  /// Whether consumers wait here for the high watermark.
+  boolean isWatched() {
+    return watched;
+  }
+
+  /// Goes on after a change of the log, the metadata or the leader's high watermark.
+  void review(long leadersHighWatermark) {
+    long nowNanos = replicator.loop().nanos();
+    boolean moved = highWatermark != leadersHighWatermark;
+    highWatermark = leadersHighWatermark;
+    boolean serves = isInSync() && nowNanos - failedUntilNanos >= 0;
+    boolean expects = serves && (!watches.isEmpty() || nowNanos - expectedUntilNanos < 0);
+    if (serves != serving || expects != watched) {
+      serving = serves;
+      watched = expects;
+      changed.run();
+    }
+    if (moved || !serving) {
+      watches.tellAll();
+    }
+  }
+
+  void stop() {
+    serving = false;
+    watches.tellAll();
+  }
+
+  void read(ReadRequest request, Consumer<ReadAnswer> answer) {
+    if (!serving || !request.nearBrokers().contains(replicator.brokerId())) {
+      answer.accept(ASK_LEADER);
+      return;
+    }
+    expectedUntilNanos = replicator.loop().nanos() + EXPECTED_NANOS;
+    review(highWatermark);
+    ReadAnswer objection = committed.objection(request);
+    if (objection != null) {
+      answer.accept(movesPosition(objection) ? ASK_LEADER : objection);
+    } else if (request.offset() > highWatermark()) {
+      answer.accept(committed.empty(ErrorCode.OFFSET_NOT_AVAILABLE));
+    } else {
+      committed.read(request, read -> answer.accept(unlessFailed(read)));
+    }
+  }
+
+  /// See [Partition#watch].
+  @Nullable Watch watch(long seenHighWatermark, Runnable moved) {
+    return serving && highWatermark() == seenHighWatermark ? watches.add(moved) : null;
+  }
+
+  private long highWatermark() {
+    return Math.min(highWatermark, log.safeOffset());
+  }
+
+  /// A high watermark beyond this log tells sooner than the metadata that it has left the ISR.
+  private boolean isInSync() {
+    return highWatermark <= log.safeOffset()
+        && replica.leadership().inSync().contains(replicator.brokerId());
+  }
+
+  private static boolean movesPosition(ReadAnswer answer) {
+    return answer.error() == ErrorCode.OFFSET_OUT_OF_RANGE || answer.divergingEpoch() >= 0;
+  }
+
+  private ReadAnswer unlessFailed(ReadAnswer read) {
+    if (read.error() == ErrorCode.NONE) {
+      return read;
+    }
+    if (serving && !movesPosition(read)) {
+      replicator.news().add("sending consumers to the leader after " + read.error(), replica);
+      failedUntilNanos = replicator.loop().nanos() + FAILED_NANOS;
+      review(highWatermark);
+    }
+    return ASK_LEADER;
+  }
+}

@@ -1,0 +1,172 @@
+package barnabas.replica;
+
+import barnabas.log.PartitionLog;
+import barnabas.metadata.PartitionState;
+import org.jspecify.annotations.Nullable;
+
+/// How fast a follower outside the ISR takes the records of one stream. Owned by the partition's
+/// loop.
+///
+/// A *metered* stream gets one part for each *grant*. The follower gives a grant when its [Turn]
+/// begins, and ends the turn when the part is safe.
+final class Intake {
+  /// A paced replica copies at least so many times as fast as its leader's log grows.
+  private static final int LEAD_FACTOR = 2;
+
+  /// If so many hurried turns in a row don't achieve that, one part at a time is too slow.
+  private static final int HURRIED_TURNS_MAX = 32;
+
+  private final Replica replica;
+  private final PartitionLog log;
+  private final Replicator replicator;
+  private final Runnable changed;
+  private final long firstOffset;
+  private Mode mode = Mode.FREE;
+  private long rate = ThrottleSettings.UNLIMITED;
+  private @Nullable Turn turn;
+  private int grantBytes;
+  private int copiedBytes;
+  private int hurriedTurns;
+  private long leaderEndOffset;
+  private long highWatermark = Long.MAX_VALUE;
+
+  /// By how many offsets the leader's log has grown since the first records came.
+  private long grownOffsets;
+
+  private boolean leaderBusy = true;
+  private boolean caughtUp;
+
+  /// @param changed called when there is something to report to the leader
+  Intake(Replica replica, PartitionLog log, Replicator replicator, Runnable changed) {
+    this.replica = replica;
+    this.log = log;
+    this.replicator = replicator;
+    this.changed = changed;
+    this.firstOffset = log.endOffset();
+  }
+
+  boolean isMetered() {
+    return mode != Mode.FREE;
+  }
+
+  /// The grant that is to be reported, 0 if there is none.
+  int takeGrant() {
+    int bytes = grantBytes;
+    grantBytes = 0;
+    return bytes;
+  }
+
+  /// Notes a part before it is appended.
+  void arrived(Delivery.Part part) {
+    if (log.endOffset() > firstOffset) {
+      grownOffsets += part.endOffset() - leaderEndOffset;
+    }
+    leaderEndOffset = part.endOffset();
+    leaderBusy = part.busy();
+    highWatermark = part.highWatermark();
+    if (part.records().size() > 0 && isInSync()) {
+      replicator.noteProduced();
+    }
+    if (turn != null && turn.hasBegun() && copiedBytes == 0) {
+      copiedBytes = part.records().size();
+    }
+  }
+
+  /// Goes on after a change of the log, the metadata or the settings.
+  void review() {
+    caughtUp |= log.endOffset() >= highWatermark;
+    long nextRate = replica.settings().followerThrottle().rateOf(log.id().partition());
+    Mode next = modeAt(nextRate);
+    if (next != mode
+        || nextRate != rate
+        || (copiedBytes > 0 && log.safeOffset() == log.endOffset())) {
+      endTurn();
+    }
+    if ((next == Mode.FREE) != (mode == Mode.FREE)) {
+      changed.run();
+    }
+    if (next == Mode.THROTTLED && (next != mode || nextRate != rate)) {
+      replicator
+          .news()
+          .add("follower.replication.throttled.rate of " + nextRate + " applies", replica);
+    }
+    mode = next;
+    rate = nextRate;
+    if (turn == null && log.endOffset() < leaderEndOffset) {
+      ask();
+    }
+  }
+
+  void endTurn() {
+    if (turn != null) {
+      turn.end(copiedBytes);
+      turn = null;
+      grantBytes = 0;
+      copiedBytes = 0;
+    }
+  }
+
+  private Mode modeAt(long throttledRate) {
+    if (isInSync()) {
+      return Mode.FREE;
+    }
+    if (throttledRate != ThrottleSettings.UNLIMITED) {
+      return Mode.THROTTLED;
+    }
+    if (caughtUp || !(leaderBusy || replicator.isBusy()) || !isSpare()) {
+      return Mode.FREE;
+    }
+    if (gainsOnLeader()) {
+      return Mode.PACED;
+    }
+    return hurriedTurns <= HURRIED_TURNS_MAX ? Mode.HURRIED : Mode.FREE;
+  }
+
+  private boolean isInSync() {
+    return replica.leadership().inSync().contains(replicator.brokerId());
+  }
+
+  /// Whether only new replicas are out of sync. Else durability comes before latency.
+  private boolean isSpare() {
+    PartitionState state = replicator.partitions().image().partition(replica.id());
+    return state != null
+        && state.replicas().stream()
+            .allMatch(each -> state.isr().contains(each) || state.adding().contains(each));
+  }
+
+  private boolean gainsOnLeader() {
+    return log.endOffset() - firstOffset >= LEAD_FACTOR * grownOffsets;
+  }
+
+  private void ask() {
+    switch (mode) {
+      case FREE -> {}
+      case THROTTLED ->
+          turn = Throttle.ask(replicator, Replicator::followerThrottle, rate, this::grant);
+      case PACED -> {
+        hurriedTurns = 0;
+        turn = replicator.pace().ask(this::grant);
+      }
+      case HURRIED -> {
+        hurriedTurns++;
+        turn = replicator.pace().hurry(this::grant);
+      }
+    }
+  }
+
+  private void grant(int bytes) {
+    grantBytes = bytes;
+    changed.run();
+  }
+
+  private enum Mode {
+    /// As fast as the link's window allows.
+    FREE,
+    /// At the operator's rate.
+    THROTTLED,
+    /// In the background, see [Pace].
+    PACED,
+    /// One part after the other, without a rest.
+    HURRIED
+  }
+}

@@ -1,0 +1,69 @@
+package barnabas.replica;
+
+import barnabas.world.Loop;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the new replicas of one loop copy in the background: one small part at a time, with a rest
+/// after each. Owned by that loop.
+///
+/// So a producer's batch finds at most one such part ahead of it, on the link or at a disk. A turn
+/// lasts from the request to the sync, and the rest is a multiple of that: whatever is scarce on
+/// the way slows the copying down, and nobody has to choose a rate.
+final class Pace {
+  private static final int PART_BYTES = 512 << 10;
+  private static final int RESTS_PER_TURN = 2;
+  private static final long REST_MS_MAX = 50;
+
+  /// The next turn waits no longer for one whose leader or disk is stuck.
+  private static final long TURN_MS_MAX = 250;
+
+  private final Loop loop;
+  private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+  private @Nullable Turn current;
+  private long beganNanos;
+
+  /// Begins the next turn; null while it may begin at once.
+  private Loop.@Nullable Timer timer;
+
+  Pace(Loop loop) {
+    this.loop = loop;
+  }
+
+  Turn ask(IntConsumer begins) {
+    Turn turn = new Turn(loop, PART_BYTES, begins, this::end);
+    waiting.add(turn);
+    if (timer == null) {
+      next();
+    }
+    return turn;
+  }
+
+  /// A turn that begins at once, beside the others.
+  Turn hurry(IntConsumer begins) {
+    Turn turn = new Turn(loop, PART_BYTES, begins, this::end);
+    turn.begin();
+    return turn;
+  }
+
+  private void end(Turn turn, int copiedBytes) {
+    waiting.remove(turn);
+    if (turn == current && timer != null) {
+      long restMs = Math.ceilDiv(RESTS_PER_TURN * (loop.nanos() - beganNanos), 1_000_000);
+      timer.cancel();
+      timer = loop.after(copiedBytes == 0 ? 0 : Math.min(restMs, REST_MS_MAX), this::next);
+    }
+  }
+
+  private void next() {
+    timer = null;
+    current = waiting.isEmpty() ? null : waiting.removeFirst();
+    if (current != null) {
+      beganNanos = loop.nanos();
+      current.begin();
+      timer = loop.after(TURN_MS_MAX, this::next);
+    }
+  }
+}

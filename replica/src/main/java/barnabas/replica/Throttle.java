@@ -1,0 +1,91 @@
+package barnabas.replica;
+
+import barnabas.world.Loop;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps what a broker's throttled replicas send, or receive, at a rate (KIP-73). Owned by the
+/// broker's first loop, which all others ask.
+///
+/// Turns begin in order, whenever time has paid for the earlier ones. Each is charged in full when
+/// it begins, and corrected when it ends. So a stream that never uses its turn holds nobody up.
+final class Throttle {
+  /// A turn is worth so much time, and no more can be saved up.
+  private static final double TURN_SECONDS = 0.05;
+
+  private static final int TURN_BYTES_MAX = 1 << 20;
+  private static final long WAIT_MS_MAX = 60_000;
+
+  private final Loop loop;
+  private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+  private long bytesPerSecond;
+  private double unpaidBytes;
+  private long paidNanos;
+  private Loop.@Nullable Timer timer;
+
+  Throttle(Loop loop) {
+    this.loop = loop;
+  }
+
+  /// Asks from any loop.
+  ///
+  /// @param bytesPerSecond the rate from now on
+  static Turn ask(
+      Replicator asking,
+      Function<Replicator, Throttle> which,
+      long bytesPerSecond,
+      IntConsumer begins) {
+    Partitions owner = asking.cluster().loops().getFirst();
+    Turn turn =
+        new Turn(
+            asking.loop(),
+            Math.clamp((long) (bytesPerSecond * TURN_SECONDS), 1, TURN_BYTES_MAX),
+            begins,
+            (ended, bytes) ->
+                owner.loop().post(() -> which.apply(owner.replicator()).end(ended, bytes)));
+    owner.loop().post(() -> which.apply(owner.replicator()).add(turn, bytesPerSecond));
+    return turn;
+  }
+
+  private void add(Turn turn, long rate) {
+    charge(0);
+    bytesPerSecond = rate;
+    waiting.add(turn);
+    serve();
+  }
+
+  private void end(Turn turn, int copiedBytes) {
+    if (!waiting.remove(turn)) {
+      charge(copiedBytes - turn.bytesMax());
+    }
+    serve();
+  }
+
+  private void serve() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+    charge(0);
+    while (bytesPerSecond > 0 && !waiting.isEmpty()) {
+      if (unpaidBytes > 0) {
+        long waitMs = (long) Math.ceil(unpaidBytes * 1e3 / bytesPerSecond);
+        timer = loop.after(Math.min(waitMs, WAIT_MS_MAX), this::serve);
+        return;
+      }
+      Turn next = waiting.removeFirst();
+      charge(next.bytesMax());
+      next.begin();
+    }
+  }
+
+  private void charge(int bytes) {
+    long nowNanos = loop.nanos();
+    double paidBytes = (nowNanos - paidNanos) / 1e9 * bytesPerSecond;
+    unpaidBytes = Math.max(-bytesPerSecond * TURN_SECONDS, unpaidBytes - paidBytes) + bytes;
+    paidNanos = nowNanos;
+  }
+}
