@@ -3,6 +3,7 @@ package barnabas.application;
 import barnabas.client.ClientSettings;
 import barnabas.client.CommittedOffset;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.ReassignmentAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -15,8 +16,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +133,34 @@ public final class Admin implements AutoCloseable {
     return ask((one, reply) -> one.deleteRecords(before, reply));
   }
 
+  /// Begins to move partitions to other brokers. If it fails for some, the others move
+  /// nevertheless.
+  ///
+  /// @param targets each partition's replicas, the preferred leader first
+  public CompletableFuture<Set<TopicPartition>> reassign(
+      Map<TopicPartition, List<Integer>> targets) {
+    var all = new TreeMap<>(targets);
+    return ask(
+        (one, reply) ->
+            new ReassignmentAdmin(one).reassign(all, "", unlessRefused(reply, all.keySet())));
+  }
+
+  /// Gives partitions that are moving their former replicas back.
+  public CompletableFuture<Set<TopicPartition>> cancelReassignments(
+      Collection<TopicPartition> partitions) {
+    var all = new TreeSet<>(partitions);
+    return ask(
+        (one, reply) -> new ReassignmentAdmin(one).cancel(all, "", unlessRefused(reply, all)));
+  }
+
+  /// The moves under way.
+  public CompletableFuture<SortedMap<TopicPartition, ReassignmentAdmin.Reassignment>>
+      reassignments() {
+    return this.<ReassignmentAdmin.Assignments>ask(
+            (one, reply) -> new ReassignmentAdmin(one).assignments(true, reply))
+        .thenApply(ReassignmentAdmin.Assignments::moves);
+  }
+
   /// All groups, sorted by their ids.
   public CompletableFuture<List<GroupFacts>> groups() {
     return this.<List<ListGroupsResponse.ListedGroup>>ask((one, reply) -> one.groups().list(reply))
@@ -197,6 +228,19 @@ public final class Admin implements AutoCloseable {
 
   private static <S, R> Reply<S> toReply(Reply<R> reply, R answer) {
     return reply.after(_ -> reply.answered(answer));
+  }
+
+  private static <R> Reply<List<ReassignmentAdmin.Refusal>> unlessRefused(
+      Reply<R> reply, R answer) {
+    return reply.after(
+        refusals -> {
+          if (refusals.isEmpty()) {
+            reply.answered(answer);
+          } else {
+            ReassignmentAdmin.Refusal first = refusals.getFirst();
+            reply.failed(first.code(), first.partition() + ": " + first.words());
+          }
+        });
   }
 
   /// A topic.

@@ -90,12 +90,7 @@ public final class Admin {
         loop,
         settings,
         reply -> cluster.sendAny(call, reply),
-        outcome.after(
-            response -> {
-              Topology topology = Topology.NOTHING.updated(response);
-              topology.brokers().forEach((id, one) -> cluster.meet(id, one.address()));
-              outcome.answered(topology);
-            }));
+        outcome.after(response -> outcome.answered(learn(response))));
   }
 
   /// Makes a topic.
@@ -201,6 +196,19 @@ public final class Admin {
 
   ClientSettings settings() {
     return settings;
+  }
+
+  /// What an answer says; its brokers can be asked from now on.
+  Topology learn(MetadataResponse response) {
+    Topology topology = Topology.NOTHING.updated(response);
+    topology.brokers().forEach((id, one) -> cluster.meet(id, one.address()));
+    return topology;
+  }
+
+  /// How long a broker may wait for the controller: less than the request, so that its reason
+  /// arrives.
+  int controllerTimeoutMs() {
+    return (int) (settings.requestTimeoutMs() * 3 / 4);
   }
 
   <R extends ResponseMessage> Call<R> call(RequestMessage request, Class<R> answer) {

@@ -281,7 +281,7 @@ public final class Cluster {
   }
 
   /// A ready link if there is one, else one that has not just failed, else any; in turn.
-  private BrokerLink likeliest() {
+  BrokerLink likeliest() {
     List<BrokerLink> candidates = new ArrayList<>(links.values());
     candidates.addAll(bootstrap);
     candidates.removeIf(this::leadsToFailingBroker);

@@ -5,15 +5,15 @@ import barnabas.wire.AddRaftVoterResponse;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
-import barnabas.wire.DescribeConfigsRequest;
-import barnabas.wire.DescribeConfigsRequest.DescribeConfigsResource;
-import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.DescribeLogDirsRequest;
+import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;
 import barnabas.wire.ElectLeadersRequest;
 import barnabas.wire.ElectLeadersResponse;
 import barnabas.wire.RemoveRaftVoterRequest;
 import barnabas.wire.RemoveRaftVoterResponse;
+import barnabas.wire.ResponseMessage;
 import barnabas.wire.UnregisterBrokerRequest;
 import barnabas.wire.UnregisterBrokerResponse;
 import barnabas.wire.Uuid;
@@ -25,12 +25,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Looks at the members of a cluster, and changes voters and leaders. Owned by the admin's loop.
 public final class ClusterAdmin {
   private static final String METADATA_TOPIC = "__cluster_metadata";
   private static final String IN_SYNC_MIN = "min.insync.replicas";
-  private static final byte TOPIC_RESOURCE = 2;
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
 
@@ -54,19 +54,41 @@ public final class ClusterAdmin {
   public void silent(
       Collection<Integer> brokerIds, long timeoutMs, Reply<SortedSet<Integer>> outcome) {
     var call = Call.of(BrokerLink.versionsRequest(), ApiVersionsResponse.class, timeoutMs);
-    SortedSet<Integer> silent = new TreeSet<>(brokerIds);
+    askEach(
+        brokerIds,
+        call,
+        answers -> {
+          SortedSet<Integer> silent = new TreeSet<>(brokerIds);
+          silent.removeAll(answers.keySet());
+          outcome.answered(silent);
+        });
+  }
+
+  /// The log directories of those of these brokers that answer, asked as for [#silent].
+  public void logDirs(
+      Collection<Integer> brokerIds,
+      long timeoutMs,
+      Reply<SortedMap<Integer, DescribeLogDirsResponse>> outcome) {
+    var request = DescribeLogDirsRequest.DEFAULT.withTopics(null);
+    askEach(
+        brokerIds, Call.of(request, DescribeLogDirsResponse.class, timeoutMs), outcome::answered);
+  }
+
+  private <R extends ResponseMessage> void askEach(
+      Collection<Integer> brokerIds, Call<R> call, Consumer<SortedMap<Integer, R>> done) {
+    SortedMap<Integer, R> answers = new TreeMap<>();
     int[] open = {brokerIds.size() + 1};
     Runnable settle =
         () -> {
           if (--open[0] == 0) {
-            outcome.answered(silent);
+            done.accept(answers);
           }
         };
     for (int id : brokerIds) {
-      Reply<ApiVersionsResponse> reply =
+      Reply<R> reply =
           Reply.of(
-              _ -> {
-                silent.remove(id);
+              answer -> {
+                answers.put(id, answer);
                 settle.run();
               },
               (_, _) -> settle.run());
@@ -92,30 +114,15 @@ public final class ClusterAdmin {
   /// `min.insync.replicas` of those of these topics that exist, in one request.
   public void inSyncReplicasMin(
       Collection<String> topics, Reply<SortedMap<String, Integer>> outcome) {
-    var ofTopic =
-        DescribeConfigsResource.DEFAULT
-            .withResourceType(TOPIC_RESOURCE)
-            .withConfigurationKeys(List.of(IN_SYNC_MIN));
-    var request =
-        DescribeConfigsRequest.DEFAULT.withResources(
-            topics.stream().map(ofTopic::withResourceName).toList());
-    admin.anywhere(
-        admin.call(request, DescribeConfigsResponse.class),
-        new Admin.Part<>(response -> List.of(inSyncReplicasMin(response)), _ -> 0, _ -> null),
-        outcome);
+    admin
+        .configs()
+        .ofTopics(topics, IN_SYNC_MIN, outcome.after(values -> outcome.answered(numbers(values))));
   }
 
-  private static SortedMap<String, Integer> inSyncReplicasMin(DescribeConfigsResponse response) {
-    SortedMap<String, Integer> byTopic = new TreeMap<>();
-    for (var topic : response.results()) {
-      for (var config : topic.configs()) {
-        String value = config.value();
-        if (config.name().equals(IN_SYNC_MIN) && value != null) {
-          byTopic.put(topic.resourceName(), Integer.parseInt(value.strip()));
-        }
-      }
-    }
-    return byTopic;
+  private static SortedMap<String, Integer> numbers(SortedMap<String, String> values) {
+    SortedMap<String, Integer> numbers = new TreeMap<>();
+    values.forEach((topic, value) -> numbers.put(topic, Integer.parseInt(value.strip())));
+    return numbers;
   }
 
   /// Has leaders elected (KIP-460).
@@ -134,7 +141,7 @@ public final class ClusterAdmin {
         ElectLeadersRequest.DEFAULT
             .withElectionType(unclean ? UNCLEAN : PREFERRED)
             .withTopicPartitions(topics)
-            .withTimeoutMs(timeoutMs());
+            .withTimeoutMs(admin.controllerTimeoutMs());
     admin.anywhere(
         admin.call(request, ElectLeadersResponse.class).from(1),
         new Admin.Part<>(List::of, ElectLeadersResponse::errorCode, _ -> null),
@@ -153,7 +160,7 @@ public final class ClusterAdmin {
     var request =
         AddRaftVoterRequest.DEFAULT
             .withClusterId(null)
-            .withTimeoutMs(timeoutMs())
+            .withTimeoutMs(admin.controllerTimeoutMs())
             .withVoterId(nodeId)
             .withVoterDirectoryId(directoryId)
             .withListeners(List.of(endpoint));
@@ -186,10 +193,5 @@ public final class ClusterAdmin {
         new Admin.Part<>(
             List::of, UnregisterBrokerResponse::errorCode, UnregisterBrokerResponse::errorMessage),
         outcome);
-  }
-
-  /// Less than the request's own, so that the broker's reason arrives.
-  private int timeoutMs() {
-    return (int) (admin.settings().requestTimeoutMs() * 3 / 4);
   }
 }

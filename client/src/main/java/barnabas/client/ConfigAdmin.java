@@ -4,10 +4,13 @@ import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.IncrementalAlterConfigsResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.ResponseMessage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Looks at configurations and changes them. Owned by the admin's loop.
@@ -45,13 +48,56 @@ public final class ConfigAdmin {
         outcome);
   }
 
+  /// One key's value in those of these topics that exist, in one request.
+  public void ofTopics(
+      Collection<String> topics, String key, Reply<SortedMap<String, String>> outcome) {
+    var ofTopic =
+        DescribeConfigsRequest.DescribeConfigsResource.DEFAULT
+            .withResourceType(Kind.TOPIC.code)
+            .withConfigurationKeys(List.of(key));
+    var request =
+        DescribeConfigsRequest.DEFAULT.withResources(
+            topics.stream().map(ofTopic::withResourceName).toList());
+    admin.anywhere(
+        admin.call(request, DescribeConfigsResponse.class),
+        new Admin.Part<>(response -> List.of(values(response, key)), _ -> 0, _ -> null),
+        outcome);
+  }
+
+  private static SortedMap<String, String> values(DescribeConfigsResponse response, String key) {
+    SortedMap<String, String> byResource = new TreeMap<>();
+    for (var resource : response.results()) {
+      for (var config : resource.configs()) {
+        String value = config.value();
+        if (config.name().equals(key) && value != null) {
+          byResource.put(resource.resourceName(), value);
+        }
+      }
+    }
+    return byResource;
+  }
+
   /// Changes some of a resource's configuration.
   ///
   /// @param changes new values by their keys; null takes a value back
   public void alter(
       Resource resource,
       SortedMap<String, @Nullable String> changes,
-      Reply<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> outcome) {
+      Reply<AlterConfigsResourceResponse> outcome) {
+    ask(resource, alteration(resource, changes), altered(), outcome);
+  }
+
+  /// The same through any broker, so also for one that is down. The values can't be checked against
+  /// that broker's static configuration, and Apache Kafka refuses this.
+  public void alterAnywhere(
+      Resource resource,
+      SortedMap<String, @Nullable String> changes,
+      Reply<AlterConfigsResourceResponse> outcome) {
+    admin.anywhere(alteration(resource, changes), altered(), outcome);
+  }
+
+  private Call<IncrementalAlterConfigsResponse> alteration(
+      Resource resource, SortedMap<String, @Nullable String> changes) {
     List<IncrementalAlterConfigsRequest.AlterableConfig> given = new ArrayList<>();
     changes.forEach(
         (key, value) ->
@@ -67,14 +113,15 @@ public final class ConfigAdmin {
                     .withResourceType(resource.kind().code)
                     .withResourceName(resource.name())
                     .withConfigs(given)));
-    ask(
-        resource,
-        admin.call(request, IncrementalAlterConfigsResponse.class),
-        new Admin.Part<>(
-            IncrementalAlterConfigsResponse::responses,
-            IncrementalAlterConfigsResponse.AlterConfigsResourceResponse::errorCode,
-            IncrementalAlterConfigsResponse.AlterConfigsResourceResponse::errorMessage),
-        outcome);
+    return admin.call(request, IncrementalAlterConfigsResponse.class);
+  }
+
+  private static Admin.Part<IncrementalAlterConfigsResponse, AlterConfigsResourceResponse>
+      altered() {
+    return new Admin.Part<>(
+        IncrementalAlterConfigsResponse::responses,
+        AlterConfigsResourceResponse::errorCode,
+        AlterConfigsResourceResponse::errorMessage);
   }
 
   /// A broker knows only its own configuration and loggers; everything else any broker knows.

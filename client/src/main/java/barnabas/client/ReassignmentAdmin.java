@@ -1,0 +1,161 @@
+package barnabas.client;
+
+import barnabas.wire.AlterPartitionReassignmentsRequest;
+import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
+import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignableTopic;
+import barnabas.wire.AlterPartitionReassignmentsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ListPartitionReassignmentsRequest;
+import barnabas.wire.ListPartitionReassignmentsResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Moves partitions to other brokers (KIP-455). Owned by the admin's loop.
+public final class ReassignmentAdmin {
+  private final Admin admin;
+
+  public ReassignmentAdmin(Admin admin) {
+    this.admin = admin;
+  }
+
+  /// Begins moves, or gives those under way a new target.
+  ///
+  /// @param targets each partition's replicas, the preferred leader first
+  /// @param reason for the controller's log
+  /// @param outcome those that were refused; the others have begun
+  public void reassign(
+      Map<TopicPartition, List<Integer>> targets, String reason, Reply<List<Refusal>> outcome) {
+    alter(targets.keySet(), targets::get, reason, outcome);
+  }
+
+  /// Gives partitions that are moving their former replicas back.
+  public void cancel(
+      Collection<TopicPartition> partitions, String reason, Reply<List<Refusal>> outcome) {
+    alter(partitions, _ -> null, reason, outcome);
+  }
+
+  /// All partitions and their moves. One broker is asked for both, the moves first: else the old
+  /// and new replicas of a move that has just ended could pass for a settled assignment.
+  ///
+  /// @param current whether the broker has to catch up with the controller, which needs a quorum
+  public void assignments(boolean current, Reply<Assignments> outcome) {
+    var request =
+        ListPartitionReassignmentsRequest.DEFAULT.withTimeoutMs(
+            current ? admin.controllerTimeoutMs() : 0);
+    var call = admin.call(request, ListPartitionReassignmentsResponse.class);
+    Retrying.<Assignments>until(
+        admin.loop(),
+        admin.settings(),
+        reply -> {
+          BrokerLink link = admin.cluster().likeliest();
+          link.send(call, reply.after(listed -> describe(link, listed, reply)));
+        },
+        outcome);
+  }
+
+  private void describe(
+      BrokerLink link, ListPartitionReassignmentsResponse listed, Reply<Assignments> reply) {
+    ErrorCode code = ErrorCode.of(listed.errorCode());
+    if (code != ErrorCode.NONE) {
+      admin.cluster().widen();
+      reply.failed(code, Objects.requireNonNullElse(listed.errorMessage(), code.name()));
+      return;
+    }
+    SortedMap<TopicPartition, Reassignment> moves = new TreeMap<>();
+    for (var topic : listed.topics()) {
+      for (var one : topic.partitions()) {
+        moves.put(
+            new TopicPartition(topic.name(), one.partitionIndex()),
+            new Reassignment(one.replicas(), one.addingReplicas(), one.removingReplicas()));
+      }
+    }
+    link.send(
+        admin.cluster().question(null, false),
+        reply.after(response -> reply.answered(new Assignments(admin.learn(response), moves))));
+  }
+
+  private void alter(
+      Collection<TopicPartition> partitions,
+      Function<TopicPartition, @Nullable List<Integer>> target,
+      String reason,
+      Reply<List<Refusal>> outcome) {
+    SortedMap<String, List<ReassignablePartition>> byTopic = new TreeMap<>();
+    for (TopicPartition one : new TreeSet<>(partitions)) {
+      byTopic
+          .computeIfAbsent(one.topic(), _ -> new ArrayList<>())
+          .add(new ReassignablePartition(one.partition(), target.apply(one), List.of()));
+    }
+    List<ReassignableTopic> topics = new ArrayList<>();
+    byTopic.forEach((name, its) -> topics.add(new ReassignableTopic(name, its, List.of())));
+    var request =
+        AlterPartitionReassignmentsRequest.DEFAULT
+            .withTimeoutMs(admin.controllerTimeoutMs())
+            .withTopics(topics)
+            .withReason(reason);
+    admin.anywhere(
+        admin.call(request, AlterPartitionReassignmentsResponse.class),
+        new Admin.Part<>(
+            List::of,
+            AlterPartitionReassignmentsResponse::errorCode,
+            AlterPartitionReassignmentsResponse::errorMessage),
+        outcome.after(response -> outcome.answered(refusals(response))));
+  }
+
+  private static List<Refusal> refusals(AlterPartitionReassignmentsResponse response) {
+    List<Refusal> refusals = new ArrayList<>();
+    for (var topic : response.responses()) {
+      for (var one : topic.partitions()) {
+        ErrorCode code = ErrorCode.of(one.errorCode());
+        if (code != ErrorCode.NONE) {
+          refusals.add(
+              new Refusal(
+                  new TopicPartition(topic.name(), one.partitionIndex()),
+                  code,
+                  Objects.requireNonNullElse(one.errorMessage(), code.name())));
+        }
+      }
+    }
+    return refusals;
+  }
+
+  /// A move under way.
+  ///
+  /// @param replicas the old and the new ones
+  public record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
+
+    /// The replicas before it, though not in their order.
+    public List<Integer> origin() {
+      return replicas.stream().filter(id -> !adding.contains(id)).toList();
+    }
+
+    /// The replicas after it.
+    public List<Integer> target() {
+      return replicas.stream().filter(id -> !removing.contains(id)).toList();
+    }
+  }
+
+  /// Where partitions are, and where they are going.
+  public record Assignments(Topology topology, SortedMap<TopicPartition, Reassignment> moves) {
+
+    /// A partition's replicas once it does not move any more; none if it does not exist.
+    public List<Integer> target(TopicPartition partition) {
+      Reassignment move = moves.get(partition);
+      if (move != null) {
+        return move.target();
+      }
+      Topology.Partition settled = topology.partition(partition);
+      return settled == null ? List.of() : settled.replicas();
+    }
+  }
+
+  /// Why a partition stays as it is.
+  public record Refusal(TopicPartition partition, ErrorCode code, String words) {}
+}
