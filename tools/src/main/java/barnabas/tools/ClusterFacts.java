@@ -1,6 +1,9 @@
 package barnabas.tools;
 
 import barnabas.client.ClusterAdmin;
+import barnabas.client.ReassignmentAdmin;
+import barnabas.client.ReassignmentAdmin.Assignments;
+import barnabas.client.ReassignmentAdmin.Reassignment;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.wire.DescribeClusterResponse;
@@ -12,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The nodes and partitions of a cluster, the internal ones too.
 ///
@@ -26,12 +30,24 @@ record ClusterFacts(
 
   private static final long ANSWER_MS_MAX = 2_000;
 
+  /// As far as some broker knows, also without a quorum.
   static ClusterFacts of(Administering admin, QuorumFacts quorum) {
+    return of(admin, quorum, false);
+  }
+
+  /// With all changes of partitions that the controller has made.
+  static ClusterFacts current(Administering admin) {
+    return of(admin, QuorumFacts.withLeader(admin), true);
+  }
+
+  private static ClusterFacts of(Administering admin, QuorumFacts quorum, boolean current) {
     DescribeClusterResponse cluster =
         admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
     var brokers = new TreeMap<Integer, DescribeClusterBroker>();
     cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
-    Topology topology = admin.ask((one, reply) -> one.describe(null, reply));
+    Assignments assignments =
+        admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(current, reply));
+    Topology topology = assignments.topology();
     SortedMap<String, Integer> minimums =
         admin.ask(
             (one, reply) ->
@@ -39,13 +55,20 @@ record ClusterFacts(
     List<Partition> partitions = new ArrayList<>();
     for (Topology.Topic topic : topology.topics().values()) {
       for (Topology.Partition one : topic.partitions()) {
+        var name = new TopicPartition(topic.name(), one.index());
+        Reassignment move = assignments.moves().get(name);
+        int settled =
+            move == null
+                ? one.replicas().size()
+                : Math.min(move.origin().size(), move.target().size());
         partitions.add(
             new Partition(
-                new TopicPartition(topic.name(), one.index()),
+                name,
                 one.leaderId(),
                 one.replicas(),
                 one.inSyncReplicas(),
-                Math.min(minimums.getOrDefault(topic.name(), 1), one.replicas().size())));
+                Math.min(minimums.getOrDefault(topic.name(), 1), settled),
+                move));
       }
     }
     SortedSet<Integer> silent =
@@ -108,14 +131,27 @@ record ClusterFacts(
       int leader,
       List<Integer> replicas,
       List<Integer> inSync,
-      int inSyncMin) {
+      int inSyncMin,
+      @Nullable Reassignment move) {
+
+    /// Its replicas once it does not move any more.
+    List<Integer> target() {
+      return move == null ? replicas : move.target();
+    }
+
+    /// Whether a replica should be in sync and is not. One that a move adds needs its time.
+    boolean misses(int brokerId) {
+      return replicas.contains(brokerId)
+          && !inSync.contains(brokerId)
+          && (move == null || !move.adding().contains(brokerId));
+    }
 
     boolean isOffline() {
       return leader == Topology.NO_LEADER;
     }
 
     boolean isUnderReplicated() {
-      return !isOffline() && inSync.size() < replicas.size();
+      return !isOffline() && replicas.stream().anyMatch(this::misses);
     }
 
     /// One that has all its replicas does not count: nothing about it can be mended.
@@ -129,7 +165,10 @@ record ClusterFacts(
 
     /// Whether its first replica could lead it, but does not.
     boolean canPreferredLead() {
-      return !isOffline() && leader != replicas.getFirst() && inSync.contains(replicas.getFirst());
+      return !isOffline()
+          && move == null
+          && leader != replicas.getFirst()
+          && inSync.contains(replicas.getFirst());
     }
   }
 }

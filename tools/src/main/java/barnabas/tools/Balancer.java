@@ -1,0 +1,244 @@
+package barnabas.tools;
+
+import barnabas.tools.LayoutDraft.Group;
+import barnabas.tools.LayoutDraft.Placement;
+import barnabas.tools.Plan.Share;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Evens out a draft among some brokers by local search. Owned by one [Planner].
+///
+/// Its aims have an order: racks apart, the replicas of each topic, all replicas, bytes. Topics
+/// come first because their traffic is not known, but is most alike within one. Each step serves
+/// one aim and harms none before it, so the search ends, and finds nothing to do in its own result.
+final class Balancer {
+  /// Logs grow and shrink all the time: brokers that differ by less than this count as even.
+  static final long TOLERATED_BYTES = 16 << 20;
+
+  private static final int TOLERATED_PERCENT = 10;
+
+  /// An exchange may copy so many bytes for each byte that it evens out.
+  private static final int COPIED_PER_EVENED_MAX = 3;
+
+  private final LayoutDraft draft;
+  private final Group whole;
+  private final List<Integer> brokerIds;
+
+  Balancer(LayoutDraft draft, List<Integer> brokerIds) {
+    this.draft = draft;
+    this.whole = draft.whole();
+    this.brokerIds = brokerIds;
+  }
+
+  /// Shifts replicas as long as a permitted shift helps.
+  void evenReplicas(Permit permit) {
+    boolean changed = true;
+    while (changed) {
+      changed = level(whole, Share::replicas, pair -> separate(pair, permit));
+      for (Group topic : draft.topics()) {
+        changed |= level(topic, Share::replicas, pair -> shiftReplica(topic, pair, permit));
+      }
+      changed |= level(whole, Share::replicas, pair -> shiftReplica(whole, pair, permit));
+      changed |= level(whole, Share::bytes, pair -> exchange(pair, permit));
+    }
+  }
+
+  /// Changes the preferred leaders of some partitions, which copies nothing.
+  void evenLeaders(Predicate<Placement> which) {
+    boolean changed = true;
+    while (changed) {
+      changed = false;
+      for (Group topic : draft.topics()) {
+        changed |= level(topic, Share::leaders, pair -> shiftLeader(topic, pair, which));
+      }
+      changed |= level(whole, Share::leaders, pair -> shiftLeader(whole, pair, which));
+    }
+  }
+
+  /// Repeats a step, from the broker that has most to the one that has least, until it has failed
+  /// for each pair.
+  ///
+  /// @return whether any step succeeded
+  private boolean level(Group group, ToLongFunction<Share> measure, Predicate<Pair> step) {
+    Comparator<Integer> byLoad =
+        Comparator.<Integer>comparingLong(id -> measure.applyAsLong(group.of(id)))
+            .thenComparingLong(id -> measure.applyAsLong(whole.of(id)))
+            .thenComparingLong(id -> whole.of(id).bytes());
+    Set<Pair> failed = new HashSet<>();
+    boolean changed = false;
+    while (stepOnce(brokerIds.stream().sorted(byLoad).toList(), step, failed)) {
+      changed = true;
+    }
+    return changed;
+  }
+
+  private static boolean stepOnce(
+      List<Integer> leastFirst, Predicate<Pair> step, Set<Pair> failed) {
+    for (int to : leastFirst) {
+      for (int from : leastFirst.reversed()) {
+        var pair = new Pair(from, to);
+        if (from != to && !failed.contains(pair) && step.test(pair)) {
+          return true;
+        }
+        failed.add(pair);
+      }
+    }
+    return false;
+  }
+
+  /// Takes a replica out of a rack that has too many of its partition.
+  private boolean separate(Pair pair, Permit permit) {
+    Optional<Placement> found =
+        whole.partitions().stream()
+            .filter(one -> mayShift(one, pair, permit) && rackGain(one, pair) > 0)
+            .findFirst();
+    found.ifPresent(one -> one.shift(pair.from, pair.to));
+    return found.isPresent();
+  }
+
+  /// Shifts a replica of the size with which replicas and bytes become even at the same time.
+  private static boolean shiftReplica(Group group, Pair pair, Permit permit) {
+    long gap = pair.gap(group, Share::replicas);
+    if (gap < 2) {
+      return false;
+    }
+    long idealBytes = Math.max(0, pair.gap(group, Share::bytes) / gap);
+    Placement best = null;
+    long bestDistance = Long.MAX_VALUE;
+    for (Placement one : group.partitions()) {
+      long distance = Math.abs(one.bytes() - idealBytes);
+      if (distance < bestDistance && mayShift(one, pair, permit) && keepsTopicEven(one, pair)) {
+        best = one;
+        bestDistance = distance;
+      }
+    }
+    if (best != null) {
+      best.shift(pair.from, pair.to);
+    }
+    return best != null;
+  }
+
+  /// Exchanges a large replica for a small one.
+  private boolean exchange(Pair pair, Permit permit) {
+    long gap = pair.gap(whole, Share::bytes);
+    if (gap <= Math.max(TOLERATED_BYTES, whole.of(pair.from).bytes() / 100 * TOLERATED_PERCENT)) {
+      return false;
+    }
+    Optional<Exchange> best =
+        exchanges(pair, permit).stream()
+            .filter(one -> one.evenedBytes(gap) > 0)
+            .filter(one -> one.copiedBytes() <= COPIED_PER_EVENED_MAX * one.evenedBytes(gap))
+            .max(Comparator.comparingLong(one -> one.evenedBytes(gap)));
+    best.ifPresent(Exchange::make);
+    return best.isPresent();
+  }
+
+  /// Each replica that may go, with the smallest that have to come back to keep the counts even.
+  private List<Exchange> exchanges(Pair pair, Permit permit) {
+    Pair back = pair.reversed();
+    Map<Group, Placement> smallestOfTopic = new HashMap<>();
+    Placement smallest = null;
+    for (Placement one : whole.partitions()) {
+      if (mayShift(one, back, permit)) {
+        smallestOfTopic.merge(one.topic(), one, Balancer::smaller);
+        smallest = keepsTopicEven(one, back) ? smaller(smallest, one) : smallest;
+      }
+    }
+    boolean spare = pair.gap(whole, Share::replicas) > 0;
+    List<Exchange> exchanges = new ArrayList<>();
+    for (Placement one : whole.partitions()) {
+      if (mayShift(one, pair, permit)) {
+        if (keepsTopicEven(one, pair) && (spare || smallest != null)) {
+          exchanges.add(new Exchange(pair, one, spare ? null : smallest));
+        }
+        if (smallestOfTopic.containsKey(one.topic())) {
+          exchanges.add(new Exchange(pair, one, smallestOfTopic.get(one.topic())));
+        }
+      }
+    }
+    return exchanges;
+  }
+
+  private static boolean shiftLeader(Group group, Pair pair, Predicate<Placement> which) {
+    if (pair.gap(group, Share::leaders) < 2) {
+      return false;
+    }
+    Optional<Placement> found =
+        group.partitions().stream()
+            .filter(one -> one.replicas().getFirst() == pair.from && one.isOn(pair.to))
+            .filter(one -> pair.gap(one.topic(), Share::leaders) > 0 && which.test(one))
+            .findFirst();
+    found.ifPresent(one -> one.prefer(pair.to));
+    return found.isPresent();
+  }
+
+  private static boolean mayShift(Placement one, Pair pair, Permit permit) {
+    return !one.isOn(pair.to)
+        && one.isOn(pair.from)
+        && permit.allows(one, pair.from, pair.to)
+        && one.fitsOn(pair.to)
+        && rackGain(one, pair) >= 0;
+  }
+
+  private static boolean keepsTopicEven(Placement one, Pair pair) {
+    return pair.gap(one.topic(), Share::replicas) > 0;
+  }
+
+  /// With how many fewer of its partition a replica shares its rack after a shift.
+  private static int rackGain(Placement one, Pair pair) {
+    List<Integer> itself = List.of(pair.from);
+    return one.inRackOf(pair.from, itself) - one.inRackOf(pair.to, itself);
+  }
+
+  private static Placement smaller(@Nullable Placement known, Placement other) {
+    return known == null || other.bytes() < known.bytes() ? other : known;
+  }
+
+  /// Which replicas may go where.
+  interface Permit {
+    boolean allows(Placement partition, int from, int to);
+  }
+
+  /// A broker that gives and one that takes.
+  private record Pair(int from, int to) {
+    long gap(Group group, ToLongFunction<Share> measure) {
+      return measure.applyAsLong(group.of(from)) - measure.applyAsLong(group.of(to));
+    }
+
+    Pair reversed() {
+      return new Pair(to, from);
+    }
+
+    /// What a shift adds to the bytes that the plan copies.
+    long copiedBytes(Placement one) {
+      return (one.wasOn(to) ? 0 : one.bytes()) - (one.wasOn(from) ? 0 : one.bytes());
+    }
+  }
+
+  private record Exchange(Pair pair, Placement going, @Nullable Placement coming) {
+    long evenedBytes(long gapBytes) {
+      long netBytes = going.bytes() - (coming == null ? 0 : coming.bytes());
+      return Math.min(netBytes, gapBytes - netBytes);
+    }
+
+    long copiedBytes() {
+      return pair.copiedBytes(going) + (coming == null ? 0 : pair.reversed().copiedBytes(coming));
+    }
+
+    void make() {
+      going.shift(pair.from, pair.to);
+      if (coming != null) {
+        coming.shift(pair.to, pair.from);
+      }
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package barnabas.tools;
+
+import barnabas.client.ReassignmentAdmin.Reassignment;
+import barnabas.client.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A change of one partition's replicas, or just of their order.
+///
+/// @param replicaBytes the size of one replica
+record Move(TopicPartition partition, List<Integer> from, List<Integer> to, long replicaBytes) {
+
+  /// One that is under way.
+  static Move of(TopicPartition partition, Reassignment reassignment, long replicaBytes) {
+    return new Move(partition, reassignment.origin(), reassignment.target(), replicaBytes);
+  }
+
+  static List<Move> underWay(ClusterFacts cluster, DiskFacts disks) {
+    List<Move> moves = new ArrayList<>();
+    for (ClusterFacts.Partition one : cluster.partitions()) {
+      if (one.move() != null) {
+        moves.add(of(one.name(), one.move(), disks.bytes(one.name())));
+      }
+    }
+    return moves;
+  }
+
+  /// The brokers that have to copy the partition.
+  List<Integer> adding() {
+    return to.stream().filter(id -> !from.contains(id)).toList();
+  }
+
+  /// What they copy together.
+  long bytes() {
+    return replicaBytes * adding().size();
+  }
+
+  boolean changesReplicationFactor() {
+    return from.size() != to.size();
+  }
+}

@@ -1,0 +1,43 @@
+package barnabas.tools;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Amounts of bytes, as people write them.
+final class Sizes {
+  private static final String PREFIXES = "KMGTPE";
+  private static final Pattern RATE =
+      Pattern.compile("(\\d{1,15}(?:\\.\\d+)?) ?(?:([KMG])I?)?B?(?:/S)?");
+
+  /// In the largest unit that fits, such as `512 B` or `1.5 GiB`.
+  static String words(long bytes) {
+    if (bytes < 1024) {
+      return bytes + " B";
+    }
+    int power = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
+    return String.format(
+        Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1024, power), PREFIXES.charAt(power - 1));
+  }
+
+  /// For a [Table]: programs get the number.
+  static Object cell(long bytes, boolean json) {
+    return json ? (Object) bytes : words(bytes);
+  }
+
+  /// The bytes per second that `--throttle` names, such as `50M` or `1.5GiB/s`; K is 1024.
+  static long rate(String text) {
+    Matcher parts = RATE.matcher(text.toUpperCase(Locale.ROOT));
+    if (parts.matches()) {
+      int power = parts.group(2) == null ? 0 : PREFIXES.indexOf(parts.group(2)) + 1;
+      long rate = (long) (Double.parseDouble(parts.group(1)) * Math.pow(1024, power));
+      if (rate > 0) {
+        return rate;
+      }
+    }
+    throw ToolFailure.usage(
+        "--throttle: '%s' is no rate; give bytes per second, such as 500K or 50M".formatted(text));
+  }
+
+  private Sizes() {}
+}
