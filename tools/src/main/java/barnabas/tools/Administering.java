@@ -14,14 +14,27 @@ final class Administering implements AutoCloseable {
 
   private static final long LOOK_MS = 100;
   private static final long TROUBLE_NANOS = 1_000_000_000L;
+  private static final Map<String, String> PATIENCE = Map.of("default.api.timeout.ms", "120000");
 
   private final ToolLoop loop;
   private final Admin admin;
+  private final boolean patient;
 
   /// Finds its broker, or fails soon.
   Administering(Connecting connecting) {
+    this(connecting, false);
+  }
+
+  /// For long work: once it has found a broker, it rides out nodes that fail.
+  static Administering patient(Connecting connecting) {
+    return new Administering(connecting, true);
+  }
+
+  private Administering(Connecting connecting, boolean patient) {
+    this.patient = patient;
     ClientSettings settings =
-        connecting.settings(Map.of(), ClientSettings::of, ClientSettings::unknownKeys);
+        connecting.settings(
+            patient ? PATIENCE : Map.of(), ClientSettings::of, ClientSettings::unknownKeys);
     loop = new ToolLoop();
     try {
       connecting.reach(loop);
@@ -31,6 +44,10 @@ final class Administering implements AutoCloseable {
       loop.close();
       throw unreachable;
     }
+  }
+
+  boolean isPatient() {
+    return patient;
   }
 
   /// Asks and waits.
@@ -57,7 +74,9 @@ final class Administering implements AutoCloseable {
     return loop.await(
         promise -> {
           question.accept(admin, keeping(promise, doubt));
-          watch(promise, loop.loop().nanos(), doubt);
+          if (!patient) {
+            watch(promise, loop.loop().nanos(), doubt);
+          }
         });
   }
 

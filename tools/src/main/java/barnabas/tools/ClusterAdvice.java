@@ -2,7 +2,6 @@ package barnabas.tools;
 
 import barnabas.tools.ClusterFacts.Partition;
 import barnabas.tools.ClusterFacts.State;
-import barnabas.wire.DescribeQuorumResponse.ReplicaState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -83,10 +82,7 @@ final class ClusterAdvice {
 
   private void onVoters() {
     for (int id : cluster.nodeIds()) {
-      ReplicaState observer = quorum.observer(id);
-      if (cluster.state(id) == State.UP
-          && quorum.isHeard(observer)
-          && quorum.listener(id) != null) {
+      if (cluster.state(id) == State.UP && quorum.couldVote(id)) {
         String first =
             quorum.voter(id) == null ? "" : "'./barnabas cluster remove-voter " + id + "', then ";
         lines.add(
@@ -105,9 +101,7 @@ final class ClusterAdvice {
 
   private void onReplicas() {
     for (int id : nodes(id -> cluster.state(id) == State.UP)) {
-      List<Partition> behind =
-          cluster.partitions(
-              one -> !one.isOffline() && one.replicas().contains(id) && !one.inSync().contains(id));
+      List<Partition> behind = cluster.partitions(one -> !one.isOffline() && one.misses(id));
       if (!behind.isEmpty()) {
         lines.add(
             "Node %d has yet to catch up with %s. If that lasts, see its log and its disks."

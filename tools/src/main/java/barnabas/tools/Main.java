@@ -78,6 +78,12 @@ public final class Main {
             .addSubcommand(
                 new CommandLine(new ClusterCommand(terminal))
                     .addSubcommand(new StatusCommand(terminal))
+                    .addSubcommand(new ReplicateCommand(terminal))
+                    .addSubcommand(new FillCommand(terminal))
+                    .addSubcommand(new DrainCommand(terminal))
+                    .addSubcommand(new ReplaceCommand(terminal))
+                    .addSubcommand(new RemoveCommand(terminal))
+                    .addSubcommand(new MovesCommand(terminal))
                     .addSubcommand(new ElectCommand(terminal)))
             .addSubcommand(
                 new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal)))

@@ -1,14 +1,18 @@
 package barnabas.tools;
 
+import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
+import barnabas.client.Reply;
 import barnabas.tools.ClusterFacts.State;
 import barnabas.wire.AddRaftVoterResponse;
 import barnabas.wire.DescribeQuorumResponse.Listener;
 import barnabas.wire.DescribeQuorumResponse.ReplicaState;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.RemoveRaftVoterResponse;
 import barnabas.wire.UnregisterBrokerResponse;
 import barnabas.world.Network;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /// Changes who belongs to a cluster, by nothing but a node's id: the quorum knows its directory and
 /// its address. Each change gives a line that says what holds afterwards. Owned by one command.
@@ -35,7 +39,9 @@ final class NodeChanges {
               + " and with controller.quorum.bootstrap.servers");
     }
     var address = new Network.Address(listener.host(), listener.port());
-    admin.<AddRaftVoterResponse>change(
+    change(
+        ErrorCode.DUPLICATE_VOTER,
+        AddRaftVoterResponse.DEFAULT,
         (one, reply) ->
             new ClusterAdmin(one)
                 .addVoter(nodeId, observer.replicaDirectoryId(), listener.name(), address, reply));
@@ -49,11 +55,12 @@ final class NodeChanges {
     }
     ClusterFacts cluster = ClusterFacts.of(admin, quorum);
     List<Integer> others = quorum.voterIds().stream().filter(id -> id != nodeId).toList();
-    if (others.stream().filter(id -> cluster.state(id) != State.DOWN).count()
-        <= others.size() / 2) {
+    if (!areQuorum(cluster, others)) {
       throw new ToolFailure("without node " + nodeId + ", too few voters run for a quorum");
     }
-    admin.<RemoveRaftVoterResponse>change(
+    change(
+        ErrorCode.VOTER_NOT_FOUND,
+        RemoveRaftVoterResponse.DEFAULT,
         (one, reply) ->
             new ClusterAdmin(one).removeVoter(nodeId, voter.replicaDirectoryId(), reply));
     return "node " + nodeId + " votes no more; " + tolerance(others.size());
@@ -76,16 +83,34 @@ final class NodeChanges {
               + brokerId
               + " may have the last copy of an offline partition; './barnabas cluster' says what to do");
     }
-    admin.<UnregisterBrokerResponse>change(
-        (one, reply) -> new ClusterAdmin(one).unregister(brokerId, reply));
     int replicas = cluster.partitions(one -> one.replicas().contains(brokerId)).size();
     String left =
         "; %s will lack a replica until a broker starts with this node.id"
             .formatted(TopicsCommand.counted(replicas));
-    return "broker " + brokerId + " is unregistered" + (replicas == 0 ? "" : left);
+    return forget(brokerId) + (replicas == 0 ? "" : left);
   }
 
-  private static String tolerance(int voters) {
+  /// Unregisters a broker whether or not it runs.
+  String forget(int brokerId) {
+    change(
+        ErrorCode.BROKER_ID_NOT_REGISTERED,
+        UnregisterBrokerResponse.DEFAULT,
+        (one, reply) -> new ClusterAdmin(one).unregister(brokerId, reply));
+    return "broker " + brokerId + " is unregistered";
+  }
+
+  /// @param done what a repeated request hears if only the answer to the first was lost
+  private <R> void change(ErrorCode done, R instead, BiConsumer<Admin, Reply<R>> request) {
+    admin.change(Administering.unless(List.of(done), instead, request));
+  }
+
+  /// Whether most of these voters run.
+  static boolean areQuorum(ClusterFacts cluster, List<Integer> voters) {
+    return voters.stream().filter(id -> cluster.state(id) != State.DOWN).count()
+        > voters.size() / 2;
+  }
+
+  static String tolerance(int voters) {
     return "%d of %d voters may fail".formatted((voters - 1) / 2, voters);
   }
 }

@@ -43,8 +43,6 @@ final class Progress implements AutoCloseable {
       return;
     }
     long now = nanos.getAsLong();
-    nextNanos = now + NEXT_NANOS;
-    standing = true;
     double seconds = Math.max(now - begunNanos, 1) / 1e9;
     String whole =
         part < 0
@@ -54,8 +52,14 @@ final class Progress implements AutoCloseable {
                 ", %d%%%s",
                 (int) (Math.min(part, 1) * 100),
                 part > 0.01 ? ", " + Durations.words((1 - part) / part * seconds) + " left" : "");
-    screen.printf(
-        Locale.ROOT, "%s%,d %s, %,.0f a second%s", CLEAR_LINE, done, what, done / seconds, whole);
+    show(String.format(Locale.ROOT, "%,d %s, %,.0f a second%s", done, what, done / seconds, whole));
+  }
+
+  /// Tells it in other words, once that is [#due].
+  void show(String line) {
+    nextNanos = nanos.getAsLong() + NEXT_NANOS;
+    standing = true;
+    screen.print(CLEAR_LINE + line);
     screen.flush();
   }
 

@@ -16,6 +16,9 @@ record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> nodes) {
   /// A member that runs is heard much more often than this.
   private static final long SILENT_MS_MAX = 2_000;
 
+  private static final int ELECTION_LOOKS_MAX = 40;
+  private static final long ELECTION_LOOK_MS = 250;
+
   static QuorumFacts of(Administering admin) {
     DescribeQuorumResponse response =
         admin.ask((one, reply) -> new ClusterAdmin(one).quorum(reply));
@@ -30,6 +33,10 @@ record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> nodes) {
   /// @throws ToolFailure if nothing can be changed now
   static QuorumFacts withLeader(Administering admin) {
     QuorumFacts quorum = of(admin);
+    for (int i = 0; i < ELECTION_LOOKS_MAX && admin.isPatient() && !quorum.hasLeader(); i++) {
+      admin.pause(ELECTION_LOOK_MS);
+      quorum = of(admin);
+    }
     if (!quorum.hasLeader()) {
       throw new ToolFailure("the cluster has no quorum; './barnabas cluster' says what to do");
     }
@@ -62,6 +69,11 @@ record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> nodes) {
     return leader != null
         && member != null
         && leader.lastFetchTimestamp() - member.lastFetchTimestamp() < SILENT_MS_MAX;
+  }
+
+  /// Whether a node is a controller that runs and has no vote.
+  boolean couldVote(int nodeId) {
+    return isHeard(observer(nodeId)) && listener(nodeId) != null;
   }
 
   /// Committed entries that a member lacks; null if that is not known.

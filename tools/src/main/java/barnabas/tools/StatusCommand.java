@@ -50,10 +50,16 @@ final class StatusCommand implements Callable<Integer> {
     try (var admin = new Administering(connecting)) {
       ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.of(admin));
       List<String> advice = ClusterAdvice.on(cluster).stream().map(LauncherName::in).toList();
+      DiskFacts disks = DiskFacts.of(admin, cluster);
+      List<String> hints =
+          LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster)).stream()
+              .map(LauncherName::in)
+              .toList();
       if (json) {
-        printJson(cluster, advice);
+        printJson(cluster, disks, advice, hints);
       } else {
         print(cluster, advice);
+        hints.forEach(terminal.out()::println);
       }
       return cluster.isAvailable() ? 0 : ToolFailure.REFUSED;
     }
@@ -82,14 +88,18 @@ final class StatusCommand implements Callable<Integer> {
     out.println(advice.isEmpty() ? "All is well." : String.join("\n", advice));
   }
 
-  private void printJson(ClusterFacts cluster, List<String> advice) {
+  private void printJson(
+      ClusterFacts cluster, DiskFacts disks, List<String> advice, List<String> hints) {
     var object = new LinkedHashMap<String, @Nullable Object>();
     object.put("cluster", cluster.id());
     object.put("controller", cluster.quorum().log().leaderId());
     object.put("nodes", nodes(cluster).objects());
     object.putAll(counts(cluster).objects().getFirst());
     object.put("troubled", table(troubled(cluster)).objects());
+    object.put("moving", cluster.partitions(one -> one.move() != null).size());
+    object.put("cordoned", cluster.nodeIds().stream().filter(disks::isCordoned).toList());
     object.put("advice", advice);
+    object.put("hints", hints);
     terminal.out().println(Json.of(object));
   }
 

@@ -1,0 +1,53 @@
+package barnabas.tools;
+
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Gives new or drained brokers their share of replicas, or evens out all.
+@Command(
+    name = "fill",
+    description = "Gives new or drained brokers their share of replicas, or evens out all.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster fill",
+      "  ./barnabas cluster fill 4 --execute"
+    },
+    mixinStandardHelpOptions = true)
+final class FillCommand extends MovingCommand {
+
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..*",
+      description = "Copy only to these, and uncordon them.")
+  SortedSet<Integer> nodeIds = new TreeSet<>();
+
+  FillCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  void check(ClusterFacts cluster) {
+    nodeIds.forEach(id -> requireRunningBroker(cluster, id));
+  }
+
+  @Override
+  Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
+    Plan plan = Planner.fill(Layout.of(cluster, disks, nodeIds), nodeIds);
+    return new Agenda(Step.uncordon(disks, nodeIds), plan, List.of());
+  }
+
+  /// While producers write, there may always be something to even out.
+  @Override
+  boolean mustMoveAll() {
+    return false;
+  }
+
+  @Override
+  String reason() {
+    return "fill " + spaced(nodeIds);
+  }
+}

@@ -1,0 +1,111 @@
+package barnabas.tools;
+
+import barnabas.tools.ClusterFacts.State;
+import barnabas.tools.Plan.Share;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+
+/// What could be better about where replicas are, and which command helps. Unlike [ClusterAdvice],
+/// none of it is a fault. Owned by one command.
+final class LayoutAdvice {
+  /// A broker that has this much of its share is not worth a line.
+  private static final double ENOUGH = 0.8;
+
+  private final ClusterFacts cluster;
+  private final DiskFacts disks;
+  private final List<String> lines = new ArrayList<>();
+
+  private LayoutAdvice(ClusterFacts cluster, DiskFacts disks) {
+    this.cluster = cluster;
+    this.disks = disks;
+  }
+
+  static List<String> on(ClusterFacts cluster, DiskFacts disks, List<String> throttledTopics) {
+    if (!cluster.quorum().hasLeader()) {
+      return List.of();
+    }
+    var advice = new LayoutAdvice(cluster, disks);
+    List<Move> moves = Move.underWay(cluster, disks);
+    advice.onMoves(moves, throttledTopics);
+    advice.onNodes();
+    if (moves.isEmpty() && cluster.brokers().keySet().stream().allMatch(disks::isOnline)) {
+      Layout layout = Layout.of(cluster, disks, Set.of());
+      advice.onReplicationFactors(layout);
+      advice.onBalance(Planner.fill(layout, Set.of()));
+    }
+    return advice.lines;
+  }
+
+  private void onMoves(List<Move> moves, List<String> throttledTopics) {
+    if (!moves.isEmpty()) {
+      long bytes = moves.stream().mapToLong(disks::lackingBytes).sum();
+      lines.add(
+          "Moving %s, with %s left to copy: './barnabas cluster moves'."
+              .formatted(TopicsCommand.counted(moves.size()), Sizes.words(bytes)));
+    } else if (!throttledTopics.isEmpty()) {
+      lines.add(
+          "Nothing moves, but a throttle is left on %s: './barnabas cluster moves --cancel'."
+              .formatted(named(throttledTopics)));
+    }
+  }
+
+  private void onNodes() {
+    for (int id : cluster.nodeIds()) {
+      boolean empty = cluster.partitions(one -> one.target().contains(id)).isEmpty();
+      if (disks.isCordoned(id)) {
+        lines.add(
+            "Node %d is cordoned: './barnabas cluster %s %d' goes on, './barnabas cluster fill %d' takes it back."
+                .formatted(id, empty ? "remove" : "drain", id, id));
+      } else if (cluster.state(id) == State.DOWN && !empty) {
+        lines.add(
+            "If node %d is gone for good: './barnabas cluster replace %d NEW'.".formatted(id, id));
+      }
+    }
+  }
+
+  private void onReplicationFactors(Layout layout) {
+    int usual = ReplicateCommand.usualFactor(cluster, disks);
+    List<String> topics =
+        layout.partitions().stream()
+            .filter(one -> !one.isInternal() && one.replicas().size() < usual)
+            .map(one -> one.name().topic())
+            .distinct()
+            .toList();
+    if (!topics.isEmpty()) {
+      lines.add(
+          "There are fewer than %d replicas of %s: './barnabas cluster replicate'."
+              .formatted(usual, named(topics)));
+    }
+  }
+
+  private void onBalance(Plan fill) {
+    if (fill.onMoreRacks() > 0) {
+      lines.add(
+          "%s could be in more racks: './barnabas cluster fill'."
+              .formatted(TopicsCommand.counted(fill.onMoreRacks())));
+    }
+    for (Plan.Change one : fill.brokers()) {
+      if (lacks(one, Share::replicas, 1)
+          || lacks(one, Share::leaders, 1)
+          || lacks(one, Share::bytes, Balancer.TOLERATED_BYTES)) {
+        lines.add(
+            "Node %d has less than its share: './barnabas cluster fill'."
+                .formatted(one.brokerId()));
+      }
+    }
+  }
+
+  private static boolean lacks(Plan.Change change, ToLongFunction<Share> measure, long tolerated) {
+    long has = measure.applyAsLong(change.before());
+    long due = measure.applyAsLong(change.after());
+    return due - has > tolerated && has < ENOUGH * due;
+  }
+
+  private static String named(List<String> topics) {
+    return topics.size() == 1
+        ? "the topic " + topics.getFirst()
+        : topics.size() + " topics, such as " + topics.getFirst();
+  }
+}
