@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A group's coordinator moves with its partition.
@@ -97,6 +98,18 @@ class ClusterGroupsTest {
 
     assertThat(List.of(earlyEpoch, lateEpoch)).allMatch(epoch -> epoch > 0);
     assertThat(answer.errorCode()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE.code());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"47000, NONE", "49000, UNKNOWN_MEMBER_ID"})
+  void aNewCoordinatorAddsItsPredecessorsLeaseToTheFirstSession(int silentMs, ErrorCode error) {
+    begin(3);
+    int former = coordinator();
+    int epoch = heartbeat(former, "m", 0).memberEpoch();
+    nodes.kill(former);
+    nodes.world.runFor(silentMs);
+
+    assertThat(heartbeat(coordinator(), "m", epoch).errorCode()).isEqualTo(error.code());
   }
 
   @Test

@@ -22,9 +22,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A coordinator that runs out of epochs, producer ids or memory.
+/// A coordinator that runs out of epochs, producer ids, memory or quick retries.
 class ExhaustionTest {
   private static final ProducerIdentity LAST =
       new ProducerIdentity(7, Transaction.CLIENT_EPOCH_MAX);
@@ -40,6 +41,7 @@ class ExhaustionTest {
   private long nextId = 100;
   private boolean hasIds = true;
   private boolean losesMarkers;
+  private int earlyMarkers;
 
   @BeforeEach
   void beginWithTheLastEpoch() {
@@ -154,6 +156,17 @@ class ExhaustionTest {
     assertThat(joins("other", other, 1)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, 1", "21, 0"})
+  void aMarkerThatComesBeforeItsLeaderLeadsIsRepeatedQuicklyTwentyTimes(int early, int soon) {
+    earlyMarkers = early;
+    end(LAST, true);
+    world.runFor(300);
+    assertThat(markers).hasSize(soon);
+    world.runFor(1_000);
+    expectOneMarker(true);
+  }
+
   private void expectOneMarker(boolean committed) {
     assertThat(markers)
         .singleElement()
@@ -210,7 +223,10 @@ class ExhaustionTest {
 
     @Override
     public void mark(Destination partition, Marker marker, Consumer<ErrorCode> answer) {
-      if (!losesMarkers) {
+      if (earlyMarkers > 0) {
+        earlyMarkers--;
+        answer.accept(ErrorCode.UNKNOWN_LEADER_EPOCH);
+      } else if (!losesMarkers) {
         markers.add(marker);
         answer.accept(ErrorCode.NONE);
       }
