@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// A cluster on simulated machines `node-1`, `node-2` and so on, with clients on another. All nodes
-/// are brokers; the first ones vote.
+/// are brokers; the first ones vote. A `broker.rack` gets each node's id appended.
 final class Nodes {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final int PATIENCE_MS = 60_000;
@@ -229,7 +229,7 @@ final class Nodes {
     return new NodeSettings(
             new Configs(CATALOGUE, id, fixed),
             null,
-            null,
+            settings.containsKey("broker.rack") ? settings.get("broker.rack") + id : null,
             List.of(listener("PLAINTEXT", id, 9092), listener("OUTSIDE", id, 9094)),
             SessionLimits.DEFAULT,
             64 << 20,

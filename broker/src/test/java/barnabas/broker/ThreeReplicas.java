@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
+import barnabas.metadata.AlterConfigs;
+import barnabas.metadata.ConfigResource;
 import barnabas.metadata.CreateTopics;
+import barnabas.metadata.MovePartitions;
 import barnabas.metadata.PartitionState;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
@@ -43,11 +46,33 @@ final class ThreeReplicas {
   }
 
   void create() {
-    var assignment = new TreeMap<>(Map.of(0, List.of(1, 2, 3)));
+    create(TOPIC, 1);
+  }
+
+  /// Makes a topic whose partitions are all placed in the same way.
+  void create(String topic, int partitions) {
+    var assignment = new TreeMap<Integer, List<Integer>>();
+    for (int index = 0; index < partitions; index++) {
+      assignment.put(index, List.of(1, 2, 3));
+    }
     nodes.submit(
         new CreateTopics(
-            List.of(new CreateTopics.Wanted(TOPIC, -1, -1, assignment, List.of())), false));
+            List.of(new CreateTopics.Wanted(topic, -1, -1, assignment, List.of())), false));
     world.runFor(200);
+  }
+
+  void configure(ConfigResource resource, String key, String value) {
+    var set = new AlterConfigs.Operation(key, AlterConfigs.Deed.SET, value);
+    nodes.submit(
+        new AlterConfigs(List.of(new AlterConfigs.Change(resource, List.of(set))), false, false));
+    world.runFor(20);
+  }
+
+  /// Begins a reassignment.
+  void move(Integer... target) {
+    nodes.submit(
+        new MovePartitions(
+            List.of(new MovePartitions.Wanted(TOPIC, 0, List.of(target))), true, "a test"));
   }
 
   PartitionState state() {
