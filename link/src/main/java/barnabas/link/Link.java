@@ -41,6 +41,7 @@ public final class Link {
   private State state = State.HANDSHAKE;
   private int messageBytesMax = HANDSHAKE_BYTES_MAX;
   private int peerId;
+  private short peerLevel;
   private long heardNanos;
   private long longestSentBytes;
   private boolean refused;
@@ -112,6 +113,10 @@ public final class Link {
     handler.closed(this, reason);
   }
 
+  short peerLevel() {
+    return peerLevel;
+  }
+
   ConnectionHandler socket() {
     return new Socket();
   }
@@ -143,7 +148,7 @@ public final class Link {
     if (hello == null && step instanceof Hello theirs) {
       greet(theirs);
     } else if (hello != null && step instanceof Welcome welcome) {
-      open(welcome.nodeId(), hello.service());
+      welcomed(welcome, hello.service());
     } else if (hello != null && step instanceof Unwelcome unwelcome) {
       close(Links.legible(unwelcome.reason()));
     } else {
@@ -155,8 +160,8 @@ public final class Link {
     String refusal = links.refusal(theirs, remote());
     if (refusal == null) {
       handler = links.handler(theirs);
-      say(Welcome.DEFAULT.withNodeId(links.nodeId()));
-      open(theirs.nodeId(), theirs.service());
+      say(links.welcome());
+      open(theirs.nodeId(), theirs.level(), theirs.service());
     } else {
       // Closing now would drop the reason. The peer closes, or the handshake's timer does.
       state = State.UNWELCOME;
@@ -164,9 +169,19 @@ public final class Link {
     }
   }
 
-  private void open(int nodeId, byte service) {
+  private void welcomed(Welcome welcome, byte service) {
+    String refusal = links.tooOld(welcome.nodeId(), welcome.level());
+    if (refusal == null) {
+      open(welcome.nodeId(), welcome.level(), service);
+    } else {
+      close(refusal);
+    }
+  }
+
+  private void open(int nodeId, short level, byte service) {
     handshake.cancel();
     peerId = nodeId;
+    peerLevel = level;
     messageBytesMax = Objects.requireNonNull(Service.of(service)).messageBytesMax(hello != null);
     state = State.OPEN;
     handler.opened(this);

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +32,8 @@ public final class Links {
       new EnumMap<>(Service.class);
   private final Set<Link> links = new LinkedHashSet<>();
   private String clusterId = "";
+  private short level = Hello.DEFAULT.level();
+  private short levelMin;
   private @Nullable Long warnedNanos;
   private boolean sweeping;
   private boolean closed;
@@ -55,6 +59,40 @@ public final class Links {
     clusterId = cluster;
   }
 
+  /// Sets the highest level of `barnabas.version` that this node tells others it knows. To be
+  /// called before the first link.
+  public void announceLevel(short highest) {
+    level = highest;
+  }
+
+  /// Keeps out nodes that don't know the cluster's level: they would misread what they are sent.
+  public void requireLevel(short lowest) {
+    if (lowest <= levelMin) {
+      return;
+    }
+    levelMin = lowest;
+    for (Link link : links) {
+      String reason = link.isOpen() ? tooOld(link.peerId(), link.peerLevel()) : null;
+      if (reason != null) {
+        // The caller may be in the middle of a message of this very link.
+        loop.post(() -> link.close(reason));
+      }
+    }
+  }
+
+  /// The levels that this node and those with an open link have announced, by node id. The newest
+  /// link counts, since an older one may be left from a process that lost its power.
+  public SortedMap<Integer, Short> levels() {
+    SortedMap<Integer, Short> levels = new TreeMap<>();
+    for (Link link : links) {
+      if (link.isOpen()) {
+        levels.put(link.peerId(), link.peerLevel());
+      }
+    }
+    levels.put(nodeId, level);
+    return levels;
+  }
+
   /// Offers a service. May be called before the loop runs.
   ///
   /// @param handlers asked once for each link
@@ -65,7 +103,8 @@ public final class Links {
   /// Dials once. The handler hears later that the link opened or closed. See also [Dialer].
   public Link dial(Peer peer, Service service, LinkHandler handler) {
     loop.requireCurrent();
-    Link link = add(new Hello(clusterId, nodeId, peer.nodeId(), service.id(), List.of()), handler);
+    Link link =
+        add(new Hello(clusterId, nodeId, peer.nodeId(), service.id(), level, List.of()), handler);
     if (!closed) {
       network.connect(loop, peer.address(), link.socket());
     }
@@ -130,9 +169,21 @@ public final class Links {
     }
     Service service = Service.of(hello.service());
     return service != null && services.containsKey(service)
-        ? null
+        ? tooOld(hello.nodeId(), hello.level())
         : "this listener of node %d does not serve %s; see controller.listener.names and inter.broker.listener.name"
             .formatted(nodeId, service == null ? hello.service() : service);
+  }
+
+  /// Why a node's release can't be in this cluster, or null if it can.
+  @Nullable String tooOld(int peerId, short peerLevel) {
+    return peerLevel >= levelMin
+        ? null
+        : "the release of node %d is too old: the cluster is at level %d of barnabas.version. Upgrade that node"
+            .formatted(peerId, levelMin);
+  }
+
+  Welcome welcome() {
+    return new Welcome(nodeId, level, List.of());
   }
 
   LinkHandler handler(Hello welcome) {

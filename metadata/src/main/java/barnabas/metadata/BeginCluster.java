@@ -3,30 +3,31 @@ package barnabas.metadata;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Begins the cluster, if it has not begun, or raises one that an earlier release began to level 1
-/// of [Features#BARNABAS_VERSION]. Every release that can join a cluster knows that level.
+/// Begins the cluster, if it has not begun, or raises [Features#BARNABAS_VERSION] of one that an
+/// earlier release began on a single node. It takes the highest levels that the asker knows.
 record BeginCluster(String clusterId) implements Command<Verdict> {
   @Override
   public Decision<Verdict> decide(Situation situation) {
     if (!situation.image().clusterId().isEmpty()) {
-      return raise(situation.image());
+      return raise(situation.image(), Features.highestLevel(situation.asker().features()));
     }
     List<Event> events = new ArrayList<>();
     events.add(new ClusterCreated(clusterId, List.of()));
-    events.addAll(Features.ofNewCluster());
+    events.addAll(Features.ofNewCluster(situation.asker().features()));
     return new Decision<>(events, Verdict.NONE);
   }
 
-  private static Decision<Verdict> raise(ClusterImage image) {
-    if (Features.level(image, Features.BARNABAS_VERSION) > 0) {
+  private static Decision<Verdict> raise(ClusterImage image, short level) {
+    if (Features.reached(image, level)) {
       return Decision.nothing(Verdict.NONE);
     }
     return new Decision<>(
-        List.of(new FeatureSet(Features.BARNABAS_VERSION, (short) 1, List.of())),
+        List.of(new FeatureSet(Features.BARNABAS_VERSION, level, List.of())),
         Verdict.NONE,
         List.of(
             Note.info(
-                Features.BARNABAS_VERSION + " is raised to 1, since a second node has come")));
+                "%s is raised to %d, since the data is that of a single node"
+                    .formatted(Features.BARNABAS_VERSION, level))));
   }
 
   @Override

@@ -29,6 +29,7 @@ final class ControllerRole {
   private final Controller controller;
   private final Configs configs;
   private final Asker self;
+  private final NodeLevels levels;
   private @Nullable BrokerSessions sessions;
   private @Nullable PreferredLeaders leaders;
   private @Nullable Long joinedNanos;
@@ -46,6 +47,7 @@ final class ControllerRole {
     this.controller = controller;
     this.configs = configs;
     this.self = Asker.of(configs);
+    this.levels = new NodeLevels(links, consensus, self);
   }
 
   /// This node, as the source of requests.
@@ -64,7 +66,9 @@ final class ControllerRole {
   /// @param predecessor the last controller, or -1
   void takeOffice(int predecessor) {
     controller.activate();
-    begin(false);
+    if (begin(false) && levels.risesUnasked(controller.newest())) {
+      proposeBeginning();
+    }
     if (controller.isActive() && !isAlone()) {
       watch(predecessor);
       submit(new SettlePartitions(), () -> {});
@@ -150,7 +154,13 @@ final class ControllerRole {
   }
 
   private <A> void admit(Command<A> command, Asker asker, int timeoutMs, Reply<A> reply) {
-    if (command instanceof RegisterBroker registration
+    Verdict refusal =
+        command instanceof UpdateFeatures update
+            ? levels.check(update, controller.newest())
+            : Verdict.NONE;
+    if (refusal.refused()) {
+      reply.answered(command.refused(refusal), 0);
+    } else if (command instanceof RegisterBroker registration
         && sessions != null
         && registration.brokerId() != self.nodeId()) {
       switch (sessions.claim(registration)) {
@@ -185,10 +195,16 @@ final class ControllerRole {
   /// Proposes what has to come before all else, and says whether that is under way or done.
   private boolean begin(boolean severalNodes) {
     if (!hasBegun(severalNodes)) {
-      controller.submit(
-          new BeginCluster(consensus.identity().clusterId()), self, new OwnReply(() -> {}));
+      proposeBeginning();
     }
     return hasBegun(severalNodes);
+  }
+
+  private void proposeBeginning() {
+    controller.submit(
+        new BeginCluster(consensus.identity().clusterId()),
+        levels.common(),
+        new OwnReply(() -> {}));
   }
 
   private boolean hasBegun(boolean severalNodes) {

@@ -71,10 +71,28 @@ public final class Features {
   /// What the node with this configuration supports.
   public static List<Feature> supported(Configs configs) {
     String levelMax = configs.fixed().get(LEVEL_MAX_KEY);
-    if (levelMax == null) {
-      return SUPPORTED;
+    return levelMax == null ? SUPPORTED : upTo(Short.parseShort(levelMax));
+  }
+
+  /// The highest level of [#BARNABAS_VERSION] among these features.
+  public static short highestLevel(List<Feature> supported) {
+    for (Feature feature : supported) {
+      if (feature.name().equals(BARNABAS_VERSION)) {
+        return feature.highest();
+      }
     }
-    Feature earlier = new Feature(BARNABAS_VERSION, (short) 0, Short.parseShort(levelMax));
+    return 0;
+  }
+
+  /// Says that a release does not know the cluster's level of [#BARNABAS_VERSION].
+  public static String tooOld(String release, short level) {
+    return "%s is too old: the cluster is at level %d of %s"
+        .formatted(release, level, BARNABAS_VERSION);
+  }
+
+  /// What a release supports whose highest level of [#BARNABAS_VERSION] is this one.
+  static List<Feature> upTo(short levelMax) {
+    Feature earlier = new Feature(BARNABAS_VERSION, (short) 0, levelMax);
     return SUPPORTED.stream().map(f -> f.name().equals(BARNABAS_VERSION) ? earlier : f).toList();
   }
 
@@ -136,10 +154,10 @@ public final class Features {
     return event instanceof BrokerStateSet ? 1 : 0;
   }
 
-  /// What a new cluster begins with: all that this release can do.
-  static List<Event> ofNewCluster() {
+  /// What a new cluster begins with: all that its nodes can do.
+  static List<Event> ofNewCluster(List<Feature> supported) {
     List<Event> events = new ArrayList<>();
-    for (Feature feature : SUPPORTED) {
+    for (Feature feature : supported) {
       events.add(new FeatureSet(feature.name(), feature.highest(), List.of()));
     }
     return events;

@@ -57,6 +57,7 @@ public final class Metadata {
     Controller controller = new Controller(consensus, follower, configs, randomness, listener);
     role = new ControllerRole(links, consensus, follower, controller, configs);
     requests = new Requests(links, consensus, role, follower);
+    links.announceLevel(Features.highestLevel(role.self().features()));
     links.serve(Service.COMMANDS, () -> new ForwardedRequests(role));
     links.serve(Service.HEARTBEATS, () -> role.sessions());
   }
@@ -187,6 +188,7 @@ public final class Metadata {
 
   /// A process that has lost its id must not act on what is meant for its successor.
   private void changed(ClusterDelta delta) {
+    requireLevel(Features.level(delta.after(), Features.BARNABAS_VERSION));
     if (!stopped && !delta.changedBrokers().isEmpty()) {
       role.brokersChanged(delta);
       keepRegistered();
@@ -196,6 +198,14 @@ public final class Metadata {
       role.partitionsChanged(delta);
       requests.imageChanged();
     }
+  }
+
+  /// No node takes part in a cluster whose level it does not know, neither this one nor a peer.
+  private void requireLevel(short level) {
+    if (level > Features.highestLevel(role.self().features())) {
+      fail(Features.tooOld("this release", level));
+    }
+    links.requireLevel(level);
   }
 
   private void keepRegistered() {

@@ -23,7 +23,21 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
   /// What is wanted of one feature.
   ///
   /// @param level 0 to take it away
-  public record Update(String feature, short level, Allowed allowed) {}
+  public record Update(String feature, short level, Allowed allowed) {
+    Verdict invalid(String fault) {
+      return refusal(INVALID_UPDATE_VERSION, fault);
+    }
+
+    private Verdict refusal(ErrorCode code, String fault) {
+      return Verdict.of(
+          code,
+          "The update failed for all features since the following feature had an error: "
+              + "Invalid update version %d for feature %s. %s",
+          level,
+          ConfigRange.shortened(feature),
+          fault);
+    }
+  }
 
   /// What may be done to get there.
   public enum Allowed {
@@ -51,31 +65,27 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
   public Decision<Verdict> decide(Situation situation) {
     SortedSet<String> named = new TreeSet<>();
     List<Event> events = new ArrayList<>();
+    List<Note> notes = new ArrayList<>();
     for (Update update : updates) {
       if (!named.add(update.feature())) {
-        return refusal(INVALID_REQUEST, update, "It is in the request more than once.");
+        return Decision.nothing(
+            update.refusal(INVALID_REQUEST, "It is in the request more than once."));
       }
       String fault = fault(situation, update);
       if (fault != null) {
-        return refusal(INVALID_UPDATE_VERSION, update, fault);
+        return Decision.nothing(update.invalid(fault));
       }
       if (Features.level(situation.image(), update.feature()) != update.level()) {
         events.add(new FeatureSet(update.feature(), update.level(), List.of()));
+        notes.add(
+            Note.info(
+                "%s is at level %d, as a client asked"
+                    .formatted(update.feature(), update.level())));
       }
     }
-    return new Decision<>(validateOnly ? List.of() : events, Verdict.NONE);
-  }
-
-  private static Decision<Verdict> refusal(ErrorCode code, Update update, String fault) {
-    return new Decision<>(
-        List.of(),
-        Verdict.of(
-            code,
-            "The update failed for all features since the following feature had an error: "
-                + "Invalid update version %d for feature %s. %s",
-            update.level(),
-            ConfigRange.shortened(update.feature()),
-            fault));
+    return validateOnly
+        ? Decision.nothing(Verdict.NONE)
+        : new Decision<>(events, Verdict.NONE, notes);
   }
 
   private static @Nullable String fault(Situation situation, Update update) {
