@@ -74,7 +74,8 @@ add_options() {
 
 # Becomes the JVM that does what the command line says.
 launch() {
-  local flags=(-Dbarnabas.command="$command") screens='' stream
+  local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0
+  [ -r "$lib/release" ] && read -r release <"$lib/release" && flags+=(-Dbarnabas.release="$release")
   [ -e "$lib/broker.aot" ] && flags+=(-XX:AOTCache="$lib/broker.aot" -XX:AOTMode=auto)
   # Packages have the codecs' native parts as files, since /tmp may be barred from holding programs.
   [ -d "$lib/native" ] && flags+=(-Djava.library.path="$lib/native" -Dorg.xerial.snappy.lib.path="$lib/native"
@@ -84,7 +85,9 @@ launch() {
   flags+=(-Dbarnabas.screens="$screens")
   if [ "$1" = start ]; then
     shift
-    flags+=("${broker_flags[@]}")
+    # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.
+    [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
+    flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher")
     # Kafka's users set the heap by the first of these variables.
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.host.Main "$@"

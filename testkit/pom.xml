@@ -79,6 +79,8 @@
                     <!-- The process of its own, with its log and its page of metrics. -->
                     <exclude>barnabas/host/Main.class</exclude>
                     <exclude>barnabas/host/LocalCluster*.class</exclude>
+                    <exclude>barnabas/host/LaunchedProcess*.class</exclude>
+                    <exclude>barnabas/host/Exec.class</exclude>
                     <exclude>barnabas/host/Server.class</exclude>
                     <exclude>barnabas/host/HugePages.class</exclude>
                     <exclude>barnabas/host/logging/**</exclude>

@@ -50,7 +50,8 @@ final class ControllerDesk {
     Loop loop = node.world().quorumLoop();
     ApiTable apis =
         new ApiTable(
-            node.id(),
+            node.settings().configs(),
+            node.world().process(),
             loop,
             node.metadata(),
             new Control(loop, node.metadata(), List.of()),

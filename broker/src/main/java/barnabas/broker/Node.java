@@ -170,6 +170,7 @@ public final class Node {
             List.copyOf(coordinators),
             world.directories().stream().map(World.Directory::disk).toList(),
             world.logLevels(),
+            world.process(),
             (int) chance.nextLong());
     Requests requests = interception.before(shard.loop(), new ApiTable(parts));
     List<Desk> made = new ArrayList<>();

@@ -4,6 +4,7 @@ import barnabas.broker.session.Desk;
 import barnabas.metadata.AlterConfigs;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.InternalTopics;
+import barnabas.quorum.Discovery;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -102,7 +103,8 @@ final class NodeStart {
       serve();
     } else {
       fail(
-          new IOException("process.roles lacks broker, but this node holds " + replicas.inWords()));
+          new IOException(
+              Discovery.ROLE_MISSING + "broker, but this node holds " + replicas.inWords()));
     }
   }
 

@@ -23,9 +23,10 @@ public record World(
     Work work,
     Randomness randomness,
     Meter meter,
-    LogLevels logLevels) {
+    LogLevels logLevels,
+    NodeProcess process) {
 
-  /// The ports of a node without loggers whose levels can be changed.
+  /// The ports of a node inside of another program, whose loggers and process are not its own.
   public World(
       List<Loop> loops,
       Loop quorumLoop,
@@ -34,7 +35,16 @@ public record World(
       Work work,
       Randomness randomness,
       Meter meter) {
-    this(loops, quorumLoop, directories, network, work, randomness, meter, LogLevels.NONE);
+    this(
+        loops,
+        quorumLoop,
+        directories,
+        network,
+        work,
+        randomness,
+        meter,
+        LogLevels.NONE,
+        NodeProcess.EMBEDDED);
   }
 
   /// A log directory and the loop of its journal, which may block.

@@ -100,12 +100,14 @@ class AuthorizationTest {
           ELECT_LEADERS,
           ALTER_PARTITION_REASSIGNMENTS,
           UPDATE_FEATURES,
+          RESTART_NODE,
           ADD_RAFT_VOTER,
           REMOVE_RAFT_VOTER,
           UNREGISTER_BROKER ->
           List.of("ALTER CLUSTER");
       case DESCRIBE_ACLS,
           DESCRIBE_LOG_DIRS,
+          DESCRIBE_NODE,
           DESCRIBE_QUORUM,
           DESCRIBE_USER_SCRAM_CREDENTIALS,
           LIST_PARTITION_REASSIGNMENTS ->

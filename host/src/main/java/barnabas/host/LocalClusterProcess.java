@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /// the parent, however that dies.
 final class LocalClusterProcess {
 
-  /// The system property that tells a node to watch its standard input.
-  static final String CHILD = "barnabas.child";
+  /// The variable that tells a node to watch its standard input, also after it has restarted
+  /// itself.
+  static final String CHILD = "BARNABAS_CHILD";
 
   private static final long STOP_SECONDS_MAX = 10;
   private static final int SIGNAL_EXIT_CODES = 128;
@@ -34,6 +35,7 @@ final class LocalClusterProcess {
     var builder = new ProcessBuilder(command(settings)).redirectError(log.toFile());
     // They are in the file already, and would count before it.
     builder.environment().keySet().removeIf(name -> EnvironmentNames.key(name) != null);
+    builder.environment().put(CHILD, "true");
     this.process = builder.start();
     Thread.ofPlatform().name("node-" + nodeId).daemon().start(this::listen);
   }
@@ -44,7 +46,7 @@ final class LocalClusterProcess {
     List<String> words = new ArrayList<>(List.of("sh", "-c", "trap '' INT HUP; exec \"$@\"", "sh"));
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    words.addAll(List.of("-D" + CHILD + "=true", "-cp", System.getProperty("java.class.path")));
+    words.addAll(List.of("-cp", System.getProperty("java.class.path")));
     words.addAll(List.of(Main.class.getName(), settings.toString()));
     return words;
   }

@@ -1,9 +1,11 @@
 package barnabas.host;
 
+import barnabas.broker.NodeProcess;
 import barnabas.broker.NodeSettings;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.Metadata;
 import barnabas.world.LogLevels;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -13,19 +15,23 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /// `./barnabas start`: runs a broker until it is told to stop, or says what would hold.
 ///
-/// Exit codes: 0 stopped cleanly or nothing wrong, 1 a wrong setting or not stopped cleanly, 2 a
-/// command line that makes no sense, 70 a bug, 75 not started for want of a port, a folder or a
-/// host's name, which may be there later.
+/// Exit codes: 0 stopped cleanly, removed from its cluster or nothing wrong, 1 a wrong setting or
+/// not stopped cleanly, 2 a command line that makes no sense, 70 a bug, 75 not started for want of
+/// a port, a folder or a host's name, which may be there later.
 public final class Main {
 
   /// How the line begins that says that it serves.
   static final String UP = "Barnabas is up";
 
   private static final int BUG_EXIT_CODE = 70;
+
+  /// Whether the process was told to end, which counts before a restart that is under way.
+  private static volatile boolean ending;
 
   private Main() {}
 
@@ -44,7 +50,7 @@ public final class Main {
         runSeveral(commandLine.nodes(), given, catalogue);
       } else {
         beginLog(given.values());
-        run(given, catalogue);
+        run(Arrays.asList(arguments), given, catalogue);
       }
     } catch (StartRefused e) {
       System.err.println("barnabas: " + e.getMessage());
@@ -52,13 +58,21 @@ public final class Main {
     }
   }
 
-  private static void run(GivenSettings given, ConfigCatalogue catalogue) throws StartRefused {
+  private static void run(List<String> arguments, GivenSettings given, ConfigCatalogue catalogue)
+      throws StartRefused {
     if (QuorumKeys.areGiven(given.values())) {
       forgetNamesSoon();
     }
-    Server server = Server.begin(given, catalogue, Main::failed);
+    var begun = new CompletableFuture<Server>();
+    String launcher = System.getProperty("barnabas.launcher");
+    NodeProcess process =
+        launcher == null
+            ? Server.embedded()
+            : new LaunchedProcess(launcher, arguments, next -> end(begun.join()::stop, next));
+    Server server = Server.begin(given, catalogue, process, Main::failed);
+    begun.complete(server);
     Thread stopping = stopAtSignal(server::stop);
-    if (Boolean.getBoolean(LocalClusterProcess.CHILD)) {
+    if (System.getenv(LocalClusterProcess.CHILD) != null) {
       LocalClusterProcess.whenParentLetsGo(() -> stop(server::stopWithCluster));
     }
     try {
@@ -113,10 +127,12 @@ public final class Main {
     }
   }
 
-  /// A node that can't go on ends at once: its files say more than its memory does now.
+  /// A node that can't go on ends at once: its files say more than its memory does now. One that
+  /// was removed has not failed: a service manager would start it again, and it would register
+  /// anew.
   private static void failed(String reason) {
     System.err.println("barnabas: " + reason);
-    Runtime.getRuntime().halt(BUG_EXIT_CODE);
+    Runtime.getRuntime().halt(reason.endsWith(Metadata.UNREGISTERED) ? 0 : BUG_EXIT_CODE);
   }
 
   /// SIGTERM and Ctrl-C.
@@ -129,12 +145,25 @@ public final class Main {
     return stopping;
   }
 
-  /// The first caller ends the process.
-  private static synchronized void stop(BooleanSupplier stop) {
+  private static void stop(BooleanSupplier stop) {
+    ending = true;
+    end(stop, () -> {});
+  }
+
+  /// The first caller ends the process, or replaces it.
+  private static synchronized void end(BooleanSupplier stop, LaunchedProcess.Replacement next) {
     System.out.println("stopping");
     boolean clean = stop.getAsBoolean();
     System.out.println(clean ? "stopped" : "stopped, not cleanly");
     System.out.flush();
+    try {
+      if (!ending) {
+        next.run();
+      }
+    } catch (IOException e) {
+      System.err.println("barnabas: not restarted: " + e.getMessage());
+      Runtime.getRuntime().halt(StartRefused.UNAVAILABLE_EXIT_CODE);
+    }
     // Not the code of the signal: this is an end as it should be.
     Runtime.getRuntime().halt(clean ? 0 : StartRefused.EXIT_CODE);
   }

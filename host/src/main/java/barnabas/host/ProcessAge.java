@@ -3,6 +3,8 @@ package barnabas.host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 
 /// How long this process has been there, launcher and virtual machine included.
 ///
@@ -17,13 +19,14 @@ final class ProcessAge {
   /// The field of `/proc/self/stat` behind the command's name that is the start time.
   private static final int START_FIELD = 19;
 
+  private static final String BEGUN = "BARNABAS_BEGUN";
+
   private ProcessAge() {}
 
   /// ` after 210 ms`, or nothing where that is not known.
   static String words() {
     try {
-      String uptime = Files.readString(Path.of("/proc/uptime"));
-      double now = Double.parseDouble(uptime.substring(0, uptime.indexOf(' ')));
+      double now = Double.parseDouble(uptime());
       return " after " + Math.round((now - begun()) * 1000) + " ms";
     } catch (IOException | RuntimeException _) {
       // Not Linux.
@@ -31,8 +34,19 @@ final class ProcessAge {
     }
   }
 
+  /// The variables for a program that is about to replace this one in its process.
+  static Map<String, String> countFromNow() {
+    return Map.of(BEGUN, uptime());
+  }
+
+  /// In seconds; empty where that is not known.
+  private static String uptime() {
+    List<String> lines = PageCache.lines(Path.of("/proc/uptime"));
+    return lines.isEmpty() ? "" : lines.getFirst().split(" ", 2)[0];
+  }
+
   private static double begun() throws IOException {
-    String told = System.getenv("BARNABAS_BEGUN");
+    String told = System.getenv(BEGUN);
     if (told != null) {
       return Double.parseDouble(told);
     }

@@ -1,11 +1,13 @@
 package barnabas.host;
 
 import barnabas.broker.Node;
+import barnabas.broker.NodeProcess;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.World;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
 import barnabas.metadata.ConfigCatalogue;
+import barnabas.quorum.Discovery;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
 import barnabas.sockets.HostRandomness;
@@ -53,7 +55,11 @@ public final class Server {
   private volatile @Nullable MetricsEndpoint metrics;
   private volatile boolean stopping;
 
-  private Server(ServerSettings settings, ConfigCatalogue catalogue, Consumer<String> failed)
+  private Server(
+      ServerSettings settings,
+      ConfigCatalogue catalogue,
+      NodeProcess process,
+      Consumer<String> failed)
       throws StartRefused {
     this.settings = settings;
     this.failed = failed;
@@ -75,7 +81,8 @@ public final class Server {
             work,
             new HostRandomness(),
             meter,
-            Loggers.OF_PROCESS);
+            Loggers.OF_PROCESS,
+            process);
     this.node = new Node(world, NodeConfiguration.of(settings, catalogue, loopCount()), failed);
     LiveSettings.follow(node, quorumLoop, network, settings, catalogue);
   }
@@ -87,7 +94,7 @@ public final class Server {
   /// @throws StartRefused with one line for the user; nothing is left running then
   public static Server start(SortedMap<String, String> given, Consumer<String> failed)
       throws StartRefused {
-    Server server = begin(GivenSettings.of(given), ConfigCatalogue.load(), failed);
+    Server server = begin(GivenSettings.of(given), ConfigCatalogue.load(), embedded(), failed);
     server.awaitService();
     return server;
   }
@@ -105,7 +112,7 @@ public final class Server {
       for (int id = 1; id <= nodes.count(); id++) {
         SortedMap<String, String> keys = nodes.keys(id, folder);
         keys.putAll(shared);
-        servers.add(begin(GivenSettings.of(keys), ConfigCatalogue.load(), failed));
+        servers.add(begin(GivenSettings.of(keys), ConfigCatalogue.load(), embedded(), failed));
       }
       for (Server server : servers) {
         server.awaitService();
@@ -119,12 +126,13 @@ public final class Server {
 
   /// Starts a node, which may have to wait for its quorum for any time. It can be stopped
   /// meanwhile, and tells its metrics.
-  static Server begin(GivenSettings given, ConfigCatalogue catalogue, Consumer<String> failed)
+  static Server begin(
+      GivenSettings given, ConfigCatalogue catalogue, NodeProcess process, Consumer<String> failed)
       throws StartRefused {
     ServerSettings settings = ServerSettings.checked(given, catalogue);
     settings.warnings().forEach(LOG::warn);
     try {
-      var server = new Server(withFreePorts(settings), catalogue, failed);
+      var server = new Server(withFreePorts(settings), catalogue, process, failed);
       server.node.start(
           Outcome.of(
               _ -> server.refusal.complete(""),
@@ -136,6 +144,11 @@ public final class Server {
     } catch (StartRefused e) {
       throw e.located(given).forNow();
     }
+  }
+
+  /// The process of a node that starts now, and not by the launcher.
+  static NodeProcess embedded() {
+    return new NodeProcess.Embedded(Release.RUNNING.name(), System.currentTimeMillis());
   }
 
   /// Waits until it serves.
@@ -150,7 +163,8 @@ public final class Server {
     if (!reason.isEmpty()) {
       closeMetrics();
       close();
-      throw new StartRefused(reason).forNow();
+      StartRefused refused = new StartRefused(reason);
+      throw reason.contains(Discovery.ROLE_MISSING) ? refused : refused.forNow();
     }
     if (!needsOthers()) {
       tellMetrics();

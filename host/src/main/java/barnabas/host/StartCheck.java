@@ -10,7 +10,10 @@ import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class StartCheck {
   private static final String ROW = "  %-40s %s%n";
   private static final long METADATA_BYTES = 256 << 10;
+  private static final int CONNECT_MS_MAX = 1_000;
 
   private final GivenSettings given;
   private final ConfigCatalogue catalogue;
@@ -49,6 +53,7 @@ final class StartCheck {
     section(out, "Cluster", check.cluster());
     section(out, "Data", folders);
     section(out, "Memory and limits", check.limits());
+    section(out, "Release", List.of(Release.RUNNING.line()));
     section(out, "Warnings", check.settings.warnings());
     out.println(
         "\nA broker would start with these settings"
@@ -126,12 +131,27 @@ final class StartCheck {
       HostNetwork.checkFree(address);
       return "";
     } catch (IOException e) {
-      if (holder != null
-          && e.getCause() instanceof BindException cause
-          && String.valueOf(cause.getMessage()).contains("in use")) {
+      if (holder != null && isListenedAt(address)) {
         return " (in use now)";
       }
       throw StartRefused.of(key, String.valueOf(e.getMessage())).located(given);
+    }
+  }
+
+  /// Whether the address is this machine's, and somebody listens there. Java tells why a port can't
+  /// be had only in the words of the system's language.
+  private static boolean isListenedAt(Network.Address address) {
+    try (var socket = new Socket(Proxy.NO_PROXY)) {
+      HostNetwork.checkFree(new Network.Address(address.host(), 0));
+      InetSocketAddress own = HostNetwork.socketAddress(address);
+      InetAddress host =
+          own.getAddress().isAnyLocalAddress()
+              ? InetAddress.getLoopbackAddress()
+              : own.getAddress();
+      socket.connect(new InetSocketAddress(host, own.getPort()), CONNECT_MS_MAX);
+      return true;
+    } catch (IOException _) {
+      return false;
     }
   }
 

@@ -99,7 +99,9 @@ class ServerTest {
     var keys = LocalNodes.of(3, 0).keys(1);
     keys.putAll(Map.of("log.dirs", folder.toString(), "metrics.listener", "0"));
 
-    Server server = Server.begin(GivenSettings.of(keys), ConfigCatalogue.load(), failures::add);
+    Server server =
+        Server.begin(
+            GivenSettings.of(keys), ConfigCatalogue.load(), Server.embedded(), failures::add);
 
     try (var page = URI.create(server.metricsPage()).toURL().openStream()) {
       assertThat(page).asString(StandardCharsets.UTF_8).contains("barnabas_");

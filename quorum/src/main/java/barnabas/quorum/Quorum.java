@@ -255,7 +255,8 @@ public final class Quorum implements Consensus {
       if (!discovery.mayVote()) {
         fail(
             ownCluster(
-                "process.roles lacks controller. To serve this data, remove process.roles, controller.quorum.voters and controller.quorum.bootstrap.servers"));
+                Discovery.ROLE_MISSING
+                    + "controller. To serve this data, remove process.roles, controller.quorum.voters and controller.quorum.bootstrap.servers"));
         return;
       }
       LOG.warn(

@@ -9,13 +9,12 @@ import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Proves that keys, version ranges, header versions and error codes are those of kafka-clients.
 class ApiKeyTest {
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void theVersionRangeIsThatOfKafkaWithoutItsUnstableVersionsAndWithThoseThatAreKept(ApiKey api) {
     ApiMessageType kafka = ApiMessageType.fromApiKey(api.id());
 
@@ -26,7 +25,7 @@ class ApiKeyTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void theHeaderVersionsAreThoseOfKafka(ApiKey api) {
     ApiMessageType kafka = ApiMessageType.fromApiKey(api.id());
 
@@ -40,7 +39,7 @@ class ApiKeyTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void versionsThatAreKeptHaveHeadersWithoutTags(ApiKey api) {
     for (short version = api.lowestVersion();
         version < KeptVersions.lowestOfKafka(api);

@@ -8,7 +8,6 @@ import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Proves that our codecs and those of kafka-clients are the same: for every API and version,
 /// random messages filled by kafka-clients' schemas become the same bytes on both sides, and each
@@ -17,7 +16,7 @@ class DifferentialTest {
   private static final int MESSAGES = 200;
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void everyVersionOfARequestIsTheSameOnBothSides(ApiKey api) {
     Class<?> type = requestType(api);
 
@@ -26,7 +25,7 @@ class DifferentialTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void everyVersionOfAResponseIsTheSameOnBothSides(ApiKey api) {
     Class<?> type = responseType(api);
 

@@ -25,7 +25,7 @@ class HostileBytesTest {
   private static final long ALLOCATED_PER_BYTE = 40;
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void mutatedMessagesAreReadOrRefused(ApiKey api) {
     Random random = new Random(api.id());
     for (short version = KeptVersions.lowestOfKafka(api);
@@ -63,7 +63,7 @@ class HostileBytesTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @KafkaApis
   void everyTruncationIsRefused(ApiKey api) {
     ApiMessageType kafka = ApiMessageType.fromApiKey(api.id());
     for (short version = KeptVersions.lowestOfKafka(api);

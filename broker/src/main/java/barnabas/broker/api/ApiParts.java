@@ -3,6 +3,7 @@ package barnabas.broker.api;
 import barnabas.broker.BrokerSettings;
 import barnabas.broker.Control;
 import barnabas.broker.Coordinators;
+import barnabas.broker.NodeProcess;
 import barnabas.broker.Shard;
 import barnabas.broker.TopicCoordinators;
 import barnabas.broker.session.RequestContext;
@@ -30,14 +31,14 @@ public record ApiParts(
     List<Coordinators> coordinators,
     List<Disk> disks,
     LogLevels logLevels,
+    NodeProcess process,
     int firstFetchSessionId) {
 
   /// Hands a command to the controller for a request.
   ///
   /// @param answer called on this loop, after the change that it speaks of is known here
   <A> void submit(RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
-    control.submit(
-        shard.loop(), command, timeoutMs, given -> context.step(() -> answer.accept(given)));
+    quorum().submit(context, command, timeoutMs, answer);
   }
 
   QuorumCalls quorum() {

@@ -3,8 +3,11 @@ package barnabas.broker.api;
 import barnabas.broker.Bugs;
 import barnabas.broker.CatchUp;
 import barnabas.broker.Control;
+import barnabas.broker.NodeProcess;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Requests;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Configs;
 import barnabas.metadata.Metadata;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
@@ -16,6 +19,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The APIs that are served, each with its handler. Owned by its loop.
@@ -47,7 +51,7 @@ public final class ApiTable implements Requests {
     catchUp = new CatchUp(parts.shard(), parts.control());
     versions =
         new ApiVersionsHandler(
-            parts.brokerId(), parts.shard()::image, parts.shard()::imageIndex, handlers.keySet());
+            parts.configs(), parts.shard()::image, parts.shard()::imageIndex, handlers.keySet());
     handlers.put(ApiKey.PRODUCE, new ProduceHandler(parts));
     handlers.put(ApiKey.FETCH, new FetchHandler(parts, catchUp));
     handlers.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(parts));
@@ -86,7 +90,7 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler());
     serveQuorum(parts.quorum());
     handlers.put(ApiKey.UNREGISTER_BROKER, new UnregisterBrokerHandler(parts));
-    handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(parts));
+    serveUpgrades(parts.brokerId(), parts.process(), parts.quorum(), parts.shard()::image);
     handlers.put(ApiKey.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(parts));
     handlers.put(ApiKey.DESCRIBE_PRODUCERS, new DescribeProducersHandler(parts));
     handlers.put(ApiKey.ELECT_LEADERS, new ElectLeadersHandler(parts));
@@ -102,16 +106,30 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.LIST_TRANSACTIONS, new ListTransactionsHandler(parts));
   }
 
-  /// What the controller listener serves, on the quorum's loop: enough for `kafka-metadata-quorum
-  /// --bootstrap-controller` (KIP-919).
-  public ApiTable(int nodeId, Loop loop, Metadata metadata, Control control, Bugs bugs) {
+  /// What the controller listener serves, on the quorum's loop: enough for upgrades, and for
+  /// `kafka-metadata-quorum --bootstrap-controller` (KIP-919).
+  public ApiTable(
+      Configs configs,
+      NodeProcess process,
+      Loop loop,
+      Metadata metadata,
+      Control control,
+      Bugs bugs) {
     this.bugs = bugs;
     catchUp = null;
-    versions = new ApiVersionsHandler(nodeId, metadata::image, metadata::index, handlers.keySet());
+    versions = new ApiVersionsHandler(configs, metadata::image, metadata::index, handlers.keySet());
     QuorumCalls calls = new QuorumCalls(loop, control);
     handlers.put(ApiKey.API_VERSIONS, versions);
     handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofControllers(calls));
     serveQuorum(calls);
+    serveUpgrades(configs.nodeId(), process, calls, metadata::image);
+  }
+
+  private void serveUpgrades(
+      int nodeId, NodeProcess process, QuorumCalls calls, Supplier<ClusterImage> image) {
+    handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(calls));
+    handlers.put(ApiKey.DESCRIBE_NODE, new DescribeNodeHandler(nodeId, process));
+    handlers.put(ApiKey.RESTART_NODE, new RestartNodeHandler(nodeId, process, calls.loop(), image));
   }
 
   private void serveQuorum(QuorumCalls calls) {

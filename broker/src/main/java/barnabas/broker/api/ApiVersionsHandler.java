@@ -2,6 +2,7 @@ package barnabas.broker.api;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Configs;
 import barnabas.metadata.Features;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
@@ -30,15 +31,15 @@ final class ApiVersionsHandler implements Handler {
   private static final short SOFTWARE_NAME_SINCE = 3;
   private static final short LOWEST_OF_ZERO_SINCE = 4;
 
-  private final int nodeId;
+  private final Configs configs;
   private final Supplier<ClusterImage> image;
   private final LongSupplier imageIndex;
   private final Set<ApiKey> served;
 
   /// @param served the keys of the table, which is still being filled
   ApiVersionsHandler(
-      int nodeId, Supplier<ClusterImage> image, LongSupplier imageIndex, Set<ApiKey> served) {
-    this.nodeId = nodeId;
+      Configs configs, Supplier<ClusterImage> image, LongSupplier imageIndex, Set<ApiKey> served) {
+    this.configs = configs;
     this.image = image;
     this.imageIndex = imageIndex;
     this.served = served;
@@ -71,8 +72,8 @@ final class ApiVersionsHandler implements Handler {
     return ApiVersionsResponse.DEFAULT.withErrorCode(error.code());
   }
 
-  private static List<SupportedFeatureKey> supported(short version) {
-    return Features.SUPPORTED.stream()
+  private List<SupportedFeatureKey> supported(short version) {
+    return Features.supported(configs).stream()
         .filter(feature -> feature.lowest() > 0 || version >= LOWEST_OF_ZERO_SINCE)
         .map(
             feature ->
@@ -108,7 +109,7 @@ final class ApiVersionsHandler implements Handler {
     if (!namesNode) {
       return ErrorCode.INVALID_REQUEST;
     }
-    return clusterId.equals(image.get().clusterId()) && request.nodeId() == nodeId
+    return clusterId.equals(image.get().clusterId()) && request.nodeId() == configs.nodeId()
         ? ErrorCode.NONE
         : ErrorCode.REBOOTSTRAP_REQUIRED;
   }

@@ -21,7 +21,8 @@ import java.util.function.BiConsumer;
 /// - 2 can ask for fenced brokers and answers which are (KIP-1073).
 ///
 /// Controllers are described on the controller listener. That also serves ApiVersions,
-/// DescribeQuorum, AddRaftVoter and RemoveRaftVoter, and nothing else.
+/// DescribeQuorum, AddRaftVoter, RemoveRaftVoter, UpdateFeatures, DescribeNode and RestartNode, and
+/// nothing else.
 final class DescribeClusterHandler implements Handler {
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;

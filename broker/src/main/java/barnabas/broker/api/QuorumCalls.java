@@ -3,6 +3,7 @@ package barnabas.broker.api;
 import barnabas.broker.Control;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Command;
 import barnabas.metadata.Metadata;
 import barnabas.metadata.Verdict;
 import barnabas.quorum.QuorumStatus;
@@ -75,4 +76,9 @@ record QuorumCalls(Loop loop, Control control) {
   }
 
   private record View(QuorumStatus status, ClusterImage image) {}
+
+  /// Hands a command to the controller for a request, see [Control#submit].
+  <A> void submit(RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
+    control.submit(loop, command, timeoutMs, given -> context.step(() -> answer.accept(given)));
+  }
 }

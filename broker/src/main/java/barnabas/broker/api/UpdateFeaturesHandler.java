@@ -23,10 +23,10 @@ import java.util.List;
 final class UpdateFeaturesHandler implements Handler {
   private static final short UPGRADE_TYPE_SINCE = 1;
 
-  private final ApiParts parts;
+  private final QuorumCalls calls;
 
-  UpdateFeaturesHandler(ApiParts parts) {
-    this.parts = parts;
+  UpdateFeaturesHandler(QuorumCalls calls) {
+    this.calls = calls;
   }
 
   @Override
@@ -44,7 +44,7 @@ final class UpdateFeaturesHandler implements Handler {
                         update.maxVersionLevel(),
                         allowed(update, context.version())))
             .toList();
-    parts.submit(
+    calls.submit(
         context,
         new UpdateFeatures(updates, request.validateOnly()),
         request.timeoutMs(),

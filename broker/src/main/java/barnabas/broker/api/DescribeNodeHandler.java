@@ -1,0 +1,47 @@
+package barnabas.broker.api;
+
+import barnabas.broker.NodeProcess;
+import barnabas.broker.session.Operation;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
+import barnabas.wire.DescribeNodeRequest;
+import barnabas.wire.DescribeNodeResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+
+/// DescribeNode, key 1700, version 0: tells a node's release and when it was started (not in Apache
+/// Kafka).
+final class DescribeNodeHandler implements Handler {
+  private final int nodeId;
+  private final NodeProcess process;
+
+  DescribeNodeHandler(int nodeId, NodeProcess process) {
+    this.nodeId = nodeId;
+    this.process = process;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    DescribeNodeRequest request = DescribeNodeRequest.read(context.body(), context.version());
+    if (context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
+    context.answer(
+        request.nodeId() == nodeId
+            ? DescribeNodeResponse.DEFAULT
+                .withErrorMessage(null)
+                .withRelease(process.release())
+                .withStartedMs(process.startedMs())
+            : refusal(ErrorCode.INVALID_REQUEST, "node " + nodeId + " is at its address"));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return refusal(error, message);
+  }
+
+  private static DescribeNodeResponse refusal(ErrorCode error, String message) {
+    return DescribeNodeResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+}

@@ -1,0 +1,85 @@
+package barnabas.broker.api;
+
+import barnabas.broker.NodeProcess;
+import barnabas.broker.NodeProcess.Successor;
+import barnabas.broker.session.Operation;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Resource;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Features;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import barnabas.wire.RestartNodeRequest;
+import barnabas.wire.RestartNodeResponse;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// RestartNode, key 1701, version 0: restarts a node with the release that is installed (not in
+/// Apache Kafka).
+///
+/// The node only checks that it would come back. Whether the cluster can spare it is for the client
+/// to judge, as it is for whoever sends SIGTERM.
+final class RestartNodeHandler implements Handler {
+  private static final Logger LOG = LoggerFactory.getLogger(RestartNodeHandler.class);
+
+  private final int nodeId;
+  private final NodeProcess process;
+  private final Loop loop;
+  private final Supplier<ClusterImage> image;
+
+  RestartNodeHandler(int nodeId, NodeProcess process, Loop loop, Supplier<ClusterImage> image) {
+    this.nodeId = nodeId;
+    this.process = process;
+    this.loop = loop;
+    this.image = image;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    RestartNodeRequest request = RestartNodeRequest.read(context.body(), context.version());
+    if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
+      return;
+    }
+    if (request.nodeId() != nodeId || request.startedMs() != process.startedMs()) {
+      context.answer(response(ErrorCode.STALE_BROKER_EPOCH, "another process is at its address"));
+      return;
+    }
+    process.checkRestart(
+        loop,
+        Outcome.of(
+            successor -> context.step(() -> checked(context, request, successor)),
+            cause -> context.step(() -> refuse(context, cause.getMessage()))));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(error, message);
+  }
+
+  private void checked(RequestContext context, RestartNodeRequest request, Successor successor) {
+    short level = Features.level(image.get(), Features.BARNABAS_VERSION);
+    if (successor.levelMax() < level) {
+      refuse(context, Features.tooOld("the installed release", level));
+      return;
+    }
+    String asker = context.describe();
+    context.answer(response(ErrorCode.NONE, null).withRelease(successor.release()));
+    if (!request.validateOnly()) {
+      LOG.info("node {} restarts because of {}", nodeId, asker);
+      successor.takeOver().run();
+    }
+  }
+
+  private static void refuse(RequestContext context, @Nullable String reason) {
+    context.answer(response(ErrorCode.INVALID_CONFIG, reason));
+  }
+
+  private static RestartNodeResponse response(ErrorCode error, @Nullable String message) {
+    return RestartNodeResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+}

@@ -1,0 +1,12 @@
+package barnabas.wire;
+
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Gives a test each API that Apache Kafka has too.
+@Retention(RetentionPolicy.RUNTIME)
+@EnumSource(
+    mode = EnumSource.Mode.EXCLUDE,
+    names = {"DESCRIBE_NODE", "RESTART_NODE"})
+@interface KafkaApis {}
