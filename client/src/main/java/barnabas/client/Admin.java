@@ -37,11 +37,13 @@ public final class Admin {
   public static final long EARLIEST = OffsetLookup.EARLIEST;
 
   private final Loop loop;
+  private final Network network;
   private final ClientSettings settings;
   private final Cluster cluster;
 
   public Admin(Loop loop, Network network, ClientSettings settings) {
     this.loop = loop;
+    this.network = network;
     this.settings = settings;
     this.cluster = new Cluster(loop, network, settings);
   }
@@ -192,6 +194,10 @@ public final class Admin {
 
   Loop loop() {
     return loop;
+  }
+
+  Network network() {
+    return network;
   }
 
   ClientSettings settings() {

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /// controller, which may be this node. Owned by the quorum's loop; every method is called there and
 /// every answer is given there, possibly before the call returns.
 public final class Metadata {
+  /// Ends the reason of a node that fails because it was removed from the cluster.
+  public static final String UNREGISTERED = " was unregistered";
+
   private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
   private static final int READ_TIMEOUT_MS = 60_000;
   private static final long READ_PAUSE_MS = 100;
@@ -217,7 +220,7 @@ public final class Metadata {
       fail(
           image().brokers().containsKey(id)
               ? "another process has registered as broker " + id
-              : "broker " + id + " was unregistered");
+              : "broker " + id + UNREGISTERED);
     } else if (role.isAlone()) {
       stopHeartbeats();
     } else if (heartbeats == null) {

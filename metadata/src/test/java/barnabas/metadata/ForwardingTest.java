@@ -141,7 +141,8 @@ class ForwardingTest {
 
     old.answer(old.start(2, Map.of()), new ReadIndex());
 
-    assertThat(first.image().features()).containsEntry(Features.BARNABAS_VERSION, (short) 1);
+    assertThat(first.image().features())
+        .containsEntry(Features.BARNABAS_VERSION, Features.MOVES_LEVEL);
   }
 
   @Test

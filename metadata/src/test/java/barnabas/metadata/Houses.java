@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// The metadata of a cluster on simulated machines `n1`, `n2` and so on. The first ones vote.
@@ -36,11 +37,16 @@ final class Houses {
 
   /// Starts the voters. No broker is registered yet.
   Houses(int voterCount) {
+    this(voterCount, _ -> Map.of());
+  }
+
+  /// @param settings of each voter, by its id
+  Houses(int voterCount, IntFunction<Map<String, String>> settings) {
     voters =
         IntStream.rangeClosed(1, voterCount)
             .mapToObj(id -> new Peer(id, new Network.Address("n" + id, CONTROLLER_PORT)))
             .toList();
-    voters.forEach(voter -> start(voter.nodeId(), Map.of()));
+    voters.forEach(voter -> start(voter.nodeId(), settings.apply(voter.nodeId())));
     world.runFor(2_000);
   }
 

@@ -6,7 +6,6 @@ import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.DescribeQuorumResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.UpdateFeaturesResponse;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -183,28 +182,6 @@ final class ClusterCommand {
                   table.add(
                       one.name(), levels.get(one.name()), one.minVersion(), one.maxVersion()));
       table.print(terminal.out(), json);
-    }
-  }
-
-  @Command(
-      description = "Changes the level of a feature.",
-      footer = {
-        "",
-        "Examples:",
-        "  ./barnabas cluster upgrade group.version 1",
-        "  ./barnabas cluster upgrade group.version 0 --downgrade"
-      },
-      mixinStandardHelpOptions = true)
-  void upgrade(
-      @Mixin Connecting here,
-      @Parameters(paramLabel = "FEATURE", description = "As 'cluster features' names it.")
-          String feature,
-      @Parameters(paramLabel = "LEVEL") short level,
-      @Option(names = "--downgrade", description = "To a lower level.") boolean lower) {
-    try (var admin = new Administering(here)) {
-      admin.<UpdateFeaturesResponse>change(
-          (one, reply) -> one.brokers().updateFeature(feature, level, lower, reply));
-      terminal.out().printf("%s is at level %d%n", feature, level);
     }
   }
 

@@ -1,5 +1,6 @@
 package barnabas.tools;
 
+import barnabas.host.Release;
 import barnabas.metadata.NearName;
 import java.io.IOException;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class Main {
   /// text.
   private static final char UNREADABLE = '\uFFFD';
 
-  private static final String VERSION = "Barnabas 0.1.0";
+  private static final String VERSION = "Barnabas " + Release.RUNNING.name();
 
   public static void main(String[] args) {
     // What a command has to say it says itself; the rooms beneath it speak up only in need.
@@ -84,6 +85,10 @@ public final class Main {
                     .addSubcommand(new ReplaceCommand(terminal))
                     .addSubcommand(new RemoveCommand(terminal))
                     .addSubcommand(new MovesCommand(terminal))
+                    .addSubcommand(new ReleasesCommand(terminal))
+                    .addSubcommand(new RestartCommand(terminal))
+                    .addSubcommand(new UpgradeCommand(terminal))
+                    .addSubcommand(new FinalizeCommand(terminal))
                     .addSubcommand(new ElectCommand(terminal)))
             .addSubcommand(
                 new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal)))

@@ -58,11 +58,8 @@ final class Times {
   /// @param what what the time is for, to name it in the refusal
   static long milliseconds(String what, String text, long nowMs) {
     String plain = text.strip().toLowerCase(Locale.ROOT);
-    Matcher ago = AGO.matcher(plain);
-    if (ago.matches()) {
-      String unit = ago.group(2).equals("ms") ? "ms" : ago.group(2).substring(0, 1);
-      Duration one = UNITS.getOrDefault(unit, Duration.ZERO);
-      return nowMs - one.multipliedBy(Long.parseLong(ago.group(1))).toMillis();
+    if (AGO.matcher(plain).matches()) {
+      return nowMs - spanMs(what, plain);
     }
     try {
       Matcher digits = DATE_IN_DIGITS.matcher(plain);
@@ -80,6 +77,20 @@ final class Times {
               : FORMS;
       throw ToolFailure.usage("%s'%s' is no time: %s".formatted(what, text, advice));
     }
+  }
+
+  /// A length of time, such as `90s`.
+  static long spanMs(String what, String text) {
+    Matcher span = AGO.matcher(text);
+    if (!span.matches()) {
+      throw ToolFailure.usage(
+          "%s'%s' is no length of time, such as 90s or 10m".formatted(what, text));
+    }
+    String unit = span.group(2).equals("ms") ? "ms" : span.group(2).substring(0, 1);
+    return UNITS
+        .getOrDefault(unit, Duration.ZERO)
+        .multipliedBy(Long.parseLong(span.group(1)))
+        .toMillis();
   }
 
   /// A time to search a log for: none before 1970, since a broker takes numbers below 0 for other

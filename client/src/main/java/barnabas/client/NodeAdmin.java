@@ -1,0 +1,79 @@
+package barnabas.client;
+
+import barnabas.wire.ApiVersionsResponse;
+import barnabas.wire.DescribeNodeRequest;
+import barnabas.wire.DescribeNodeResponse;
+import barnabas.wire.ResponseMessage;
+import barnabas.wire.RestartNodeRequest;
+import barnabas.wire.RestartNodeResponse;
+import barnabas.world.Network;
+import java.util.List;
+
+/// Looks at the process of one node, and restarts it. Owned by the admin's loop.
+///
+/// The node is named by its address, since a controller is not among the brokers. Each question is
+/// asked once, on a new connection: the release at that address may have changed. Brokers that lack
+/// Barnabas's own APIs fail them with UNSUPPORTED_VERSION.
+public final class NodeAdmin {
+  private static final long ANSWER_MS_MAX = 3_000;
+
+  /// Longer than the node waits for its launcher.
+  private static final long RESTART_MS_MAX = 330_000;
+
+  private final Admin admin;
+  private final int nodeId;
+  private final Network.Address address;
+
+  public NodeAdmin(Admin admin, int nodeId, Network.Address address) {
+    this.admin = admin;
+    this.nodeId = nodeId;
+    this.address = address;
+  }
+
+  /// Its APIs and features.
+  public void apis(Reply<ApiVersionsResponse> outcome) {
+    once(
+        Call.of(BrokerLink.versionsRequest(), ApiVersionsResponse.class, ANSWER_MS_MAX),
+        new Admin.Part<>(List::of, ApiVersionsResponse::errorCode, _ -> null),
+        outcome);
+  }
+
+  /// Its release, and when it was started.
+  public void describe(Reply<DescribeNodeResponse> outcome) {
+    var request = DescribeNodeRequest.DEFAULT.withNodeId(nodeId);
+    once(
+        Call.of(request, DescribeNodeResponse.class, ANSWER_MS_MAX),
+        new Admin.Part<>(
+            List::of, DescribeNodeResponse::errorCode, DescribeNodeResponse::errorMessage),
+        outcome);
+  }
+
+  /// Has it stop and start the release that is installed, if that would start.
+  ///
+  /// @param startedMs as [#describe] told it
+  public void restart(long startedMs, boolean validateOnly, Reply<RestartNodeResponse> outcome) {
+    var request = new RestartNodeRequest(nodeId, startedMs, validateOnly, List.of());
+    once(
+        Call.of(request, RestartNodeResponse.class, RESTART_MS_MAX),
+        new Admin.Part<>(
+            List::of, RestartNodeResponse::errorCode, RestartNodeResponse::errorMessage),
+        outcome);
+  }
+
+  private <R extends ResponseMessage> void once(
+      Call<R> call, Admin.Part<R, R> whole, Reply<R> outcome) {
+    var link =
+        new BrokerLink(admin.loop(), admin.network(), admin.settings(), Reach.UNKNOWN, address);
+    link.send(
+        call,
+        Reply.of(
+            response -> {
+              link.close("answered");
+              whole.judge(response, outcome, outcome::failed);
+            },
+            (code, words) -> {
+              link.close(words);
+              outcome.failed(code, words);
+            }));
+  }
+}

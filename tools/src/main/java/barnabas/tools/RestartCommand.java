@@ -1,0 +1,34 @@
+package barnabas.tools;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// Restarts nodes, whatever release they run.
+@Command(
+    name = "restart",
+    description = "Restarts the nodes one at a time, while clients go on.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster restart",
+      "  ./barnabas cluster restart --node 2,3 --execute",
+      "  ./barnabas cluster restart --run 'ssh $NODE_HOST sudo systemctl restart barnabas' --execute"
+    },
+    mixinStandardHelpOptions = true)
+final class RestartCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+  @Mixin RestartOptions options = new RestartOptions();
+
+  RestartCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    try (var admin = new Administering(connecting)) {
+      new RollingRestart(admin, terminal, options, RollingRestart.Aim.RESTART).run();
+    }
+  }
+}
