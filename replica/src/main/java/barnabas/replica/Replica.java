@@ -35,6 +35,9 @@ final class Replica {
   private @Nullable ReplicaHealth health;
   private boolean deleted;
 
+  /// Whether it has followed another leader. A move may have left it the only replica since.
+  private boolean followed;
+
   /// Whether the listeners know of the present leader.
   private boolean announced;
 
@@ -169,7 +172,7 @@ final class Replica {
       return;
     }
     if (role() instanceof Role.Opening opening) {
-      if (!leadership.isReplicated() || isAtRest(open)) {
+      if (!isOrWasReplicated() || isAtRest(open)) {
         lead(open, opening);
       }
     } else if (role instanceof Role.Elsewhere) {
@@ -255,6 +258,10 @@ final class Replica {
     return leadership.isReplicated() ? surroundings.replicator().get() : null;
   }
 
+  private boolean isOrWasReplicated() {
+    return leadership.isReplicated() || followed;
+  }
+
   private Role firstRole() {
     return leadership.leaderId() == surroundings.brokerId()
         ? new Role.Opening()
@@ -275,7 +282,7 @@ final class Replica {
   }
 
   private void lead(PartitionLog open, Role.Opening opening) {
-    if (leadership.isReplicated()) {
+    if (isOrWasReplicated()) {
       // What was refused here may have been taken by another leader since.
       partition.refusedProducers().clear();
     }
@@ -335,6 +342,7 @@ final class Replica {
     if (replicator != null && leadership.leaderId() != PartitionState.NO_LEADER) {
       Follower follower = new Follower(this, open, replicator.fetcher(leadership.leaderId()));
       role = new Role.Following(follower);
+      followed = true;
       replicator.news().add("following broker " + leadership.leaderId(), this);
       follower.start();
     }
