@@ -48,12 +48,15 @@ final class ConfigChanges {
   /// @param operations null if one of them is none that there is
   void add(byte type, String name, @Nullable List<Operation> operations) {
     ConfigResource.Kind kind = ConfigResource.Kind.of(type);
+    String fault =
+        kind == ConfigResource.Kind.BROKER && operations != null
+            ? cordonFault(name, operations)
+            : null;
     if (kind == null) {
       refuse(type, name, "Resources of type " + type + " have no configs here.");
     } else if (operations == null) {
       refuse(type, name, "There is no such operation.");
-    } else if (kind == ConfigResource.Kind.BROKER
-        && cordonFault(name, operations) instanceof String fault) {
+    } else if (fault != null) {
       refuse(type, name, fault);
     } else {
       changes.add(new AlterConfigs.Change(new ConfigResource(kind, name), operations));
@@ -78,9 +81,10 @@ final class ConfigChanges {
   /// The controller does not know the paths of log directories, so they are checked here.
   private @Nullable String cordonFault(String broker, List<Operation> operations) {
     for (Operation each : operations) {
+      String value = each.value();
       boolean adds =
           each.deed() == AlterConfigs.Deed.SET || each.deed() == AlterConfigs.Deed.APPEND;
-      if (adds && each.key().equals(Cordons.KEY) && each.value() instanceof String value) {
+      if (adds && each.key().equals(Cordons.KEY) && value != null) {
         if (broker.equals(Integer.toString(parts.brokerId()))) {
           return Cordons.fault(value, parts.disks().stream().map(Disk::path).toList());
         }
