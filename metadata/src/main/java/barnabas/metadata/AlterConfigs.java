@@ -6,6 +6,7 @@ import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 import static barnabas.wire.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -95,7 +96,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
         InternalTopics.growOnto(broker.id(), situation.configs(), elections);
       }
     }
-    elections.settleAll();
+    elections.settle(topicsConcerned(situation.image()));
     return elections.decision(answer, "the configs of replication changed");
   }
 
@@ -107,6 +108,20 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
             event ->
                 event instanceof ConfigSet set
                     && List.of(MinIsr.KEY, Elections.UNCLEAN_KEY, Cordons.KEY).contains(set.key()));
+  }
+
+  private Collection<Topic> topicsConcerned(ClusterImage image) {
+    Map<String, Topic> named = new TreeMap<>();
+    for (Change change : changes) {
+      if (change.resource().kind() != ConfigResource.Kind.TOPIC) {
+        return image.topics().values();
+      }
+      Topic topic = image.topic(change.resource().name());
+      if (topic != null) {
+        named.put(topic.name(), topic);
+      }
+    }
+    return named.values();
   }
 
   private Verdict alter(Situation situation, Change change, List<Event> events) {

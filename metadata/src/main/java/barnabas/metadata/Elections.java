@@ -3,6 +3,7 @@ package barnabas.metadata;
 import barnabas.metadata.Command.Decision;
 import barnabas.metadata.Command.Situation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,15 +75,25 @@ final class Elections {
   /// Takes brokers that are not active out of all ISRs, finds leaders where that is possible,
   /// empties the ELRs that the high watermark may pass, and ends the moves that are done.
   void settleAll() {
-    for (PartitionId id : select(this::isUnsettled)) {
+    settle(before.topics().values());
+  }
+
+  /// The same for some topics.
+  void settle(Collection<Topic> topics) {
+    for (PartitionId id : select(topics, this::isUnsettled)) {
       change(id, _ -> {});
     }
   }
 
   /// The partitions of which something held before the command.
   List<PartitionId> select(Predicate<PartitionState> wanted) {
+    return select(before.topics().values(), wanted);
+  }
+
+  private static List<PartitionId> select(
+      Collection<Topic> topics, Predicate<PartitionState> wanted) {
     List<PartitionId> selected = new ArrayList<>();
-    for (Topic topic : before.topics().values()) {
+    for (Topic topic : topics) {
       int index = 0;
       for (PartitionState partition : topic.partitions()) {
         if (wanted.test(partition)) {
