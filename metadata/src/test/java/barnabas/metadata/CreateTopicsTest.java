@@ -209,6 +209,42 @@ class CreateTopicsTest {
 
   @Test
   void replicasAndLeadersSpreadEvenlyOverBrokersAndRacks() {
+    Rulings racks = sixBrokersInThreeRacks();
+
+    racks.created("t", 60, 3);
+
+    int[] leaders = new int[7];
+    int[] replicas = new int[7];
+    for (PartitionState partition : racks.image.topic("t").partitions()) {
+      leaders[partition.leader()]++;
+      assertThat(partition.replicas()).map(id -> id % 3).containsExactlyInAnyOrder(0, 1, 2);
+      assertThat(partition.isr()).isEqualTo(partition.replicas());
+      partition.replicas().forEach(id -> replicas[id]++);
+    }
+    for (int id = 1; id <= 6; id++) {
+      assertThat(leaders[id]).isEqualTo(10);
+      assertThat(replicas[id]).isBetween(27, 33);
+    }
+  }
+
+  @Test
+  void addedPartitionsInternalTopicsAndFencedBrokersGoByRacksToo() {
+    Rulings racks = sixBrokersInThreeRacks();
+    racks.created("t", 1, 3);
+    racks.set(Broker.State.FENCED, 3, 4, 5, 6);
+
+    racks.decide(new CreatePartitions(List.of(new CreatePartitions.Wanted("t", 9, null)), false));
+    racks.created(TopicNames.CONSUMER_OFFSETS, 9, -1);
+
+    assertThat(racks.image.topics().values())
+        .flatMap(Topic::partitions)
+        .hasSize(18)
+        .allSatisfy(
+            each ->
+                assertThat(each.replicas()).map(id -> id % 3).containsExactlyInAnyOrder(0, 1, 2));
+  }
+
+  private static Rulings sixBrokersInThreeRacks() {
     Rulings racks = new Rulings();
     for (int id = 1; id <= 6; id++) {
       RegisterBroker plain = House.broker(racks.image, id, true);
@@ -227,21 +263,7 @@ class CreateTopicsTest {
               List.of(),
               null));
     }
-
-    racks.created("t", 60, 3);
-
-    int[] leaders = new int[7];
-    int[] replicas = new int[7];
-    for (PartitionState partition : racks.image.topic("t").partitions()) {
-      leaders[partition.leader()]++;
-      assertThat(partition.replicas()).map(id -> id % 3).containsExactlyInAnyOrder(0, 1, 2);
-      assertThat(partition.isr()).isEqualTo(partition.replicas());
-      partition.replicas().forEach(id -> replicas[id]++);
-    }
-    for (int id = 1; id <= 6; id++) {
-      assertThat(leaders[id]).isEqualTo(10);
-      assertThat(replicas[id]).isBetween(27, 33);
-    }
+    return racks;
   }
 
   @Test
