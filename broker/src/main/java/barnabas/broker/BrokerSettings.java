@@ -11,13 +11,15 @@ import barnabas.metadata.Configs;
 /// @param describedPartitionsMax `max.request.partition.size.limit`
 /// @param partitionsOfTopic `num.partitions`
 /// @param followersServe whether `replica.selector.class` sends consumers to their rack
+/// @param directoryMoveBytesPerSecond `replica.alter.log.dirs.io.max.bytes.per.second`
 public record BrokerSettings(
     boolean autoCreateTopics,
     int fetchBytesMax,
     int fetchSessionsMax,
     int describedPartitionsMax,
     int partitionsOfTopic,
-    boolean followersServe) {
+    boolean followersServe,
+    long directoryMoveBytesPerSecond) {
 
   static BrokerSettings of(Configs configs, ClusterImage image) {
     return new BrokerSettings(
@@ -26,7 +28,8 @@ public record BrokerSettings(
         number(configs, image, "max.incremental.fetch.session.cache.slots"),
         number(configs, image, "max.request.partition.size.limit"),
         number(configs, image, "num.partitions"),
-        ReplicaSelector.isRackAware(configs));
+        ReplicaSelector.isRackAware(configs),
+        configs.brokerNumber(image, "replica.alter.log.dirs.io.max.bytes.per.second"));
   }
 
   private static int number(Configs configs, ClusterImage image, String key) {

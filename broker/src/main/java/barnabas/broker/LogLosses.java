@@ -38,6 +38,8 @@ record LogLosses(
         shortened.addAll(directories.get(number).shortened());
       }
     }
+    // Where a log has moved since, the older copy may be the one that is kept.
+    own.outdated().forEach(number -> directories.get(number).logs().forEach(current::remove));
     Set<LogId> stale = stale(image, directories, own);
     AbsentLogs absent = AbsentLogs.of(image, node, current);
     if (own.gone().isEmpty() && own.outdated().isEmpty()) {
@@ -51,7 +53,11 @@ record LogLosses(
     }
     boolean mayReturn = own.outdated().isEmpty();
     AbsentLogs offline =
-        AbsentLogs.of(image, node, current, each -> mayReturn && each.replicas().size() == 1);
+        AbsentLogs.of(
+            image,
+            node,
+            current,
+            each -> mayReturn && !isReplicated(each) && !each.adding().contains(node));
     current.addAll(offline.ids());
     current.removeAll(stale);
     AbsentLogs lost = AbsentLogs.of(image, node, current);
@@ -71,15 +77,16 @@ record LogLosses(
     return new LogLosses(partitions(shortened), List.of(), partitions(lost.ids()), offline.ids());
   }
 
-  /// The replicated logs in directories that were away. Meanwhile this broker may have been in sync
-  /// with another copy of them.
+  /// Logs in directories that were away, of which this broker may have had another copy meanwhile:
+  /// replicated ones, and all if nothing waited for the directory and another one is gone now.
   private static Set<LogId> stale(
       ClusterImage image, List<LogDirectory> directories, OwnDirectories own) {
     Set<LogId> stale = new LinkedHashSet<>();
     for (int number = 0; number < directories.size(); number++) {
       if (own.wasAway(number)) {
+        boolean all = !own.wasAwaited(number) && !own.gone().isEmpty();
         directories.get(number).logs().stream()
-            .filter(log -> isReplicated(image, log))
+            .filter(log -> all || isReplicated(image, log))
             .forEach(stale::add);
       }
     }
@@ -88,7 +95,11 @@ record LogLosses(
 
   private static boolean isReplicated(ClusterImage image, LogId log) {
     PartitionState state = image.partition(new PartitionId(log.topicId(), log.partition()));
-    return state != null && state.replicas().size() - state.adding().size() > 1;
+    return state != null && isReplicated(state);
+  }
+
+  private static boolean isReplicated(PartitionState state) {
+    return state.replicas().size() - state.adding().size() > 1;
   }
 
   private static List<PartitionId> partitions(Set<LogId> logs) {

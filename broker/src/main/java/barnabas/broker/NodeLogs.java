@@ -66,8 +66,32 @@ final class NodeLogs {
     }
   }
 
+  /// Begins the moves between directories anew that the last life did not end.
+  void resumeMoves() {
+    for (LogDirectory directory : directories.values()) {
+      for (LogId log : directory.futures()) {
+        Shard owner = node.shards().getFirst().owner(log.topicId(), log.partition());
+        owner.loop().post(() -> owner.directoryMoves().resume(log, directory.path()));
+      }
+    }
+  }
+
   /// Makes everything durable and marks the directories as cleanly stopped.
   void stop(Runnable stopped) {
+    List<Shard> moving = directories.size() > 1 ? node.shards() : List.of();
+    Countdown all = new Countdown(moving.size(), () -> stopDirectories(stopped));
+    for (Shard shard : moving) {
+      shard
+          .loop()
+          .post(
+              () -> {
+                shard.directoryMoves().stop();
+                quorumLoop.post(all::arrived);
+              });
+    }
+  }
+
+  private void stopDirectories(Runnable stopped) {
     Countdown all = new Countdown(directories.size(), stopped);
     directories.forEach(
         (number, directory) -> places.get(number).journalLoop().post(() -> stop(directory, all)));
@@ -104,7 +128,7 @@ final class NodeLogs {
       directory.shelf(
           shard.loop(),
           shelf -> {
-            node.logs(shard).add(places.get(number).disk(), shelf, directory.logs());
+            node.logs(shard).add(directory, shelf);
             quorumLoop.post(all::arrived);
           });
     }

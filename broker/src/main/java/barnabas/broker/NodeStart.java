@@ -110,6 +110,7 @@ final class NodeStart {
 
   private void registered(long brokerEpoch) {
     node.metadata().beginHeartbeats(brokerEpoch, new LoopHealth(node.world())::isHealthy);
+    node.logs().resumeMoves();
     node.logs().deleteStrays(node.image());
     serve();
     repairInternalTopics(node.image());

@@ -108,6 +108,11 @@ final class OwnDirectories {
         && !known.directories().contains(directory.id());
   }
 
+  /// Whether logs were kept offline until a directory that was away would come back.
+  boolean wasAwaited(int number) {
+    return lastLifeWith(Objects.requireNonNull(found.get(number)).id()) != null;
+  }
+
   /// The epoch of the registration that they were last compared with, -1 if there was none.
   long comparedEpoch() {
     return known == null ? -1 : known.epoch();

@@ -7,11 +7,13 @@ import barnabas.broker.session.RefusalLog;
 import barnabas.broker.session.WriterPool;
 import barnabas.link.Links;
 import barnabas.link.Peer;
+import barnabas.log.directory.LogShelf;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;
+import barnabas.metadata.Cordons;
 import barnabas.metadata.Topic;
 import barnabas.replica.Logs;
 import barnabas.replica.Partition;
@@ -80,7 +82,13 @@ public final class Shard {
     this.heap = heap;
     this.refusals = new RefusalLog(loop);
     this.bugs = bugs;
-    onChange(delta -> delta.deletedTopics().forEach(topic -> reads.forget(topic.id())));
+    logs.cordon(this::isCordoned);
+    onChange(delta -> delta.deletedTopics().forEach(this::forget));
+  }
+
+  private void forget(Topic deleted) {
+    reads.forget(deleted.id());
+    logs.topicDeleted(deleted.id());
   }
 
   /// Makes the shards of a node known to each other, before any of them is used.
@@ -155,7 +163,24 @@ public final class Shard {
 
   /// The path of the directory that holds a log, empty if none does.
   public String directoryOf(LogId log) {
-    return logs.directoryOf(log);
+    LogShelf home = logs.homeOf(log);
+    return home == null ? "" : home.disk().path();
+  }
+
+  /// Whether the log directory with that path has failed.
+  public boolean isOffline(String directory) {
+    LogShelf shelf = logs.shelf(directory);
+    return shelf != null && shelf.offline() != null;
+  }
+
+  /// Whether it is to get no new replicas.
+  public boolean isCordoned(String directory) {
+    return Cordons.covers(configs, image, directory);
+  }
+
+  /// The moves of this loop's logs between directories.
+  public DirectoryMoves directoryMoves() {
+    return logs.moves(this);
   }
 
   public BufferPool buffers() {

@@ -101,6 +101,7 @@ class AuthorizationTest {
           ALTER_PARTITION_REASSIGNMENTS,
           UPDATE_FEATURES,
           RESTART_NODE,
+          ALTER_REPLICA_LOG_DIRS,
           ADD_RAFT_VOTER,
           REMOVE_RAFT_VOTER,
           UNREGISTER_BROKER ->

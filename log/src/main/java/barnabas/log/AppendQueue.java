@@ -1,10 +1,8 @@
 package barnabas.log;
 
 import barnabas.log.file.LogId;
-import barnabas.log.journal.JournalInlet;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
-import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Loop;
 import barnabas.world.OutOfRoom;
@@ -14,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The way of appends to the disk, in order. An append of a synced log goes into its segment's file
@@ -30,8 +29,6 @@ final class AppendQueue {
   private final Segments segments;
   private final LogEnvironment environment;
   private final Loop loop;
-  private final Disk disk;
-  private final JournalInlet journal;
   private final Listener listener;
 
   /// Has its place, but its segment's file isn't open yet.
@@ -63,8 +60,6 @@ final class AppendQueue {
     this.segments = segments;
     this.environment = environment;
     this.loop = environment.loop();
-    this.disk = environment.disk();
-    this.journal = environment.journal();
     this.listener = listener;
   }
 
@@ -134,7 +129,7 @@ final class AppendQueue {
     if (!append.relaxed) {
       syncing.addLast(append);
       append.writtenFirst =
-          journal.takes(append.bytes.remaining()) && state.listener().hasFollowers();
+          environment.journal().takes(append.bytes.remaining()) && state.listener().hasFollowers();
     }
     write(append);
     if (!append.relaxed && !append.writtenFirst) {
@@ -146,9 +141,13 @@ final class AppendQueue {
   private void write(Append append) {
     Outcome<Long> outcome = Outcome.of(_ -> written(append), cause -> failedToWrite(append, cause));
     if (append.isCopy() && !append.relaxed && !state.wasReadLately(loop.nanos())) {
-      disk.writeUncached(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
+      environment
+          .disk()
+          .writeUncached(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
     } else {
-      disk.write(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
+      environment
+          .disk()
+          .write(loop, append.file(), append.position, append.bytes.duplicate(), outcome);
     }
   }
 
@@ -159,16 +158,18 @@ final class AppendQueue {
       ended(append);
       return;
     }
-    append.journaled = journal.takes(append.bytes.remaining());
+    append.journaled = environment.journal().takes(append.bytes.remaining());
     if (append.journaled) {
       notedOffset = offsets.synced();
       append.durableEnd = offsets.synced();
-      journal.append(append);
+      environment.journal().append(append);
     } else {
-      disk.sync(
-          loop,
-          append.file(),
-          Outcome.of(_ -> durable(append), cause -> failedToSync(append, cause)));
+      environment
+          .disk()
+          .sync(
+              loop,
+              append.file(),
+              Outcome.of(_ -> durable(append), cause -> failedToSync(append, cause)));
     }
   }
 
@@ -181,6 +182,15 @@ final class AppendQueue {
   boolean awaits(Segment segment) {
     return waiting.stream().anyMatch(append -> append.segment == segment)
         || writing.stream().anyMatch(append -> append.segment == segment);
+  }
+
+  /// How many bytes of a segment are in its file, or are about to be undone.
+  int writtenBytes(Segment segment) {
+    return Stream.concat(writing.stream(), waiting.stream())
+        .filter(append -> append.segment == segment)
+        .mapToInt(append -> append.position)
+        .findFirst()
+        .orElse(segment.size());
   }
 
   /// Whether nothing but a sync of the segment's file would make it durable.
@@ -198,7 +208,7 @@ final class AppendQueue {
     Segment active = segments.active();
     if (active.isOpen() && state.takesAppends() && offsets.synced() > notedOffset) {
       notedOffset = offsets.synced();
-      journal.note(state.id(), offsets.synced(), active.file());
+      environment.journal().note(state.id(), offsets.synced(), active.file());
     }
   }
 
@@ -263,17 +273,19 @@ final class AppendQueue {
       if (state.isClosed()) {
         return;
       }
-      disk.sync(
-          loop,
-          file,
-          Outcome.of(
-              _ -> {
-                if (--left[0] == 0) {
-                  point.done = true;
-                  advanceSynced();
-                }
-              },
-              this::fail));
+      environment
+          .disk()
+          .sync(
+              loop,
+              file,
+              Outcome.of(
+                  _ -> {
+                    if (--left[0] == 0) {
+                      point.done = true;
+                      advanceSynced();
+                    }
+                  },
+                  this::fail));
     }
   }
 

@@ -42,6 +42,9 @@ final class LogChanges {
 
   private boolean changing;
 
+  /// Those that wait until no cut is due.
+  private final ArrayDeque<Runnable> holds = new ArrayDeque<>(0);
+
   /// The first append that found no space, while others are still under way.
   private @Nullable Append undoing;
 
@@ -76,6 +79,13 @@ final class LogChanges {
   }
 
   private void moveStartNow(long offset, Outcome<Long> moved) {
+    Refusal closed = state.closed();
+    if (closed != null) {
+      // The folder may be that of a new log by now.
+      changed();
+      moved.failed(new IOException(closed.reason()));
+      return;
+    }
     long within = Math.min(offset, state.offsets().safe());
     LogFacts facts = state.facts().withStartOffset(Math.max(within, state.facts().startOffset()));
     environment
@@ -220,6 +230,18 @@ final class LogChanges {
     ask(floor -> rebuild.apply(within(state.offsets().end(), floor)), done);
   }
 
+  /// Runs `task` once no cut is due. Until [#release], nothing changes the log's facts or looks for
+  /// its segments by their names.
+  void hold(Runnable task) {
+    holds.addLast(() -> segments.gate().swap(task));
+    changeNext();
+  }
+
+  void release() {
+    segments.gate().swapped();
+    changed();
+  }
+
   /// Tells those who wait for a cut that the log is closed.
   void closed(Refusal refusal) {
     while (!asking.isEmpty()) {
@@ -278,9 +300,10 @@ final class LogChanges {
   }
 
   private void changeNext() {
-    if (!changing && !changes.isEmpty()) {
+    ArrayDeque<Runnable> due = cuts == 0 && !holds.isEmpty() ? holds : changes;
+    if (!changing && !due.isEmpty()) {
       changing = true;
-      changes.removeFirst().run();
+      due.removeFirst().run();
     }
   }
 
@@ -326,7 +349,7 @@ final class LogChanges {
   }
 
   /// Goes on with what the files hold after a cut.
-  private void adopt(RecoveredLog recovered) {
+  void adopt(RecoveredLog recovered) {
     segments.list().forEach(segments::close);
     segments.replace(recovered.segments());
     state.replace(recovered, environment.loop().nanos());

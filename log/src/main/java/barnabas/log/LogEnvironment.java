@@ -14,6 +14,8 @@ import java.util.Set;
 
 /// What the logs share that one loop owns in one directory: its disk, its journal, the files that
 /// they may hold open, the time, and who hears what concerns the directory. Owned by that loop.
+///
+/// Each log has a view of its own, which follows it when it moves.
 public final class LogEnvironment {
 
   private static final long NOTE_MS = 50;
@@ -22,14 +24,8 @@ public final class LogEnvironment {
   private static final long AGAIN_MS = 500;
 
   private final Loop loop;
-  private final Disk disk;
-  private final JournalInlet journal;
   private final Randomness randomness;
-  private final DirectoryListener directory;
-  private final ReadBlocks readBlocks = new ReadBlocks();
-  private final SegmentFiles segmentFiles;
-  private final TrustedClock clock;
-  private final Set<AppendQueue> toNote = new LinkedHashSet<>();
+  private Place place;
 
   /// When retention looks for the first time, and how long after a look it looks again.
   private final long firstLookNanos;
@@ -49,14 +45,37 @@ public final class LogEnvironment {
       long retentionIntervalMs,
       DirectoryListener directory) {
     this.loop = loop;
-    this.disk = disk;
-    this.journal = journal;
     this.randomness = randomness;
-    this.directory = directory;
-    this.segmentFiles = new SegmentFiles(filesMax);
-    this.clock = new TrustedClock(loop.wallMs(), loop.nanos());
+    this.place =
+        new Place(
+            disk,
+            journal,
+            directory,
+            new ReadBlocks(),
+            new SegmentFiles(filesMax),
+            new TrustedClock(loop.wallMs(), loop.nanos()),
+            new LinkedHashSet<>());
     this.firstLookNanos = loop.nanos() + retentionDelayMs * 1_000_000;
     this.lookIntervalNanos = retentionIntervalMs * 1_000_000;
+  }
+
+  private LogEnvironment(LogEnvironment shared) {
+    this.loop = shared.loop;
+    this.randomness = shared.randomness;
+    this.place = shared.place;
+    this.firstLookNanos = shared.firstLookNanos;
+    this.lookIntervalNanos = shared.lookIntervalNanos;
+  }
+
+  /// A view for one log.
+  public LogEnvironment view() {
+    return new LogEnvironment(this);
+  }
+
+  /// Makes this a view of another directory on the same loop.
+  void moveTo(LogEnvironment target) {
+    target.loop.requireCurrent();
+    place = target.place;
   }
 
   public Loop loop() {
@@ -64,29 +83,29 @@ public final class LogEnvironment {
   }
 
   public Disk disk() {
-    return disk;
+    return place.disk;
   }
 
   public JournalInlet journal() {
-    return journal;
+    return place.journal;
   }
 
   /// Who hears what concerns the directory.
   public DirectoryListener directory() {
-    return directory;
+    return place.directory;
   }
 
   ReadBlocks readBlocks() {
-    return readBlocks;
+    return place.readBlocks;
   }
 
   SegmentFiles segmentFiles() {
-    return segmentFiles;
+    return place.segmentFiles;
   }
 
   /// The wall clock, where it may be acted upon.
   public long trustedWallMs() {
-    return clock.wallMs(loop.wallMs(), loop.nanos());
+    return place.clock.wallMs(loop.wallMs(), loop.nanos());
   }
 
   /// A number from 0 to `bound` - 1.
@@ -107,6 +126,7 @@ public final class LogEnvironment {
   /// Lets the journal note how far a log is durable, unless it hears of it by itself in the
   /// meantime.
   void noteSoon(AppendQueue log) {
+    Set<AppendQueue> toNote = place.toNote;
     if (toNote.isEmpty()) {
       loop.after(
           NOTE_MS,
@@ -122,7 +142,7 @@ public final class LogEnvironment {
   /// Runs a task that uses an open file of a log, which stays readable until the outcome.
   <T> void runWith(DiskFile file, int lane, Disk.Task<T> task, Outcome<T> outcome) {
     FileSlice lease = file.slice(0, 0);
-    disk.run(
+    place.disk.run(
         loop,
         lane,
         task,
@@ -144,7 +164,7 @@ public final class LogEnvironment {
 
   /// Takes the directory offline.
   void failed(IOException cause) {
-    directory.failed(cause);
+    place.directory.failed(cause);
   }
 
   /// Takes the directory offline, unless the log was closed meanwhile: then its files may be gone.
@@ -153,4 +173,14 @@ public final class LogEnvironment {
       failed(cause);
     }
   }
+
+  /// What differs from one directory to another.
+  private record Place(
+      Disk disk,
+      JournalInlet journal,
+      DirectoryListener directory,
+      ReadBlocks readBlocks,
+      SegmentFiles segmentFiles,
+      TrustedClock clock,
+      Set<AppendQueue> toNote) {}
 }

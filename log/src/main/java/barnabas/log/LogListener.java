@@ -33,6 +33,9 @@ public interface LogListener {
   /// will find them, so that whoever hears of it may write them anew under another name.
   void undone(long from, Refusal refusal);
 
+  /// [PartitionLog#isSwitching] is over, whether the log has moved or not.
+  default void switchEnded() {}
+
   /// More was added to [PartitionLog#damages].
   default void damaged() {}
 

@@ -6,6 +6,7 @@ import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogId;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.OutOfRoom;
 import java.io.IOException;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// holds nothing of it. Owned by the log's loop.
 final class LogState {
   private static final long READ_LATELY_NANOS = 60_000_000_000L;
+
+  private static final Refusal SWITCHING =
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "being moved to another log directory");
 
   private final LogId id;
   private final LogOffsets offsets;
@@ -32,6 +36,7 @@ final class LogState {
   /// Why everything is refused: the directory is offline or the log was closed.
   private @Nullable Refusal closed;
 
+  private boolean switching;
   private boolean wasRead;
   private long readNanos;
 
@@ -135,7 +140,19 @@ final class LogState {
 
   /// Why no appends are taken, null if they are.
   @Nullable Refusal refusal() {
-    return closed != null ? closed : closedForAppends;
+    if (closed != null) {
+      return closed;
+    }
+    return switching ? SWITCHING : closedForAppends;
+  }
+
+  /// See [PartitionLog#isSwitching].
+  boolean isSwitching() {
+    return switching;
+  }
+
+  void switching(boolean now) {
+    switching = now;
   }
 
   boolean takesAppends() {

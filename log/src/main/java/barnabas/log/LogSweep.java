@@ -70,10 +70,19 @@ final class LogSweep {
     return everywhereOffset;
   }
 
-  /// Stores the purged offset; on a full disk with a later sweep.
+  void storePurgedIfDue() {
+    if (purgedUnstored) {
+      storePurged();
+    }
+  }
+
+  /// Stores the purged offset; on a full disk with a later sweep, and not while the folder changes.
   void storePurged() {
+    purgedUnstored = state.isSwitching();
+    if (purgedUnstored) {
+      return;
+    }
     long offset = state.purgedOffset();
-    purgedUnstored = false;
     environment
         .disk()
         .run(
@@ -95,9 +104,7 @@ final class LogSweep {
     generation = state.facts().generation();
     everywhereOffset = everywhere;
     state.offsets().committed(highWatermark);
-    if (purgedUnstored) {
-      storePurged();
-    }
+    storePurgedIfDue();
     committedOffset = Math.min(highWatermark, state.offsets().safe());
     stableOffset = state.producers().stableOffset(committedOffset);
     state.producers().expire(environment.loop().nanos(), state.settings().producerExpirationMs());

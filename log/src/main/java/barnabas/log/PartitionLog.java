@@ -225,8 +225,7 @@ public final class PartitionLog {
       int maxBytes,
       long highWatermark,
       BiConsumer<ReadResult, List<AbortedTransaction>> result) {
-    new StableRead(this, environment, reader, offset, maxBytes, result)
-        .run(lastStableOffset(highWatermark));
+    new StableRead(this, reader, offset, maxBytes, result).run(lastStableOffset(highWatermark));
   }
 
   /// Finds the first record at or behind the log's start whose timestamp is `timestampMs` or later.
@@ -411,6 +410,16 @@ public final class PartitionLog {
   /// What a repair may do with it.
   public RepairSite repairSite() {
     return new RepairSite(state, segments, roller, changes, environment);
+  }
+
+  /// Begins a move to another directory.
+  public MoveSite moveSite() {
+    return new MoveSite(state, segments, queue, roller, captures, changes, sweep, environment);
+  }
+
+  /// Whether appends are refused for the short time in which a move switches to its copy.
+  public boolean isSwitching() {
+    return state.isSwitching();
   }
 
   /// What its folder says of it.

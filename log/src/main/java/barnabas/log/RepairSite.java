@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.file.Damage;
 import barnabas.log.file.RepairSwap;
 import barnabas.log.recovery.LogMending;
+import barnabas.world.Disk;
 import barnabas.world.Outcome;
 import java.util.List;
 import java.util.TreeSet;
@@ -34,6 +35,11 @@ public final class RepairSite {
 
   public LogEnvironment environment() {
     return environment;
+  }
+
+  /// Runs a task in the log's folder, which stays where it is meanwhile.
+  public <T> void run(int lane, Disk.Task<T> task, Outcome<T> outcome) {
+    segments.look(lane, () -> task, outcome);
   }
 
   /// Notes damage.
@@ -90,7 +96,10 @@ public final class RepairSite {
   public void swap(RepairSwap swap, Outcome<Boolean> swapped) {
     LogMending mending = new LogMending(swap);
     changes.rebuildAtEnd(
-        cut -> hasChanged() ? cut : folder -> mending.run(folder, cut),
+        cut -> {
+          segments.rewritten(chosen);
+          return hasChanged() ? cut : folder -> mending.run(folder, cut);
+        },
         Outcome.of(_ -> swapped.done(mending.isDecided()), swapped::failed));
   }
 }

@@ -42,7 +42,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
   /// Deletes the segments that end before the log's start; while segments are being swapped, once
   /// that is over.
   void deleteBeforeStart() {
-    if (segments.gate().isSwapping()) {
+    if (segments.gate().isSwapping() || state.isClosed()) {
       return;
     }
     long start = state.offsets().start();

@@ -30,14 +30,12 @@ public final class Segments {
   private final LogId log;
   private final LogEnvironment environment;
   private final Loop loop;
-  private final Disk disk;
   private final int lane;
-  private final ReadBlocks readBlocks;
-  private final SegmentFiles files;
   private final SegmentFiles.Owner owner;
   private final SwapGate gate = new SwapGate();
   private final ArrayList<Segment> all = new ArrayList<>();
-  private final TreeMap<Long, List<Consumer<@Nullable IOException>>> opening = new TreeMap<>();
+  private final TreeMap<Long, Opening> opening = new TreeMap<>();
+  private @Nullable CopyProgress copying;
   private boolean closed;
 
   /// @param owner closes segments that others need the files of
@@ -50,12 +48,9 @@ public final class Segments {
     this.log = state.id();
     this.environment = environment;
     this.loop = environment.loop();
-    this.disk = environment.disk();
     this.lane = log.lane();
-    this.readBlocks = environment.readBlocks();
-    this.files = environment.segmentFiles();
     this.owner = owner;
-    facts.forEach(each -> all.add(new Segment(each, readBlocks)));
+    facts.forEach(each -> all.add(new Segment(each, environment.readBlocks())));
   }
 
   public Segment active() {
@@ -139,41 +134,75 @@ public final class Segments {
       then.accept(null);
       return;
     }
-    List<Consumer<@Nullable IOException>> asking = opening.get(segment.baseOffset());
+    Opening asking = opening.get(segment.baseOffset());
     if (asking != null) {
-      asking.add(then);
+      asking.callers.add(then);
       return;
     }
-    List<Consumer<@Nullable IOException>> first = new ArrayList<>(List.of(then));
+    Opening first = new Opening(environment.segmentFiles(), then);
     opening.put(segment.baseOffset(), first);
     // As it is now: what is appended from here on waits until the file is open.
     SegmentFacts facts = segment.facts();
-    files.open(() -> gate.enter(() -> load(segment, facts, first)));
+    first.files.open(() -> gate.enter(() -> load(segment, facts, first)));
   }
 
-  private void load(
-      Segment segment, SegmentFacts facts, List<Consumer<@Nullable IOException>> asking) {
+  private void load(Segment segment, SegmentFacts facts, Opening asking) {
     if (!has(segment) || closed) {
       gate.leave();
       notOpened(segment, closed ? gone(segment) : null, asking);
       return;
     }
     EpochHistory written = epochs();
-    disk.run(
-        loop,
-        lane,
-        folder -> LoadedSegment.load(folder, log, facts, written),
-        gate.leaving(
-            Outcome.of(
-                loaded -> opened(segment, loaded, asking),
-                cause -> notOpened(segment, cause, asking))));
+    environment
+        .disk()
+        .run(
+            loop,
+            lane,
+            folder -> LoadedSegment.load(folder, log, facts, written),
+            gate.leaving(
+                Outcome.of(
+                    loaded -> opened(segment, loaded, asking),
+                    cause -> notOpened(segment, cause, asking))));
   }
 
   /// Runs a task that finds segments by their names. None is swapped until it has ended.
   ///
   /// @param task asked for when the task can begin
   <T> void look(Supplier<Disk.Task<T>> task, Outcome<T> outcome) {
-    gate.enter(() -> disk.run(loop, ~lane, task.get(), gate.leaving(outcome)));
+    look(~lane, task, outcome);
+  }
+
+  /// The same in another lane.
+  <T> void look(int inLane, Supplier<Disk.Task<T>> task, Outcome<T> outcome) {
+    gate.enter(() -> environment.disk().run(loop, inLane, task.get(), gate.leaving(outcome)));
+  }
+
+  /// Runs `then` once all have ended that look for segments by their names, or wait to.
+  public void afterLooks(Runnable then) {
+    gate.enter(
+        () -> {
+          gate.swap(
+              () -> {
+                gate.swapped();
+                then.run();
+              });
+          gate.leave();
+        });
+  }
+
+  /// Sets what hears of segments that are cut or written anew, for the time of one move.
+  void copying(@Nullable CopyProgress progress) {
+    if (copying != null && progress != null) {
+      throw new IllegalStateException("log " + log + " is moved twice");
+    }
+    copying = progress;
+  }
+
+  /// Says that these segments get other bytes under the same names.
+  void rewritten(List<Segment> old) {
+    if (copying != null) {
+      copying.rewritten(old);
+    }
   }
 
   /// Finds out how old a segment is, without opening it for good. Where its records can't be read,
@@ -189,16 +218,18 @@ public final class Segments {
     }
     SegmentFacts facts = segment.facts();
     EpochHistory written = epochs();
-    disk.run(
-        loop,
-        ~lane,
-        folder -> times(folder, facts, written),
-        Outcome.of(
-            times -> {
-              segment.learn(times);
-              learned.done(segment);
-            },
-            learned::failed));
+    environment
+        .disk()
+        .run(
+            loop,
+            ~lane,
+            folder -> times(folder, facts, written),
+            Outcome.of(
+                times -> {
+                  segment.learn(times);
+                  learned.done(segment);
+                },
+                learned::failed));
   }
 
   private SegmentTimes times(Folder folder, SegmentFacts facts, EpochHistory written)
@@ -219,15 +250,15 @@ public final class Segments {
   /// durable before it counts as open.
   Segment roll(Consumer<@Nullable IOException> then) {
     long base = active().nextOffset();
-    Segment added = new Segment(new SegmentFacts(base, 0, base), readBlocks);
+    Segment added = new Segment(new SegmentFacts(base, 0, base), environment.readBlocks());
     all.add(added);
-    List<Consumer<@Nullable IOException>> first = new ArrayList<>(List.of(then));
+    Opening first = new Opening(environment.segmentFiles(), then);
     opening.put(base, first);
-    files.open(() -> create(added, first));
+    first.files.open(() -> create(added, first));
     return added;
   }
 
-  private void create(Segment added, List<Consumer<@Nullable IOException>> asking) {
+  private void create(Segment added, Opening asking) {
     if (!has(added) || closed) {
       notOpened(added, closed ? gone(added) : null, asking);
       return;
@@ -244,18 +275,20 @@ public final class Segments {
     long base = added.baseOffset();
     // Empty, though something may have got its place in the segment by now.
     SegmentFacts facts = new SegmentFacts(base, 0, base);
-    disk.run(
-        loop,
-        lane,
-        folder -> {
-          LogTasks.deleteIfThere(folder, LogFiles.blocks(log, base));
-          LoadedSegment created =
-              LoadedSegment.load(folder, log, facts, new EpochHistory(List.of()));
-          folder.sync(log.folderName());
-          return created;
-        },
-        Outcome.of(
-            loaded -> opened(added, loaded, asking), cause -> notOpened(added, cause, asking)));
+    environment
+        .disk()
+        .run(
+            loop,
+            lane,
+            folder -> {
+              LogTasks.deleteIfThere(folder, LogFiles.blocks(log, base));
+              LoadedSegment created =
+                  LoadedSegment.load(folder, log, facts, new EpochHistory(List.of()));
+              folder.sync(log.folderName());
+              return created;
+            },
+            Outcome.of(
+                loaded -> opened(added, loaded, asking), cause -> notOpened(added, cause, asking)));
   }
 
   /// Closes a segment's file, if it is open: all of it is synced or not needed any more.
@@ -263,7 +296,7 @@ public final class Segments {
     if (segment.isOpen()) {
       environment.journal().forget(segment.file());
       segment.close();
-      files.closed(segment);
+      environment.segmentFiles().closed(segment);
     }
   }
 
@@ -277,7 +310,8 @@ public final class Segments {
   public Segment swap(List<Segment> old, SegmentFacts facts) {
     int index = all.indexOf(old.getFirst());
     all.removeAll(old);
-    Segment added = new Segment(facts, readBlocks);
+    rewritten(old);
+    Segment added = new Segment(facts, environment.readBlocks());
     all.add(index, added);
     return added;
   }
@@ -327,17 +361,19 @@ public final class Segments {
   void replace(List<SegmentFacts> facts) {
     all.clear();
     opening.clear();
-    facts.forEach(each -> all.add(new Segment(each, readBlocks)));
+    if (copying != null) {
+      copying.cut(facts);
+    }
+    facts.forEach(each -> all.add(new Segment(each, environment.readBlocks())));
   }
 
-  private void opened(
-      Segment segment, LoadedSegment loaded, List<Consumer<@Nullable IOException>> asking) {
+  private void opened(Segment segment, LoadedSegment loaded, Opening asking) {
     if (has(segment) && !closed) {
       segment.open(loaded, loop.nanos());
-      files.opened(segment, owner);
+      asking.files.opened(segment, owner);
       loaded.damages().forEach(state::found);
       ended(segment, null, asking);
-      files.advance();
+      asking.files.advance();
     } else {
       loaded.file().close();
       notOpened(segment, gone(segment), asking);
@@ -348,18 +384,29 @@ public final class Segments {
     return new IOException("segment " + segment.baseOffset() + " is gone");
   }
 
-  private void notOpened(
-      Segment segment, @Nullable IOException cause, List<Consumer<@Nullable IOException>> asking) {
-    files.notOpened(cause);
+  private void notOpened(Segment segment, @Nullable IOException cause, Opening asking) {
+    asking.files.notOpened(cause);
     ended(segment, cause, asking);
-    files.advance();
+    asking.files.advance();
   }
 
-  private void ended(
-      Segment segment, @Nullable IOException cause, List<Consumer<@Nullable IOException>> asking) {
+  private void ended(Segment segment, @Nullable IOException cause, Opening asking) {
     if (opening.get(segment.baseOffset()) == asking) {
       opening.remove(segment.baseOffset());
     }
-    asking.forEach(each -> each.accept(cause));
+    asking.callers.forEach(each -> each.accept(cause));
+  }
+
+  /// A file that is being opened, and who waits for it.
+  private static final class Opening {
+    /// Where it is counted. The log may be in another directory by the time it has its turn.
+    private final SegmentFiles files;
+
+    private final List<Consumer<@Nullable IOException>> callers = new ArrayList<>(1);
+
+    Opening(SegmentFiles files, Consumer<@Nullable IOException> caller) {
+      this.files = files;
+      callers.add(caller);
+    }
   }
 }

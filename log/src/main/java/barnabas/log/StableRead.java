@@ -12,7 +12,6 @@ import java.util.function.BiConsumer;
 /// Owned by the log's loop.
 final class StableRead {
   private final PartitionLog log;
-  private final LogEnvironment environment;
   private final LogReader reader;
   private final long offset;
   private final int maxBytes;
@@ -20,13 +19,11 @@ final class StableRead {
 
   StableRead(
       PartitionLog log,
-      LogEnvironment environment,
       LogReader reader,
       long offset,
       int maxBytes,
       BiConsumer<ReadResult, List<AbortedTransaction>> result) {
     this.log = log;
-    this.environment = environment;
     this.reader = reader;
     this.offset = offset;
     this.maxBytes = maxBytes;
@@ -64,12 +61,10 @@ final class StableRead {
       return;
     }
     LogId id = log.id();
-    environment
-        .disk()
-        .run(
-            environment.loop(),
+    log.segments()
+        .look(
             id.lane(),
-            folder -> index.find(folder, id, offset, batches.nextOffset()),
+            () -> folder -> index.find(folder, id, offset, batches.nextOffset()),
             Outcome.of(
                 aborted -> found(batches, aborted),
                 cause -> {

@@ -50,6 +50,10 @@ final class Appender {
   private final RefusedProducers refused;
   private final PartitionCounts counts;
   private final ArrayDeque<Candidate> queue = new ArrayDeque<>();
+
+  /// Sound batches that wait while the log switches to another directory.
+  private final ArrayDeque<Held> held = new ArrayDeque<>(0);
+
   private LeaderSettings settings;
 
   /// @param refused the partition's memory of whom it refused
@@ -120,10 +124,20 @@ final class Appender {
     progress.refuseBehind(from, request -> refuse(request, refusal));
   }
 
+  /// Goes on with the batches that have waited for the log's switch.
+  void switchEnded() {
+    for (Held next; (next = held.pollFirst()) != null; ) {
+      verify(next.request, next.batch);
+    }
+  }
+
   /// Answers everything that is still to be checked or verified.
   void stop(AppendAnswer answer) {
     ArrayDeque<Candidate> stopped = new ArrayDeque<>(queue);
     queue.clear();
+    for (Held next; (next = held.pollFirst()) != null; ) {
+      refuse(next.request, answer);
+    }
     verifications.stop(new Refusal(answer.error(), String.valueOf(answer.message())));
     stopped.forEach(candidate -> candidate.appended(candidate.request.slot(), answer));
   }
@@ -227,6 +241,10 @@ final class Appender {
 
   /// Appends a sound batch if its producer may send it now.
   private void admit(AppendRequest request, RecordBatch batch) {
+    if (log.isSwitching() && !progress.isStopped()) {
+      held.addLast(new Held(request, batch));
+      return;
+    }
     Refusal closed = log.refusal();
     if (closed != null) {
       refuse(request, closed);
@@ -346,6 +364,8 @@ final class Appender {
     CompressionChoice wanted = settings.compression();
     return wanted != null && RecordBatch.compressionId(records) != wanted.type().id();
   }
+
+  private record Held(AppendRequest request, RecordBatch batch) {}
 
   /// A batch that is not decided on at once. One that is made anew is told of its answer, since its
   /// bytes are free then.

@@ -92,6 +92,14 @@ final class LogEvents implements LogListener {
   }
 
   @Override
+  public void switchEnded() {
+    if (replica.role() instanceof Role.Leading(Leader leader)) {
+      leader.appender().switchEnded();
+    }
+    replica.proceed();
+  }
+
+  @Override
   public void damaged() {
     replica.repair();
   }

@@ -64,6 +64,7 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DELETE_RECORDS, new DeleteRecordsHandler(parts));
     handlers.put(ApiKey.DESCRIBE_CONFIGS, new DescribeConfigsHandler(parts));
     handlers.put(ApiKey.ALTER_CONFIGS, new AlterConfigsHandler(parts));
+    handlers.put(ApiKey.ALTER_REPLICA_LOG_DIRS, new AlterReplicaLogDirsHandler(parts));
     handlers.put(ApiKey.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(parts));
     handlers.put(ApiKey.CREATE_PARTITIONS, new CreatePartitionsHandler(parts));
     handlers.put(ApiKey.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(parts));

@@ -2,6 +2,7 @@ package barnabas.broker.api;
 
 import static barnabas.broker.session.Operation.DESCRIBE;
 
+import barnabas.broker.DirectoryMoves;
 import barnabas.broker.Shard;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Resource;
@@ -34,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// - 2 is flexible.
 /// - 3 has an error of the whole response.
 /// - 4 answers the size of the volume and what is free of it (KIP-827).
-/// - 5 answers whether a directory is cordoned (KIP-1066); none is here.
+/// - 5 answers whether a directory is cordoned (KIP-1066).
+///
+/// A replica that moves is listed twice: where it is, and as a future one where it goes.
 final class DescribeLogDirsHandler implements Handler {
   private final ApiParts parts;
 
@@ -76,6 +79,13 @@ final class DescribeLogDirsHandler implements Handler {
   private DescribeLogDirsResponse response(List<Measured> all) {
     List<DescribeLogDirsResult> results = new ArrayList<>();
     for (Disk disk : parts.disks()) {
+      if (parts.shard().isOffline(disk.path())) {
+        results.add(
+            DescribeLogDirsResult.DEFAULT
+                .withLogDir(disk.path())
+                .withErrorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()));
+        continue;
+      }
       SortedMap<String, List<DescribeLogDirsPartition>> topics = new TreeMap<>();
       for (Measured measured : all) {
         if (measured.directory.equals(disk.path())) {
@@ -88,7 +98,8 @@ final class DescribeLogDirsHandler implements Handler {
               .withLogDir(disk.path())
               .withTopics(topics.entrySet().stream().map(DescribeLogDirsHandler::topic).toList())
               .withTotalBytes(space.totalBytes())
-              .withUsableBytes(space.freeBytes()));
+              .withUsableBytes(space.freeBytes())
+              .withIsCordoned(parts.shard().isCordoned(disk.path())));
     }
     return DescribeLogDirsResponse.DEFAULT.withResults(results);
   }
@@ -142,16 +153,37 @@ final class DescribeLogDirsHandler implements Handler {
         long lag = partition.replicaLag();
         here.add(
             new Measured(
-                shard.directoryOf(id), partition.topic(), id.partition(), log.sizeBytes(), lag));
+                shard.directoryOf(id),
+                partition.topic(),
+                id.partition(),
+                log.sizeBytes(),
+                lag,
+                false));
+        DirectoryMoves.Copy copy = shard.directoryMoves().copyOf(log);
+        if (copy != null) {
+          here.add(
+              new Measured(
+                  copy.directory(),
+                  partition.topic(),
+                  id.partition(),
+                  copy.sizeBytes(),
+                  copy.offsetLag(),
+                  true));
+        }
       }
     }
     return here;
   }
 
   private record Measured(
-      String directory, String topic, int partition, long sizeBytes, long offsetLag) {
+      String directory,
+      String topic,
+      int partition,
+      long sizeBytes,
+      long offsetLag,
+      boolean future) {
     DescribeLogDirsPartition answer() {
-      return new DescribeLogDirsPartition(partition, sizeBytes, offsetLag, false, List.of());
+      return new DescribeLogDirsPartition(partition, sizeBytes, offsetLag, future, List.of());
     }
   }
 }

@@ -8,6 +8,7 @@ import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,6 +56,21 @@ final class PartitionCalls<A> {
   /// Asks a partition the next question, or answers it with the error if there is no such
   /// partition.
   void ask(@Nullable Topic topic, int index, BiConsumer<Partition, Consumer<A>> question) {
+    askOwner(
+        topic,
+        index,
+        (owner, answer) -> {
+          Partition partition = owner.partition(Objects.requireNonNull(topic), index);
+          if (partition == null) {
+            answer.accept(elsewhere);
+          } else {
+            question.accept(partition, answer);
+          }
+        });
+  }
+
+  /// The same for the loop on which the partition is, or would be if this broker held it.
+  void askOwner(@Nullable Topic topic, int index, BiConsumer<Shard, Consumer<A>> question) {
     if (topic == null || index < 0 || index >= topic.partitions().size()) {
       answers.add(unknown);
       return;
@@ -110,20 +126,15 @@ final class PartitionCalls<A> {
 
     void ask() {
       for (Call<A> call : calls) {
-        Partition partition = owner.partition(call.topic, call.index);
-        if (partition == null) {
-          give(call.slot, elsewhere);
-        } else {
-          ask(call, partition);
-        }
+        ask(call);
       }
     }
 
-    private void ask(Call<A> call, Partition partition) {
+    private void ask(Call<A> call) {
       try {
-        call.question.accept(partition, answer -> give(call.slot, answer));
+        call.question.accept(owner, answer -> give(call.slot, answer));
       } catch (RuntimeException bug) {
-        owner.bugs().met("asking " + partition.topic() + "-" + call.index, bug);
+        owner.bugs().met("asking " + call.topic.name() + "-" + call.index, bug);
         give(call.slot, failed);
       }
     }
@@ -144,7 +155,7 @@ final class PartitionCalls<A> {
   }
 
   private record Call<A>(
-      int slot, Topic topic, int index, BiConsumer<Partition, Consumer<A>> question) {}
+      int slot, Topic topic, int index, BiConsumer<Shard, Consumer<A>> question) {}
 
   private record Given<A>(int slot, A answer) {}
 }

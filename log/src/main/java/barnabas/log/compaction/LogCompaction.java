@@ -11,6 +11,8 @@ import barnabas.log.file.CompactedFile;
 import barnabas.world.OutOfRoom;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +49,8 @@ public final class LogCompaction {
   /// The first tombstone or marker that the last pass kept only for a replica that lacks it.
   private long heldOffset = Long.MAX_VALUE;
 
+  private final List<Runnable> afterPass = new ArrayList<>(0);
+  private boolean suspended;
   private boolean learning;
   private @Nullable CompactionPass underWay;
 
@@ -88,6 +92,7 @@ public final class LogCompaction {
             && damagedGeneration != log.facts().generation()
             && !(log.isReplicated() && !log.damages().isEmpty())
             && underWay == null
+            && !suspended
             && environment.loop().nanos() - pausedToNanos >= 0
             && segments.count() > 1
             && log.takesAppends();
@@ -245,6 +250,8 @@ public final class LogCompaction {
               underWay = null;
               note(end, generation);
               ended.accept(end);
+              afterPass.forEach(environment.loop()::post);
+              afterPass.clear();
             });
     underWay.start();
   }
@@ -255,6 +262,23 @@ public final class LogCompaction {
     if (underWay != null) {
       underWay.stop();
     }
+  }
+
+  /// Begins no pass until [#resume].
+  ///
+  /// @param idle runs once none is under way, possibly before this call returns
+  public void suspend(Runnable idle) {
+    suspended = true;
+    stop();
+    if (underWay == null) {
+      idle.run();
+    } else {
+      afterPass.add(idle);
+    }
+  }
+
+  public void resume() {
+    suspended = false;
   }
 
   private void note(CompactionPass.End end, int generation) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,9 @@ public final class LogDirectory {
   private final Meter.Counter checkpoints;
   private final Meter.Timing checkpointTimes;
   private final Map<LogId, RecoveredLog> recovered;
-  private final List<LogId> found;
+  private final Map<LogId, Found> found = new TreeMap<>();
+  private final List<LogId> futures;
+  private final Vacancies vacancies;
   private final List<LogId> shortened = new ArrayList<>();
   private final TreeMap<LogId, Checkpoint.Entry> checkpoint = new TreeMap<>();
   private final List<LogShelf> shelves = new ArrayList<>();
@@ -83,9 +86,17 @@ public final class LogDirectory {
     this.checkpointTimes = meter.timing("log_checkpoint_seconds", "directory", disk.path());
     this.clean = from.clean();
     this.recovered = new TreeMap<>(from.logs());
-    this.found = List.copyOf(from.logs().keySet());
+    this.futures = from.futures();
+    this.vacancies =
+        new Vacancies(
+            from.checkpointed(),
+            done -> {
+              changed = true;
+              checkpoint(done);
+            });
     for (RecoveredLog each : from.logs().values()) {
       checkpoint.put(each.log(), each.checkpoint());
+      found.put(each.log(), new Found(each.endOffset(), each.facts().generation()));
       if (each.isShortened()) {
         shortened.add(each.log());
       }
@@ -136,10 +147,25 @@ public final class LogDirectory {
 
   /// The logs that were found when the directory was opened. Callable on any loop.
   public List<LogId> logs() {
-    return found;
+    return List.copyOf(found.keySet());
   }
 
-  /// Those of them that lack synced records at their end. Callable on any loop.
+  /// Of a log that was found in both directories: whether it went further here, or else was moved
+  /// or cut later. Callable on any loop.
+  public boolean isAheadOf(LogDirectory other, LogId log) {
+    Found here = Objects.requireNonNull(found.get(log));
+    Found there = Objects.requireNonNull(other.found.get(log));
+    return here.endOffset != there.endOffset
+        ? here.endOffset > there.endOffset
+        : here.generation > there.generation;
+  }
+
+  /// The logs that were being moved here when the last life ended. Callable on any loop.
+  public List<LogId> futures() {
+    return futures;
+  }
+
+  /// The logs that were found to lack synced records at their end. Callable on any loop.
   public List<LogId> shortened() {
     return List.copyOf(shortened);
   }
@@ -271,6 +297,9 @@ public final class LogDirectory {
     TreeMap<LogId, Checkpoint.Entry> entries = new TreeMap<>(checkpoint);
     boolean needed = changed;
     changed = false;
+    if (needed) {
+      vacancies.storing(entries.keySet());
+    }
     disk.run(
         loop,
         LANE,
@@ -278,6 +307,9 @@ public final class LogDirectory {
         Outcome.of(
             stored -> {
               changed |= needed && !stored;
+              if (stored) {
+                vacancies.stored(entries.keySet());
+              }
               checkpointing = false;
               checkpoints.add(1);
               checkpointTimes.record(loop.nanos() - checkpointBeganNanos);
@@ -316,6 +348,7 @@ public final class LogDirectory {
       failure = cause;
       LOG.error("log directory {} is offline", disk.path(), cause);
       shelves.forEach(shelf -> tell(shelf, cause));
+      vacancies.fail(cause);
       listeners.forEach(listener -> listener.accept(cause));
     }
   }
@@ -323,6 +356,8 @@ public final class LogDirectory {
   private static void tell(LogShelf shelf, IOException cause) {
     shelf.loop().post(() -> shelf.offline(cause));
   }
+
+  private record Found(long endOffset, int generation) {}
 
   /// Brings the messages of shelves to the directory's loop.
   private final class Inbox implements ShelfListener {
@@ -339,6 +374,24 @@ public final class LogDirectory {
                     outcome.failed(new IOException("there is no log " + log));
                   }
                 });
+          });
+    }
+
+    @Override
+    public void vacate(LogId log, Loop owner, Outcome<LogId> outcome) {
+      Outcome<LogId> back =
+          Outcome.of(
+              _ -> owner.post(() -> outcome.done(log)),
+              cause -> owner.post(() -> outcome.failed(cause)));
+      loop.post(
+          () -> {
+            if (failure != null) {
+              back.failed(failure);
+            } else if (checkpoint.containsKey(log)) {
+              back.failed(new IOException("log " + log + " exists already"));
+            } else {
+              vacancies.vacate(log, back);
+            }
           });
     }
 

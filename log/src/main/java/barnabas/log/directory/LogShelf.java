@@ -100,21 +100,30 @@ public final class LogShelf {
   public void create(
       LogId log, LogSettings settings, LogListener listener, Outcome<PartitionLog> outcome) {
     loop().requireCurrent();
-    environment
-        .journal()
-        .mark(
-            Outcome.of(
-                floor ->
-                    run(
-                        log,
-                        folder -> LogCreation.run(folder, log, floor),
-                        Outcome.of(
-                            recovered -> {
-                              directory.created(log, recovered.checkpoint());
-                              add(recovered, settings, listener, outcome);
-                            },
-                            cause -> notCreated(cause, outcome))),
-                outcome::failed));
+    admit(
+        log,
+        Outcome.of(
+            floor ->
+                run(
+                    log,
+                    folder -> LogCreation.run(folder, log, floor),
+                    Outcome.of(
+                        recovered -> {
+                          directory.created(log, recovered.checkpoint());
+                          add(recovered, settings, listener, outcome);
+                        },
+                        cause -> notCreated(cause, outcome))),
+            outcome::failed));
+  }
+
+  /// Makes void what checkpoint and journal still have of an earlier log with that id.
+  ///
+  /// @param journalFloor hears what the facts of the coming log have to say
+  void admit(LogId log, Outcome<Long> journalFloor) {
+    directory.vacate(
+        log,
+        loop(),
+        Outcome.of(_ -> environment.journal().mark(journalFloor), journalFloor::failed));
   }
 
   private void notCreated(IOException cause, Outcome<PartitionLog> outcome) {
@@ -124,12 +133,12 @@ public final class LogShelf {
     outcome.failed(cause);
   }
 
-  /// Deletes a log. It is gone for good when the outcome comes; its files go after that. What is
-  /// being sent from it stays readable.
+  /// Deletes a log. When the outcome comes it is gone for good, and one with the same id may be
+  /// made. Its files go after that. What is being sent from it stays readable.
   public void delete(LogId log, Outcome<LogId> outcome) {
     loop().requireCurrent();
     PartitionLog open = logs.remove(log);
-    compactions.remove(log);
+    LogCompaction compaction = compactions.remove(log);
     if (open != null) {
       open.close(new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "log " + log + " is deleted"));
     }
@@ -139,13 +148,28 @@ public final class LogShelf {
         folder -> LogTasks.retire(folder, log),
         Outcome.of(
             retired -> {
-              outcome.done(log);
+              if (open == null || compaction == null) {
+                outcome.done(log);
+              } else {
+                // What is under way finds files by their names, which may be a new log's next.
+                compaction.suspend(() -> open.segments().afterLooks(() -> outcome.done(log)));
+              }
               clear(log, retired);
             },
             cause -> {
               failed(cause);
               outcome.failed(cause);
             }));
+  }
+
+  /// Gives an open log to the shelf that has its folder now, and deletes the old one.
+  void handOver(RecoveredLog copy, LogShelf target, String retired) {
+    LogId log = copy.log();
+    target.logs.put(log, requireNonNull(logs.remove(log)));
+    target.compactions.put(log, requireNonNull(compactions.remove(log)));
+    target.directory.created(log, copy.checkpoint());
+    directory.forget(log);
+    clear(log, retired);
   }
 
   private void clear(LogId log, String retired) {
@@ -164,6 +188,11 @@ public final class LogShelf {
     return logs.values();
   }
 
+  /// The log if it is open here.
+  public @Nullable PartitionLog find(LogId log) {
+    return logs.get(log);
+  }
+
   /// Why the directory serves nothing any more; null while it does.
   public @Nullable Refusal offline() {
     return offline;
@@ -178,9 +207,10 @@ public final class LogShelf {
       outcome.failed(new IOException(offline.reason()));
       return;
     }
-    PartitionLog log = new PartitionLog(recovered, settings, environment, listener);
+    LogEnvironment own = environment.view();
+    PartitionLog log = new PartitionLog(recovered, settings, own, listener);
     logs.put(log.id(), log);
-    compactions.put(log.id(), new LogCompaction(log, environment));
+    compactions.put(log.id(), new LogCompaction(log, own));
     outcome.done(log);
   }
 
@@ -261,7 +291,7 @@ public final class LogShelf {
   /// Syncs all logs that have changed, and gives what a checkpoint may say of them.
   void capture(int atOnce, Consumer<Map<LogId, Checkpoint.Entry>> captured) {
     bytesSinceCheckpoint = 0;
-    new Capturing(dirtyLogs(), atOnce, captured).advance();
+    new ShelfCapture(this, dirtyLogs(), atOnce, captured).advance();
   }
 
   private ArrayDeque<PartitionLog> dirtyLogs() {
@@ -278,6 +308,18 @@ public final class LogShelf {
   void failed(IOException cause) {
     directory.failed(cause);
     offline(cause);
+  }
+
+  /// The same outcome, whose failure takes the directory offline unless it is for want of room.
+  <T> Outcome<T> watching(Outcome<T> outcome) {
+    return Outcome.of(
+        outcome::done,
+        cause -> {
+          if (!OutOfRoom.causedBy(cause)) {
+            failed(cause);
+          }
+          outcome.failed(cause);
+        });
   }
 
   /// Serves nothing any more.
@@ -360,56 +402,6 @@ public final class LogShelf {
     @Override
     public void failed(IOException cause) {
       LogShelf.this.failed(cause);
-    }
-  }
-
-  /// Walks over the changed logs, a few at a time.
-  private final class Capturing {
-    private final ArrayDeque<PartitionLog> left;
-    private final int atOnce;
-    private final Consumer<Map<LogId, Checkpoint.Entry>> captured;
-    private final Map<LogId, Checkpoint.Entry> entries = new TreeMap<>();
-    private int underWay;
-    private boolean advancing;
-    private boolean ended;
-
-    Capturing(
-        ArrayDeque<PartitionLog> left,
-        int atOnce,
-        Consumer<Map<LogId, Checkpoint.Entry>> captured) {
-      this.left = left;
-      this.atOnce = atOnce;
-      this.captured = captured;
-    }
-
-    void advance() {
-      if (advancing || ended || offline != null) {
-        return;
-      }
-      advancing = true;
-      while (underWay < atOnce && !left.isEmpty()) {
-        PartitionLog log = left.removeFirst();
-        underWay++;
-        log.captures().capture(Outcome.of(entry -> took(log, entry), LogShelf.this::failed));
-      }
-      advancing = false;
-      if (underWay == 0 && left.isEmpty()) {
-        ended = true;
-        for (PartitionLog log : logs.values()) {
-          if (log.isReplicated()) {
-            entries.put(log.id(), log.captures().withCommitted());
-          }
-        }
-        captured.accept(entries);
-      }
-    }
-
-    private void took(PartitionLog log, Checkpoint.Entry entry) {
-      underWay--;
-      if (logs.get(log.id()) == log) {
-        entries.put(log.id(), entry);
-      }
-      advance();
     }
   }
 }

@@ -12,6 +12,9 @@ interface ShelfListener {
   /// Gives a recovered log to the shelf that will own it.
   void take(LogId log, Loop owner, Outcome<RecoveredLog> outcome);
 
+  /// Sees to it that the stored checkpoint says nothing of a log that is not here.
+  void vacate(LogId log, Loop owner, Outcome<LogId> outcome);
+
   /// Takes the entry of a new log.
   void created(LogId log, Checkpoint.Entry entry);
 

@@ -214,7 +214,8 @@ public final class LogTasks {
     }
   }
 
-  private static boolean full(IOException cause) throws IOException {
+  /// False for want of room; any other cause is thrown.
+  static boolean full(IOException cause) throws IOException {
     if (!OutOfRoom.causedBy(cause)) {
       throw cause;
     }

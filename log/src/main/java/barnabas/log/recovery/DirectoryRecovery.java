@@ -1,6 +1,7 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.FutureFolder;
 import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
@@ -19,8 +20,12 @@ import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +43,7 @@ public final class DirectoryRecovery {
   private final long journalRunId;
   private Map<LogId, Checkpoint.Entry> checkpoint = Map.of();
   private final Map<LogId, Known> known = new TreeMap<>();
+  private final List<LogId> futures = new ArrayList<>();
   private final ReplayedWrites writes;
 
   public DirectoryRecovery(Folder folder, JournalSettings settings, long journalRunId) {
@@ -50,7 +56,14 @@ public final class DirectoryRecovery {
   /// What was found.
   ///
   /// @param clean whether the last life ended with everything in place
-  public record Recovered(JournalPlace journal, boolean clean, Map<LogId, RecoveredLog> logs) {}
+  /// @param futures the logs that were being moved here
+  /// @param checkpointed the logs of which the stored checkpoint may speak
+  public record Recovered(
+      JournalPlace journal,
+      boolean clean,
+      Map<LogId, RecoveredLog> logs,
+      List<LogId> futures,
+      Set<LogId> checkpointed) {}
 
   public Recovered run() throws IOException {
     boolean clean = Checkpoint.takeCleanMark(folder);
@@ -69,10 +82,15 @@ public final class DirectoryRecovery {
     Map<LogId, RecoveredLog> logs = recover(stopped, pointsLost);
     Map<LogId, Checkpoint.Entry> now = new TreeMap<>();
     logs.forEach((log, recovered) -> now.put(log, recovered.checkpoint()));
+    Set<LogId> checkpointed = new TreeSet<>(now.keySet());
     if (!now.equals(checkpoint) && !LogTasks.storeCheckpoint(folder, now)) {
       LOG.warn("no space for a checkpoint: a start will read some of the logs once more");
+      checkpointed.addAll(checkpoint.keySet());
+      // A folder that a move has just named may be about to become the only one of its log.
+      folder.sync("");
     }
-    return new Recovered(replay.finish(journalRunId), stopped, logs);
+    return new Recovered(
+        replay.finish(journalRunId), stopped, logs, List.copyOf(futures), checkpointed);
   }
 
   private Map<LogId, RecoveredLog> recover(boolean stopped, boolean pointsLost) throws IOException {
@@ -95,7 +113,12 @@ public final class DirectoryRecovery {
 
   private void findLogs() throws IOException {
     for (String name : folder.list("")) {
-      if (name.endsWith(LogFiles.DELETED_SUFFIX)) {
+      LogId future = FutureFolder.logOf(name);
+      if (future != null) {
+        futures.add(future);
+      } else if (name.endsWith(LogFiles.DELETED_SUFFIX)) {
+        // Or a power cut could give it its old name back.
+        folder.sync("");
         LogTasks.deleteFolder(folder, name);
       } else if (LogId.isFolderName(name)) {
         LogId log = LogId.ofFolder(name);

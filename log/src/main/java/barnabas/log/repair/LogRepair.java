@@ -304,7 +304,7 @@ public final class LogRepair {
   }
 
   private <T> void run(Disk.Task<T> task, Outcome<T> outcome) {
-    environment.disk().run(environment.loop(), LANE, task, outcome);
+    site.run(LANE, task, outcome);
   }
 
   /// The part of the log that has to come from one donor.

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.sim.ports.SimTuning;
+import barnabas.world.Outcome;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves after how many appended bytes a checkpoint comes.
+/// Proves after how many appended bytes a checkpoint comes, and that it speaks of no deleted log.
 final class LogShelfTest {
   private static final int CHECKPOINT_BYTES = 100_000;
 
@@ -24,6 +27,24 @@ final class LogShelfTest {
   @Test
   void aCheckpointWaitsEightTimesAtMost() {
     assertThat(timesUntilCheckpoint(900, 900)).isEqualTo(8);
+  }
+
+  @Test
+  void aLogThatIsMadeAnewInheritsNothingFromCheckpointOrJournal() {
+    LogWorld w = LogWorld.calm();
+    w.appendSynced("old", "old", "old");
+    w.checkpoint();
+    w.appendSynced("in the journal");
+    List<LogId> deleted = new ArrayList<>();
+    w.onLoop(() -> w.shelf.delete(LogWorld.LOG, Outcome.of(deleted::add, LogWorld::fail)));
+    w.until(() -> !deleted.isEmpty());
+
+    w.create(LogWorld.LOG);
+    w.appendSynced("new");
+    w.restart();
+
+    assertThat(w.log.damages()).isEmpty();
+    assertThat(w.records(0, 1 << 20)).containsExactly("0=new");
   }
 
   /// How many times the setting's bytes are appended until the first log is captured.

@@ -1,0 +1,44 @@
+package barnabas.log;
+
+import barnabas.log.file.SegmentFacts;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// How far a log's segments are copied to another directory. What a cut or a repair changes counts
+/// as not copied. Owned by the log's loop.
+final class CopyProgress {
+  private static final Copied NOTHING = new Copied(0, false);
+
+  private Map<Long, Copied> byBase = new TreeMap<>();
+
+  /// @param whole whether the segment grows no more, and its blocks are copied too
+  record Copied(int bytes, boolean whole) {}
+
+  Copied of(Segment segment) {
+    return byBase.getOrDefault(segment.baseOffset(), NOTHING);
+  }
+
+  void note(Segment segment, Copied copied) {
+    byBase.put(segment.baseOffset(), copied);
+  }
+
+  /// These segments get other bytes.
+  void rewritten(List<Segment> segments) {
+    segments.forEach(segment -> byBase.remove(segment.baseOffset()));
+  }
+
+  /// The log was cut, and these segments are left. The last one grows again.
+  void cut(List<SegmentFacts> left) {
+    Map<Long, Copied> kept = new TreeMap<>();
+    for (SegmentFacts segment : left) {
+      Copied before = byBase.getOrDefault(segment.baseOffset(), NOTHING);
+      boolean same =
+          before.bytes == segment.size() && segment.baseOffset() < left.getLast().baseOffset();
+      kept.put(
+          segment.baseOffset(),
+          new Copied(Math.min(before.bytes, segment.size()), before.whole && same));
+    }
+    byBase = kept;
+  }
+}

@@ -1,0 +1,263 @@
+package barnabas.log;
+
+import barnabas.log.file.BlockFile;
+import barnabas.log.file.BlockTable;
+import barnabas.log.file.CompactedFile;
+import barnabas.log.file.FilePiece;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.log.file.PurgedFile;
+import barnabas.log.file.RecoveryPoint;
+import barnabas.log.file.SyncBatch;
+import barnabas.log.file.WholeFile;
+import barnabas.log.producer.AbortedIndex;
+import barnabas.log.producer.ProducerSnapshot;
+import barnabas.log.recovery.LogCut;
+import barnabas.log.recovery.LogRebuild;
+import barnabas.log.recovery.LogTruncation;
+import barnabas.log.recovery.RecoveredLog;
+import barnabas.world.Disk;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// What one move to another directory may do with a log: read its files piece by piece, pause it,
+/// and have it go on in the copy. Owned by the log's loop.
+///
+/// The switch is a cut at the log's end, made in the copy. So whoever holds the log keeps it, and
+/// nothing is written in the old directory, which may be full.
+public final class MoveSite {
+  private static final int PIECES_MAX = 32;
+
+  private final LogState state;
+  private final Segments segments;
+  private final AppendQueue queue;
+  private final SegmentRoller roller;
+  private final LogCaptures captures;
+  private final LogChanges changes;
+  private final LogSweep sweep;
+  private final LogEnvironment environment;
+  private final CopyProgress progress = new CopyProgress();
+
+  /// Whether nothing else touches the log's files.
+  private boolean alone;
+
+  private boolean ended;
+
+  MoveSite(
+      LogState state,
+      Segments segments,
+      AppendQueue queue,
+      SegmentRoller roller,
+      LogCaptures captures,
+      LogChanges changes,
+      LogSweep sweep,
+      LogEnvironment environment) {
+    this.state = state;
+    this.segments = segments;
+    this.queue = queue;
+    this.roller = roller;
+    this.captures = captures;
+    this.changes = changes;
+    this.sweep = sweep;
+    this.environment = environment;
+    segments.copying(progress);
+  }
+
+  /// Bytes of the log's segments that were read for the copy.
+  public long copiedBytes() {
+    return segments.list().stream().mapToLong(each -> progress.of(each).bytes()).sum();
+  }
+
+  /// About how many offsets the copy lacks.
+  public long offsetLag() {
+    long lag = 0;
+    for (Segment each : segments.list()) {
+      int left = each.size() - progress.of(each).bytes();
+      lag +=
+          left == 0 ? 0 : Math.ceilDiv((each.nextOffset() - each.baseOffset()) * left, each.size());
+    }
+    return lag;
+  }
+
+  /// The base offsets of the log's segments.
+  public Set<Long> bases() {
+    return segments.list().stream()
+        .map(Segment::baseOffset)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Reads the next pieces of segments and their blocks; none if nothing is left for now. They
+  /// count as copied from here on.
+  public void read(int bytesMax, Outcome<List<FilePiece>> outcome) {
+    // In the lane in which retention deletes segments.
+    int lane = state.id().lane();
+    if (alone) {
+      environment.disk().run(environment.loop(), lane, nextPieces(bytesMax), outcome);
+    } else {
+      segments.look(lane, () -> nextPieces(bytesMax), outcome);
+    }
+  }
+
+  private Disk.Task<List<FilePiece>> nextPieces(int bytesMax) {
+    List<Disk.Task<FilePiece>> reads = new ArrayList<>();
+    int left = bytesMax;
+    for (Segment segment : segments.list()) {
+      if (left > 0 && reads.size() < PIECES_MAX && !progress.of(segment).whole()) {
+        left -= plan(segment, left, reads);
+      }
+    }
+    return folder -> {
+      List<FilePiece> pieces = new ArrayList<>();
+      for (Disk.Task<FilePiece> read : reads) {
+        pieces.add(read.run(folder));
+      }
+      return pieces;
+    };
+  }
+
+  /// Adds the next reads of a segment, and gives the number of its bytes in them.
+  private int plan(Segment segment, int bytesMax, List<Disk.Task<FilePiece>> reads) {
+    int from = progress.of(segment).bytes();
+    int to = from + Math.clamp((long) queue.writtenBytes(segment) - from, 0, bytesMax);
+    boolean whole = to == segment.size() && (alone || isSealed(segment));
+    if (to > from || whole) {
+      String path = LogFiles.segment(state.id(), segment.baseOffset());
+      reads.add(folder -> FilePiece.read(folder, path, from, to));
+      progress.note(segment, new CopyProgress.Copied(to, whole));
+    }
+    if (whole) {
+      planBlocks(segment, reads);
+    }
+    return to - from;
+  }
+
+  private boolean isSealed(Segment segment) {
+    return segment != segments.active() && !roller.isSealing(segment);
+  }
+
+  /// Also those that are in memory only, or the copy would have to be scanned.
+  private void planBlocks(Segment segment, List<Disk.Task<FilePiece>> reads) {
+    String path = LogFiles.blocks(state.id(), segment.baseOffset());
+    reads.add(folder -> FilePiece.read(folder, path, 0, Integer.MAX_VALUE));
+    if (segment.isOpen()) {
+      BlockTable table = segment.blocks().table();
+      ByteBuffer entries = BlockFile.unstored(state.id(), segment.baseOffset(), table);
+      var unstored = new FilePiece(path, table.storedCount() * BlockFile.ENTRY_BYTES, entries);
+      reads.add(_ -> unstored);
+    }
+  }
+
+  /// Refuses appends until [#end].
+  ///
+  /// @param paused runs once the files change no more; never if the log is closed before
+  public void pause(Runnable paused) {
+    state.switching(true);
+    queue.whenQuiet(
+        () ->
+            changes.hold(
+                () -> {
+                  if (ended) {
+                    changes.release();
+                  } else {
+                    alone = true;
+                    paused.run();
+                  }
+                }));
+  }
+
+  /// The task that syncs the paused log, so that a start may go on with either folder. It gives the
+  /// paths of the small files that have to be copied beside the segments.
+  public Disk.Task<List<String>> departure() {
+    requireAlone();
+    LogId log = state.id();
+    long syncedBefore = captures.checkpointed().point().segmentBase();
+    return folder -> {
+      List<String> paths = new ArrayList<>();
+      try (SyncBatch syncs = new SyncBatch(folder)) {
+        for (String name : folder.list(log.folderName())) {
+          String path = log.folderName() + "/" + name;
+          if (LogFiles.segmentBase(name) >= syncedBefore) {
+            syncs.open(path);
+          } else if (isCopiedAsItIs(name)) {
+            paths.add(path);
+          }
+        }
+        syncs.sync();
+      }
+      return paths;
+    };
+  }
+
+  private static boolean isCopiedAsItIs(String name) {
+    return LogFiles.producersOffset(name) >= 0
+        || LogFiles.abortedOffset(name) >= 0
+        || name.equals(CompactedFile.NAME)
+        || name.equals(PurgedFile.NAME);
+  }
+
+  /// The task that makes a log of the copied files.
+  ///
+  /// @param journalFloor that of the new directory's journal
+  public LogRebuild arrival(long journalFloor) {
+    requireAlone();
+    LogId log = state.id();
+    long end = state.offsets().end();
+    AbortedIndex aborted = state.producers().ended().aborted();
+    ByteBuffer producers = ProducerSnapshot.encode(WholeFile.VERSION, end, state.producers());
+    var cut =
+        new LogCut(
+            log,
+            state.facts(),
+            RecoveryPoint.start(end),
+            Long.MAX_VALUE,
+            journalFloor,
+            state.epochs().entries());
+    var truncation = new LogTruncation(cut, segments.facts(), 0);
+    return folder -> {
+      if (!aborted.store(folder, log)) {
+        throw new IOException("no space left for aborted transactions");
+      }
+      WholeFile.write(folder, LogFiles.producers(log, end), producers);
+      return truncation.run(folder);
+    };
+  }
+
+  /// Has the paused log use the copy, in the directory of `target`.
+  public void adopt(RecoveredLog copy, LogEnvironment target) {
+    requireAlone();
+    segments.list().forEach(segments::close);
+    environment.moveTo(target);
+    changes.adopt(copy);
+  }
+
+  /// Lets the log go on, wherever it is now.
+  public void end() {
+    ended = true;
+    segments.copying(null);
+    if (!state.isSwitching()) {
+      return;
+    }
+    if (alone) {
+      alone = false;
+      changes.release();
+    }
+    state.switching(false);
+    if (!state.isClosed()) {
+      sweep.storePurgedIfDue();
+      state.listener().switchEnded();
+      captures.advance();
+    }
+  }
+
+  private void requireAlone() {
+    if (!alone) {
+      throw new IllegalStateException("log " + state.id() + " is not paused");
+    }
+  }
+}

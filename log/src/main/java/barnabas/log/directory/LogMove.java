@@ -1,0 +1,325 @@
+package barnabas.log.directory;
+
+import barnabas.log.MoveSite;
+import barnabas.log.PartitionLog;
+import barnabas.log.compaction.LogCompaction;
+import barnabas.log.file.FilePiece;
+import barnabas.log.file.FutureFolder;
+import barnabas.log.file.LogTasks;
+import barnabas.log.recovery.RecoveredLog;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Disk;
+import barnabas.world.Folder;
+import barnabas.world.Loop;
+import barnabas.world.OutOfRoom;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// One move of an open log to another directory of its broker (KIP-113); docs/format/log.md has the
+/// steps. Owned by the log's loop.
+///
+/// The files are copied while the log serves, the last bytes while it pauses. Then the copy gets
+/// the log's name, and the old folder loses it. **While two folders may have that name, both are
+/// whole and nothing is appended**, so a start can keep either.
+public final class LogMove {
+  /// How much is read and synced at once, and how much may be left for the pause.
+  private static final int ROUND_BYTES = 2 << 20;
+
+  private static final int SMALL_FILES_AT_ONCE = 32;
+  private static final long TICK_MS = 1_000;
+
+  /// For so many ticks a paused log waits for a disk, before it goes on where it is.
+  private static final int STALLED_TICKS_MAX = 10;
+
+  private final PartitionLog log;
+  private final LogShelf source;
+  private final FutureLog future;
+  private final Pace pace;
+  private final Consumer<End> ended;
+  private final MoveSite site;
+  private final LogCompaction compaction;
+  private final Loop loop;
+  private Phase phase = Phase.COPYING;
+  private long journalFloor = -1;
+  private int stalledTicks;
+
+  /// @param future prepared; the caller's to discard if the log stays
+  /// @param ended hears once, unless the move is cancelled
+  public LogMove(
+      PartitionLog log, LogShelf source, FutureLog future, Pace pace, Consumer<End> ended) {
+    this.log = log;
+    this.source = source;
+    this.future = future;
+    this.pace = pace;
+    this.ended = ended;
+    this.site = log.moveSite();
+    this.compaction = source.compactionOf(log.id());
+    this.loop = source.loop();
+  }
+
+  public PartitionLog log() {
+    return log;
+  }
+
+  /// See [MoveSite#copiedBytes].
+  public long copiedBytes() {
+    return site.copiedBytes();
+  }
+
+  /// See [MoveSite#offsetLag].
+  public long offsetLag() {
+    return site.offsetLag();
+  }
+
+  /// Compaction rests until the end: it could write segments anew faster than they are copied.
+  public void start() {
+    future
+        .shelf()
+        .admit(
+            log.id(),
+            then(
+                floor -> {
+                  journalFloor = floor;
+                  compaction.suspend(() -> step(this::askPace));
+                }));
+  }
+
+  /// Whether it is too late to cancel: the end is near.
+  public boolean isDecided() {
+    return phase != Phase.COPYING;
+  }
+
+  /// Leaves the log where it is.
+  public void cancel() {
+    if (isDecided()) {
+      throw new IllegalStateException("the move of log " + log.id() + " is decided");
+    }
+    release();
+  }
+
+  private void askPace() {
+    long left = leftBytes();
+    Disk.Space space = future.shelf().disk().space();
+    if (space.totalBytes() > 0 && space.freeBytes() < left) {
+      end(
+          new End.Stayed(
+              "%d bytes are left to copy, and %d are free".formatted(left, space.freeBytes())));
+      return;
+    }
+    pace.ask(Math.clamp(left, 1, ROUND_BYTES), granted -> step(() -> copyRound(granted, left)));
+  }
+
+  private void copyRound(int granted, long leftBefore) {
+    site.read(
+        granted,
+        then(
+            pieces ->
+                write(
+                    pieces,
+                    bytes -> {
+                      // With nothing to read, all that is left is still on its way to the files.
+                      boolean caughtUp =
+                          pieces.isEmpty()
+                              || (granted >= leftBefore
+                                  && bytes >= leftBefore
+                                  && leftBytes() <= ROUND_BYTES);
+                      if (caughtUp) {
+                        dropDeletedSegments(this::pause);
+                      } else {
+                        askPace();
+                      }
+                    })));
+  }
+
+  private long leftBytes() {
+    return log.sizeBytes() - site.copiedBytes();
+  }
+
+  private void pause() {
+    loop.after(TICK_MS, this::tick);
+    site.pause(() -> step(this::copyRest));
+  }
+
+  private void tick() {
+    if (phase != Phase.COPYING) {
+      return;
+    }
+    if (++stalledTicks > STALLED_TICKS_MAX) {
+      end(new End.Stayed("a disk makes no progress"));
+    } else {
+      loop.after(TICK_MS, this::tick);
+    }
+  }
+
+  private void copyRest() {
+    site.read(
+        ROUND_BYTES,
+        then(
+            pieces -> {
+              if (pieces.isEmpty()) {
+                atSource(site.departure(), source.watching(then(this::copySmallFiles)));
+              } else {
+                write(pieces, _ -> copyRest());
+              }
+            }));
+  }
+
+  private void copySmallFiles(List<String> paths) {
+    if (paths.isEmpty()) {
+      dropDeletedSegments(() -> future.run(site.arrival(journalFloor)::run, then(this::decide)));
+      return;
+    }
+    int count = Math.min(paths.size(), SMALL_FILES_AT_ONCE);
+    atSource(
+        folder -> readWhole(folder, paths.subList(0, count)),
+        then(pieces -> write(pieces, _ -> copySmallFiles(paths.subList(count, paths.size())))));
+  }
+
+  private static List<FilePiece> readWhole(Folder folder, List<String> paths) throws IOException {
+    List<FilePiece> pieces = new ArrayList<>();
+    for (String path : paths) {
+      pieces.add(FilePiece.read(folder, path, 0, Integer.MAX_VALUE));
+    }
+    return pieces;
+  }
+
+  private void write(List<FilePiece> pieces, Consumer<Long> written) {
+    future.run(folder -> FilePiece.writeAll(folder, pieces), then(written));
+  }
+
+  private void dropDeletedSegments(Runnable next) {
+    Set<Long> bases = site.bases();
+    future.run(folder -> folder.keepOnly(bases), then(_ -> next.run()));
+  }
+
+  private void decide(RecoveredLog copy) {
+    if (copy.endOffset() != log.endOffset()) {
+      end(new End.Stayed("the copy ends at " + copy.endOffset() + ", not at " + log.endOffset()));
+      return;
+    }
+    phase = Phase.RENAMING;
+    promote(copy);
+  }
+
+  private void promote(RecoveredLog copy) {
+    future.run(
+        FutureFolder::promote,
+        Outcome.of(
+            named -> {
+              if (named) {
+                retire(copy);
+              } else {
+                end(new End.Stayed("no space left"));
+              }
+            },
+            cause -> notRenamed(cause, () -> promote(copy))));
+  }
+
+  private void retire(RecoveredLog copy) {
+    atSource(
+        folder -> LogTasks.retire(folder, copy.log()),
+        source.watching(
+            Outcome.of(
+                retired -> adopt(copy, retired), cause -> notRenamed(cause, () -> retire(copy)))));
+  }
+
+  private void notRenamed(IOException cause, Runnable again) {
+    if (OutOfRoom.causedBy(cause) && trouble() == null) {
+      source.environment().tryAgain(again);
+    } else {
+      strand(String.valueOf(cause.getMessage()));
+    }
+  }
+
+  private void adopt(RecoveredLog copy, String retired) {
+    Refusal trouble = trouble();
+    if (trouble != null) {
+      strand(trouble.reason());
+      return;
+    }
+    site.adopt(copy, future.shelf().environment());
+    source.handOver(copy, future.shelf(), retired);
+    end(new End.Moved());
+  }
+
+  private void strand(String reason) {
+    log.fail(
+        new Refusal(
+            ErrorCode.KAFKA_STORAGE_ERROR, "a disk failed in the last step of a move: " + reason));
+    end(new End.Stranded());
+  }
+
+  private void end(End end) {
+    release();
+    ended.accept(end);
+  }
+
+  private void release() {
+    phase = Phase.ENDED;
+    compaction.resume();
+    site.end();
+  }
+
+  private <T> void atSource(Disk.Task<T> task, Outcome<T> outcome) {
+    source.disk().run(loop, log.id().lane(), task, outcome);
+  }
+
+  /// Goes on with the result of a step of the copying, whose failure leaves the log where it is.
+  private <T> Outcome<T> then(Consumer<T> next) {
+    return Outcome.of(
+        value -> step(() -> next.accept(value)),
+        cause -> step(() -> end(new End.Stayed(String.valueOf(cause.getMessage())))));
+  }
+
+  /// Takes a step of the copying in a turn of its own, unless the move is over by then.
+  private void step(Runnable step) {
+    loop.post(
+        () -> {
+          if (phase != Phase.COPYING) {
+            return;
+          }
+          stalledTicks = 0;
+          Refusal trouble = trouble();
+          if (trouble == null) {
+            step.run();
+          } else {
+            end(new End.Stayed(trouble.reason()));
+          }
+        });
+  }
+
+  private @Nullable Refusal trouble() {
+    return log.isClosed() ? log.refusal() : future.shelf().offline();
+  }
+
+  private enum Phase {
+    COPYING,
+    RENAMING,
+    ENDED
+  }
+
+  /// Says when the next bytes may be copied.
+  public interface Pace {
+    /// @param granted hears on the asking loop how many, from 1 to `bytes`
+    void ask(int bytes, IntConsumer granted);
+  }
+
+  /// What became of a move.
+  public sealed interface End {
+    /// The log is in the new directory.
+    record Moved() implements End {}
+
+    /// It is where it was.
+    record Stayed(String reason) implements End {}
+
+    /// It is offline, and whole in either directory or in both. The next start finds out.
+    record Stranded() implements End {}
+  }
+}

@@ -1,0 +1,60 @@
+package barnabas.log.file;
+
+import barnabas.world.DiskFile;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Bytes of a file on their way to another directory. For use inside disk tasks.
+///
+/// @param changedMs when the file was last written, which retention goes by where records have no
+///   timestamps; -1 if that does not matter
+public record FilePiece(String path, int position, ByteBuffer bytes, long changedMs) {
+  /// A piece that is made in memory.
+  public FilePiece(String path, int position, ByteBuffer bytes) {
+    this(path, position, bytes, -1);
+  }
+
+  /// Reads as much of a range as there is: what a damaged file lacks, its copy lacks too.
+  public static FilePiece read(Folder folder, String path, int from, int to) throws IOException {
+    if (!folder.exists(path)) {
+      return new FilePiece(path, from, ByteBuffer.allocate(0));
+    }
+    DiskFile file = folder.open(path);
+    try {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size() - from, 0, to - from));
+      file.read(from, bytes);
+      return new FilePiece(path, from, bytes.flip(), folder.times(path).changedMs());
+    } finally {
+      file.close();
+    }
+  }
+
+  /// Makes each piece the end of its file, and syncs the files but not their names.
+  ///
+  /// @return how many bytes they had
+  public static long writeAll(Folder folder, List<FilePiece> pieces) throws IOException {
+    long written = 0;
+    try (SyncBatch syncs = new SyncBatch(folder)) {
+      for (FilePiece piece : pieces) {
+        piece.write(folder, syncs.open(piece.path));
+        written += piece.bytes.remaining();
+      }
+      syncs.sync();
+    }
+    return written;
+  }
+
+  private void write(Folder folder, DiskFile file) throws IOException {
+    if (file.size() > position) {
+      file.resize(position);
+    }
+    if (bytes.hasRemaining()) {
+      file.write(position, bytes.duplicate());
+    }
+    if (changedMs >= 0) {
+      folder.setChanged(path, changedMs);
+    }
+  }
+}
