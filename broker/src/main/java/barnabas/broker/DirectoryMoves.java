@@ -59,14 +59,16 @@ public final class DirectoryMoves {
   }
 
   /// The copy of a log, null if it does not move.
-  public @Nullable Copy copyOf(PartitionLog log) {
-    FutureLog future = futures.get(log.id());
+  ///
+  /// @param log null if it is not open yet
+  public @Nullable Copy copyOf(LogId id, @Nullable PartitionLog log) {
+    FutureLog future = futures.get(id);
     if (future == null) {
       return null;
     }
-    LogMove move = underWay(log.id());
+    LogMove move = underWay(id);
     return move == null
-        ? new Copy(future.path(), 0, log.endOffset() - log.startOffset())
+        ? new Copy(future.path(), 0, log == null ? 0 : log.endOffset() - log.startOffset())
         : new Copy(future.path(), move.copiedBytes(), move.offsetLag());
   }
 

@@ -1,12 +1,20 @@
 package barnabas.client;
 
+import barnabas.wire.AlterReplicaLogDirsRequest;
+import barnabas.wire.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
+import barnabas.wire.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
+import barnabas.wire.AlterReplicaLogDirsResponse;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeLogDirsRequest;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.DescribeQuorumResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.UpdateFeaturesRequest;
 import barnabas.wire.UpdateFeaturesResponse;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Looks at brokers and their disks. Owned by the admin's loop.
 public final class BrokerAdmin {
@@ -73,5 +81,53 @@ public final class BrokerAdmin {
         new Admin.Part<>(List::of, DescribeLogDirsResponse::errorCode, _ -> null);
     admin.at(
         brokerId, call, whole, outcome.after(response -> outcome.answered(response.results())));
+  }
+
+  /// Has a broker move replicas to its log directories with these paths (KIP-113). The directory
+  /// that a replica is in cancels its move.
+  ///
+  /// @param outcome gets those that were refused
+  public void moveToDirs(
+      int brokerId,
+      SortedMap<TopicPartition, String> paths,
+      Reply<SortedMap<TopicPartition, ErrorCode>> outcome) {
+    SortedMap<String, SortedMap<String, List<Integer>>> grouped = new TreeMap<>();
+    paths.forEach(
+        (name, path) ->
+            grouped
+                .computeIfAbsent(path, _ -> new TreeMap<>())
+                .computeIfAbsent(name.topic(), _ -> new ArrayList<>())
+                .add(name.partition()));
+    List<AlterReplicaLogDir> dirs = new ArrayList<>();
+    grouped.forEach(
+        (path, topics) -> dirs.add(new AlterReplicaLogDir(path, topics(topics), List.of())));
+    Call<AlterReplicaLogDirsResponse> call =
+        admin.call(
+            AlterReplicaLogDirsRequest.DEFAULT.withDirs(dirs), AlterReplicaLogDirsResponse.class);
+    Admin.Part<AlterReplicaLogDirsResponse, AlterReplicaLogDirsResponse> whole =
+        new Admin.Part<>(List::of, _ -> ErrorCode.NONE.code(), _ -> null);
+    admin.at(
+        brokerId, call, whole, outcome.after(response -> outcome.answered(refusals(response))));
+  }
+
+  private static List<AlterReplicaLogDirTopic> topics(SortedMap<String, List<Integer>> topics) {
+    return topics.entrySet().stream()
+        .map(topic -> new AlterReplicaLogDirTopic(topic.getKey(), topic.getValue(), List.of()))
+        .toList();
+  }
+
+  private static SortedMap<TopicPartition, ErrorCode> refusals(
+      AlterReplicaLogDirsResponse response) {
+    SortedMap<TopicPartition, ErrorCode> refusals = new TreeMap<>();
+    for (var topic : response.results()) {
+      for (var one : topic.partitions()) {
+        if (one.errorCode() != ErrorCode.NONE.code()) {
+          refusals.put(
+              new TopicPartition(topic.topicName(), one.partitionIndex()),
+              ErrorCode.of(one.errorCode()));
+        }
+      }
+    }
+    return refusals;
   }
 }

@@ -85,6 +85,7 @@ public final class Main {
                     .addSubcommand(new ReplaceCommand(terminal))
                     .addSubcommand(new RemoveCommand(terminal))
                     .addSubcommand(new MovesCommand(terminal))
+                    .addSubcommand(new MoveDirCommand(terminal))
                     .addSubcommand(new ReleasesCommand(terminal))
                     .addSubcommand(new RestartCommand(terminal))
                     .addSubcommand(new UpgradeCommand(terminal))

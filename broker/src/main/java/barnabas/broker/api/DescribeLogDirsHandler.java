@@ -147,32 +147,37 @@ final class DescribeLogDirsHandler implements Handler {
   private static List<Measured> measure(Shard shard, @Nullable Set<LogId> wanted) {
     List<Measured> here = new ArrayList<>();
     for (Partition partition : shard.partitions().all()) {
-      PartitionLog log = partition.log();
-      LogId id = partition.id();
-      if (log != null && (wanted == null || wanted.contains(id))) {
-        long lag = partition.replicaLag();
-        here.add(
-            new Measured(
-                shard.directoryOf(id),
-                partition.topic(),
-                id.partition(),
-                log.sizeBytes(),
-                lag,
-                false));
-        DirectoryMoves.Copy copy = shard.directoryMoves().copyOf(log);
-        if (copy != null) {
-          here.add(
-              new Measured(
-                  copy.directory(),
-                  partition.topic(),
-                  id.partition(),
-                  copy.sizeBytes(),
-                  copy.offsetLag(),
-                  true));
-        }
+      if (!partition.isOffline() && (wanted == null || wanted.contains(partition.id()))) {
+        measure(shard, partition, here);
       }
     }
     return here;
+  }
+
+  /// Also a log that is not open yet: after a start, nobody must take its move for ended.
+  private static void measure(Shard shard, Partition partition, List<Measured> here) {
+    LogId id = partition.id();
+    PartitionLog log = partition.log();
+    long bytes = log == null ? 0 : log.sizeBytes();
+    here.add(
+        new Measured(
+            shard.directoryOf(id),
+            partition.topic(),
+            id.partition(),
+            bytes,
+            partition.replicaLag(),
+            false));
+    DirectoryMoves.Copy copy = shard.directoryMoves().copyOf(id, log);
+    if (copy != null) {
+      here.add(
+          new Measured(
+              copy.directory(),
+              partition.topic(),
+              id.partition(),
+              copy.sizeBytes(),
+              copy.offsetLag(),
+              true));
+    }
   }
 
   private record Measured(
