@@ -3,6 +3,7 @@ package barnabas.client;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a consumer needs to know. Keys and defaults are Kafka's.
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param createTopics `allow.auto.create.topics`
 /// @param assignors `partition.assignment.strategy`, the liked best first
 /// @param remoteAssignor `group.remote.assignor`, or null to leave it to the broker
+/// @param rack `client.rack`; empty for none
 public record ConsumerSettings(
     ClientSettings client,
     @Nullable String groupId,
@@ -43,7 +45,8 @@ public record ConsumerSettings(
     boolean checkCrcs,
     boolean createTopics,
     List<Assignor> assignors,
-    @Nullable String remoteAssignor) {
+    @Nullable String remoteAssignor,
+    String rack) {
 
   /// What members and coordinator speak.
   public enum Protocol {
@@ -108,7 +111,8 @@ public record ConsumerSettings(
         map.flag("check.crcs", true),
         map.flag("allow.auto.create.topics", true),
         assignors(map),
-        map.text("group.remote.assignor"));
+        map.text("group.remote.assignor"),
+        Objects.requireNonNullElse(map.text("client.rack"), ""));
   }
 
   private static Protocol protocol(SettingMap map) {

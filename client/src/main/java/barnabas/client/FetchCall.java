@@ -22,8 +22,12 @@ final class FetchCall {
 
   private FetchCall() {}
 
+  /// @param rack the consumer's, or empty to be served by the leader
   static Call<FetchResponse> of(
-      SortedMap<TopicPartition, Long> offsets, Topology topology, ConsumerSettings settings) {
+      SortedMap<TopicPartition, Long> offsets,
+      Topology topology,
+      ConsumerSettings settings,
+      String rack) {
     TreeMap<String, List<FetchRequest.FetchPartition>> topics = new TreeMap<>();
     offsets.forEach(
         (name, offset) ->
@@ -50,6 +54,7 @@ final class FetchCall {
             .withMaxBytes(settings.fetchMaxBytes())
             .withIsolationLevel((byte) (settings.readCommitted() ? 1 : 0))
             .withSessionEpoch(NO_SESSION_EPOCH)
+            .withRackId(rack)
             .withTopics(all);
     long timeoutMs = settings.client().requestTimeoutMs() + settings.fetchMaxWaitMs();
     boolean byIds = topics.keySet().stream().noneMatch(topic -> topology.idOf(topic).isZero());

@@ -14,6 +14,7 @@ final class FetchPosition {
   private long origin = UNKNOWN;
   private long endOffset = UNKNOWN;
   private @Nullable FetchedBatches held;
+  private @Nullable ReadReplica readReplica;
   private boolean paused;
   private boolean searching;
   private int failures;
@@ -75,6 +76,17 @@ final class FetchPosition {
     return notBeforeNanos;
   }
 
+  /// The broker to fetch from, or [Topology#NO_LEADER].
+  int source(Topology topology, long nowNanos) {
+    return readReplica != null && readReplica.holds(topology.leaderEpoch(partition), nowNanos)
+        ? readReplica.brokerId()
+        : topology.leader(partition);
+  }
+
+  void redirect(ReadReplica replica) {
+    readReplica = replica;
+  }
+
   void pause(boolean value) {
     paused = value;
   }
@@ -115,8 +127,9 @@ final class FetchPosition {
     failures = 0;
   }
 
-  /// It could not be fetched.
+  /// It could not be fetched. The next fetch goes to the leader.
   void failed(long nowNanos, ClientSettings settings) {
+    readReplica = null;
     failures++;
     notBeforeNanos = nowNanos + settings.retryBackoffMs(failures) * 1_000_000;
   }

@@ -16,8 +16,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches what lies behind a consumer's positions: at most one request to each broker at a time,
-/// for all partitions that it leads. Owned by its consumer.
+/// for all partitions that it leads or is the [ReadReplica] of. Owned by its consumer.
 final class Fetcher {
+
+  /// However small `metadata.max.age.ms` is, a read replica gets its turn.
+  private static final long REDIRECT_MS_MIN = 5_000;
 
   private final Loop loop;
   private final ConsumerSettings settings;
@@ -28,6 +31,10 @@ final class Fetcher {
 
   /// Partitions that wait for a [LeaderCheck].
   private final TreeSet<TopicPartition> doubted = new TreeSet<>();
+
+  /// Followers that did not answer, each with the time until which leaders serve in their place. A
+  /// leader knows only that it reaches them itself, and would send the consumer there for ever.
+  private final TreeMap<Integer, Long> shunnedUntilNanos = new TreeMap<>();
 
   private boolean pumpDue;
   private boolean closed;
@@ -67,7 +74,8 @@ final class Fetcher {
       return;
     }
     long now = loop.nanos();
-    TreeMap<Integer, SortedMap<TopicPartition, Long>> leaders = new TreeMap<>();
+    shunnedUntilNanos.values().removeIf(until -> now - until >= 0);
+    TreeMap<Integer, SortedMap<TopicPartition, Long>> sources = new TreeMap<>();
     List<FetchPosition> resumed = new ArrayList<>();
     for (FetchPosition position : positions.values()) {
       if (!position.fetchable() || doubted.contains(position.partition)) {
@@ -81,40 +89,46 @@ final class Fetcher {
         pumpAt(position.notBeforeNanos(), now);
         continue;
       }
-      int leader = cluster.topology().leader(position.partition);
-      if (leader == Topology.NO_LEADER) {
+      int source = position.source(cluster.topology(), now);
+      if (source == Topology.NO_LEADER) {
         if (cluster.topology().lacks(position.partition)) {
           rest(position);
         }
         cluster.refresh();
-      } else if (!asked.contains(leader)) {
-        leaders
-            .computeIfAbsent(leader, l -> new TreeMap<>())
+      } else if (!asked.contains(source)) {
+        sources
+            .computeIfAbsent(source, _ -> new TreeMap<>())
             .put(position.partition, position.offset());
       }
     }
-    leaders.forEach(this::fetch);
+    sources.forEach(this::fetch);
     if (!resumed.isEmpty()) {
       resumed.forEach(this::handOver);
       pumpSoon();
     }
   }
 
-  private void fetch(int leader, SortedMap<TopicPartition, Long> offsets) {
-    asked.add(leader);
+  private void fetch(int source, SortedMap<TopicPartition, Long> offsets) {
+    asked.add(source);
     Topology known = cluster.topology();
 
+    boolean follows = offsets.keySet().stream().anyMatch(name -> known.leader(name) != source);
+    String rack = follows || shunnedUntilNanos.isEmpty() ? settings.rack() : "";
+
     cluster.send(
-        leader,
-        FetchCall.of(offsets, known, settings),
+        source,
+        FetchCall.of(offsets, known, settings, rack),
         Reply.of(
             response -> {
-              asked.remove(leader);
-              take(response, offsets, known);
+              asked.remove(source);
+              take(source, response, offsets, known);
               pumpSoon();
             },
             (code, words) -> {
-              asked.remove(leader);
+              asked.remove(source);
+              if (follows) {
+                shunnedUntilNanos.put(source, nanosIn(settings.client().requestTimeoutMs()));
+              }
               offsets.keySet().forEach(name -> rest(positions.get(name)));
               cluster.refresh();
               pumpSoon();
@@ -122,7 +136,7 @@ final class Fetcher {
   }
 
   private void take(
-      FetchResponse response, SortedMap<TopicPartition, Long> offsets, Topology known) {
+      int source, FetchResponse response, SortedMap<TopicPartition, Long> offsets, Topology known) {
     SortedMap<Uuid, String> names = FetchCall.names(offsets, known);
     ErrorCode code = ErrorCode.of(response.errorCode());
     if (code != ErrorCode.NONE) {
@@ -139,17 +153,38 @@ final class Fetcher {
         Long asked = offsets.get(name);
         boolean current = position != null && asked != null && position.offset() == asked;
         if (position != null && current && !position.paused()) {
-          take(position, data, known);
+          if (source == known.leader(name)) {
+            takeFromLeader(position, data, known);
+          } else {
+            takeFromFollower(position, data);
+          }
         }
       }
     }
   }
 
-  private void take(FetchPosition position, FetchResponse.PartitionData data, Topology known) {
+  /// Only the leader's refusals count: a follower may lack what the leader has.
+  private void takeFromFollower(FetchPosition position, FetchResponse.PartitionData data) {
+    if (data.errorCode() == ErrorCode.NONE.code() && data.preferredReadReplica() < 0) {
+      position.fetched(Math.max(position.offset(), end(data)));
+      read(position, data);
+    } else {
+      rest(position);
+    }
+  }
+
+  private void takeFromLeader(
+      FetchPosition position, FetchResponse.PartitionData data, Topology known) {
     ErrorCode code = ErrorCode.of(data.errorCode());
-    if (code == ErrorCode.NONE) {
-      boolean stable = settings.readCommitted() && data.lastStableOffset() >= 0;
-      position.fetched(stable ? data.lastStableOffset() : data.highWatermark());
+    int preferred = data.preferredReadReplica();
+    if (code == ErrorCode.NONE && preferred >= 0 && preferred != known.leader(position.partition)) {
+      position.redirect(
+          new ReadReplica(
+              preferred,
+              known.leaderEpoch(position.partition),
+              nanosIn(Math.max(REDIRECT_MS_MIN, settings.client().metadataMaxAgeMs()))));
+    } else if (code == ErrorCode.NONE) {
+      position.fetched(end(data));
       read(position, data);
     } else if (code == ErrorCode.OFFSET_OUT_OF_RANGE) {
       confirmOutOfRange(position, known);
@@ -163,6 +198,15 @@ final class Fetcher {
         listener.failed(code, position.partition + " is damaged at " + position.offset());
       }
     }
+  }
+
+  private long end(FetchResponse.PartitionData data) {
+    boolean stable = settings.readCommitted() && data.lastStableOffset() >= 0;
+    return stable ? data.lastStableOffset() : data.highWatermark();
+  }
+
+  private long nanosIn(long ms) {
+    return loop.nanos() + ms * 1_000_000;
   }
 
   private void confirmOutOfRange(FetchPosition position, Topology known) {

@@ -1,0 +1,103 @@
+package barnabas.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.client.Meddler.Deed;
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchRequest;
+import barnabas.wire.FetchResponse;
+import barnabas.wire.MetadataResponse;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A consumer with a rack, whose leader sends it to a follower (KIP-392). Both are fronts of one
+/// broker.
+final class ReadReplicaTest {
+
+  private static final int FOLLOWER = 2;
+
+  private final SimWorld world = new SimWorld(3);
+  private final Meddler leader = new Meddler(world.node("front"), RealBroker.ADDRESS);
+  private final Meddler follower = new Meddler(world.node("other"), RealBroker.ADDRESS);
+  private final RealBroker broker = new RealBroker(world, leader.address);
+
+  @Test
+  void itFetchesFromTheFollowerAndAsksTheLeaderAgainLater() {
+    Reading reading = readFrom(0);
+
+    world.runFor(5_000);
+
+    assertThat(reading.count()).isEqualTo(3);
+    assertThat(racks(leader)).containsExactly("a");
+    assertThat(world.runUntil(() -> racks(leader).size() > 1, 6_000)).isTrue();
+  }
+
+  @Test
+  void itKeepsAPositionThatOnlyTheFollowerCallsOutOfRange() {
+    follower.always(ApiKey.FETCH, Refusals.saying(ErrorCode.OFFSET_OUT_OF_RANGE));
+    Reading reading = readFrom(2);
+
+    world.runFor(2_000);
+
+    assertThat(racks(follower)).containsExactly("a");
+    assertThat(reading.values("t", 0)).containsExactly("r2");
+    assertThat(reading.failures).isEmpty();
+  }
+
+  @Test
+  void itNamesNoRackForAWhileAfterTheFollowerDidNotAnswer() {
+    follower.always(ApiKey.FETCH, new Deed.CutBefore());
+    Reading reading = readFrom(0);
+
+    world.runFor(5_000);
+
+    assertThat(reading.count()).isEqualTo(3);
+    assertThat(racks(leader)).startsWith("a", "").endsWith("a");
+  }
+
+  private Reading readFrom(long offset) {
+    broker.write(0, 3);
+    Deed metadata = new Deed.Change(answer -> withFollower((MetadataResponse) answer));
+    leader.always(ApiKey.METADATA, metadata);
+    follower.always(ApiKey.METADATA, metadata);
+    leader.next(ApiKey.FETCH, new Deed.Change(answer -> redirect((FetchResponse) answer)));
+    Map<String, String> settings =
+        Map.of(
+            "client.rack",
+            "a",
+            "auto.offset.reset",
+            "earliest",
+            "metadata.max.age.ms",
+            "10000",
+            "request.timeout.ms",
+            "3000");
+    Reading reading = new Reading(world, "c", leader.address, null, settings);
+    TopicPartition partition = new TopicPartition("t", 0);
+    reading.run(
+        consumer -> {
+          consumer.assign(List.of(partition));
+          consumer.seek(partition, offset);
+        });
+    return reading;
+  }
+
+  private static MetadataResponse withFollower(MetadataResponse answer) {
+    var first = answer.brokers().getFirst();
+    return answer.withBrokers(List.of(first, first.withNodeId(FOLLOWER).withHost("other")));
+  }
+
+  private static FetchResponse redirect(FetchResponse answer) {
+    var partition = FetchResponse.PartitionData.DEFAULT.withPreferredReadReplica(FOLLOWER);
+    return answer.withResponses(
+        List.of(answer.responses().getFirst().withPartitions(List.of(partition))));
+  }
+
+  private static List<String> racks(Meddler asked) {
+    return asked.seen(ApiKey.FETCH).stream()
+        .map(seen -> ((FetchRequest) seen.request()).rackId())
+        .toList();
+  }
+}
