@@ -238,6 +238,9 @@ public sealed interface Act {
   /// All partitions are to be led by their preferred replicas.
   record ElectPreferred(int broker) implements OfOperator {}
 
+  /// An operator changes the cluster.
+  record Operate(Operation operation) implements Act {}
+
   /// A transactor writes a record to each of these partitions, perhaps commits an offset, waits,
   /// and ends the transaction.
   record Transact(
@@ -339,7 +342,13 @@ public sealed interface Act {
     /// The partition's leader.
     ISR_AT_MINIMUM,
     /// The new member.
-    ISR_GROWN
+    ISR_GROWN,
+    /// The node that is to get a replica.
+    REPLICA_ADDED,
+    /// The node that has lost a replica to a move, or to its cancellation.
+    REPLICA_REMOVED,
+    /// The controller.
+    LEVEL_RAISED
   }
 
   /// How a transaction ends.

@@ -33,7 +33,7 @@ final class BrokerMachine {
 
   private final SimNode machine;
   private final Story.Broker shape;
-  private final Outfit outfit;
+  private final Installation installation;
   private final Build build;
   private final Director director;
   private final Chronicle chronicle;
@@ -41,6 +41,7 @@ final class BrokerMachine {
   private final TransactionWeather transactions;
   private final List<Sightings> sightings = new ArrayList<>();
   private final Topics topics;
+  private Outfit outfit;
   private @Nullable Node node;
   private @Nullable SimMeter meter;
   private boolean serves;
@@ -67,6 +68,7 @@ final class BrokerMachine {
     this.machine = world.node("b" + number);
     this.shape = shape;
     this.outfit = new Outfit(machine, shape, number + 1);
+    this.installation = new Installation(shape);
     this.build = build;
     this.director = new Director(world);
     this.chronicle = chronicle;
@@ -98,6 +100,16 @@ final class BrokerMachine {
     return outfit.settings().configs();
   }
 
+  Installation installation() {
+    return installation;
+  }
+
+  /// What its latest process was started with.
+  Outfit outfit() {
+    return outfit;
+  }
+
+  /// As the story has drawn it.
   Story.Broker shape() {
     return shape;
   }
@@ -153,8 +165,12 @@ final class BrokerMachine {
     return outfit.media();
   }
 
-  /// Starts the broker in this life of the machine.
+  /// Starts the broker in this life of the machine, unless none is installed.
   void start() {
+    if (!installation.present()) {
+      return;
+    }
+    outfit = new Outfit(machine, installation.shape(), id());
     int life = machine.lives();
     startsTried = life;
 

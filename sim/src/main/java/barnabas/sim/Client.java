@@ -54,6 +54,9 @@ abstract class Client {
     long id = Values.id(record, where);
     stage.chronicle().say(() -> where + " is record " + id);
     stage.history().read(node.name(), partition, record.offset(), id);
+    if (stage.history().topics().keeps(partition.topic())) {
+      stage.cluster().insight().replicas().read(partition, record.offset());
+    }
     return id;
   }
 
@@ -75,7 +78,7 @@ abstract class Client {
     SortedMap<String, String> all = new TreeMap<>(own);
     all.put(
         "bootstrap.servers",
-        routes.brokers().stream().map(Object::toString).collect(Collectors.joining(",")));
+        routes.bootstrap().stream().map(Object::toString).collect(Collectors.joining(",")));
     all.put("client.id", node.name());
     return all;
   }

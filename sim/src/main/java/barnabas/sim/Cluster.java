@@ -56,6 +56,10 @@ final class Cluster {
     return insight;
   }
 
+  Operator operator() {
+    return operator;
+  }
+
   Aiming aiming() {
     return aiming;
   }
@@ -80,12 +84,12 @@ final class Cluster {
   }
 
   boolean serves() {
-    return brokers.stream().allMatch(BrokerMachine::serves);
+    return absent().isEmpty();
   }
 
   /// The machines that don't serve.
   List<String> absent() {
-    return brokers.stream()
+    return insight.nodes().stream()
         .filter(each -> !each.serves())
         .map(each -> each.machine().name())
         .toList();
@@ -105,6 +109,9 @@ final class Cluster {
 
   /// Lets a fault befall a node, also after all others have ended.
   void strike(Act.Fault fault, BrokerMachine broker) {
+    if (!broker.installation().present()) {
+      return;
+    }
     chronicle.say(() -> "FAULT of %s: %s".formatted(broker.machine().name(), fault));
     world.count("fault " + fault.label());
     if (!(fault instanceof Act.OfClock)) {

@@ -5,7 +5,8 @@ import barnabas.sim.ports.SimRandomness;
 import java.util.List;
 
 /// Draws acts into the story of a cluster. Used once.
-abstract sealed class ClusterActDraw extends ActDraw permits SwarmDraw, FailoverDraw {
+abstract sealed class ClusterActDraw extends ActDraw
+    permits SwarmDraw, FailoverDraw, OperationsDraw, MoveDraw {
   /// Stands for the broker of a fault that is aimed.
   static final int AIMED = 0;
 

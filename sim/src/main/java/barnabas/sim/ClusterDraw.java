@@ -27,9 +27,13 @@ final class ClusterDraw {
   private final Layout layout;
 
   ClusterDraw(SimRandomness chance, StoryDraw story) {
+    this(chance, story, Layout.draw(chance));
+  }
+
+  ClusterDraw(SimRandomness chance, StoryDraw story, Layout layout) {
     this.chance = chance;
     this.story = story;
-    this.layout = Layout.draw(chance);
+    this.layout = layout;
     story.brokers().add(story.broker(0));
   }
 
@@ -129,6 +133,7 @@ final class ClusterDraw {
   }
 
   private void replication(SortedMap<String, String> keys) {
+    keys.put(Convergence.LEADERS_RETURN, "false");
     keys.put("replica.lag.time.max.ms", "" + (2_000 + chance.upTo(Outages.LAG_MS_MAX - 2_000)));
     if (chance.chance(40)) {
       keys.put("replica.fetch.max.bytes", "" + (100 + chance.nextInt(5_000)));

@@ -26,7 +26,16 @@ record ClusterRoutes(Insight insight, SimRandomness chance) implements Routes {
 
   @Override
   public List<Network.Address> brokers() {
-    return insight.nodes().stream()
+    return addresses(insight.nodes());
+  }
+
+  @Override
+  public List<Network.Address> bootstrap() {
+    return addresses(insight.machines());
+  }
+
+  private static List<Network.Address> addresses(List<BrokerMachine> nodes) {
+    return nodes.stream()
         .filter(node -> node.shape().holdsPartitions())
         .map(BrokerMachine::address)
         .toList();
@@ -40,6 +49,10 @@ record ClusterRoutes(Insight insight, SimRandomness chance) implements Routes {
     }
     List<Network.Address> all = brokers();
     return all.get(chance.nextInt(all.size()));
+  }
+
+  static boolean isInternal(String topic) {
+    return topic.equals(OFFSETS) || topic.equals(TRANSACTIONS);
   }
 
   /// Picks the partition of a group or a transactional id.

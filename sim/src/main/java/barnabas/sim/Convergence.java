@@ -13,6 +13,7 @@ import barnabas.sim.check.ReplicasAgree;
 import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimWorld;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 /// Requires that a cluster without faults comes to one state within a bound. Owned by the run,
 /// which calls it between events.
 final class Convergence {
+  static final String LEADERS_RETURN = "auto.leader.rebalance.enable";
+
   private static final String PROMISE = "a healed cluster is back in sync";
   private static final long BOUND_MS = 60_000;
   private static final long LOOK_MS = 200;
@@ -37,9 +40,13 @@ final class Convergence {
   }
 
   /// Waits until all nodes have the newest image, all voters keep up, and all replicas are in their
-  /// ISRs.
+  /// ISRs. Then the preferred replicas must come to lead, unless that is turned off.
   void awaitInSync() {
     await(PROMISE, this::lag);
+    if (!"false".equals(insight.node(1).shape().keys().get(LEADERS_RETURN))) {
+      await("leaders return to the preferred", this::displaced);
+      await(PROMISE, this::lag);
+    }
   }
 
   /// Whether that is so now.
@@ -47,7 +54,16 @@ final class Convergence {
     return lag().isEmpty();
   }
 
-  private String lag() {
+  private String displaced() {
+    return partitions()
+        .filter(id -> state(id).leader() != state(id).replicas().getFirst())
+        .map(id -> name(id) + " is " + state(id))
+        .findFirst()
+        .orElse("");
+  }
+
+  /// What is not in sync; nothing if all is.
+  String lag() {
     return Stream.of(
             insight.nodes().stream().map(this::lag),
             insight.quorum().voters().stream().map(this::lag),
@@ -58,15 +74,15 @@ final class Convergence {
         .orElse("");
   }
 
-  /// Compares what the replicas hold. Damage must be repaired, and deleted topics be gone from the
-  /// disks.
+  /// Compares what the replicas hold. Damage must be repaired, and the disks must hold one folder
+  /// for each replica, and no other.
   void compareReplicas() {
     partitions().toList().forEach(id -> await(ReplicasAgree.PROMISE, () -> compare(id)));
-    insight.nodes().forEach(node -> await(ReplicasAgree.PROMISE, () -> strays(node)));
+    insight.nodes().forEach(node -> await("no folder is left behind", () -> strays(node)));
   }
 
   /// @param lack says what is still wrong; nothing if all is well
-  private void await(String promise, Supplier<String> lack) {
+  void await(String promise, Supplier<String> lack) {
     long endNanos = world.nanos() + BOUND_MS * 1_000_000;
     for (String words = lack.get(); !words.isEmpty(); words = lack.get()) {
       if (world.nanos() > endNanos) {
@@ -98,7 +114,7 @@ final class Convergence {
 
   private String lag(PartitionId id) {
     PartitionState state = state(id);
-    return state.leaderless() || !state.isr().containsAll(state.replicas())
+    return state.leaderless() || state.move() != null || !state.isr().containsAll(state.replicas())
         ? name(id) + " is " + state
         : "";
   }
@@ -137,17 +153,23 @@ final class Convergence {
   }
 
   private String strays(BrokerMachine node) {
+    Set<String> seen = new HashSet<>();
     List<String> folders =
         node.media().stream()
-            .flatMap(medium -> medium.list("").stream())
-            .filter(
-                name ->
-                    LogId.isFolderName(name)
-                        && insight.image().topic(LogId.ofFolder(name).topicId()) == null)
+            .flatMap(medium -> medium.list("").stream().filter(medium::isFolder))
+            .filter(name -> !name.equals("metadata") && !(isReplica(node, name) && seen.add(name)))
             .toList();
-    return folders.isEmpty()
-        ? ""
-        : node.machine().name() + " has logs of deleted topics: " + folders;
+    return folders.isEmpty() ? "" : node.machine().name() + " has " + folders;
+  }
+
+  private boolean isReplica(BrokerMachine node, String folder) {
+    if (!LogId.isFolderName(folder)) {
+      return false;
+    }
+    LogId log = LogId.ofFolder(folder);
+    PartitionState state =
+        insight.image().partition(new PartitionId(log.topicId(), log.partition()));
+    return state != null && state.replicas().contains(node.id());
   }
 
   private Stream<PartitionId> partitions() {

@@ -1,6 +1,7 @@
 package barnabas.sim;
 
 import barnabas.broker.Node;
+import barnabas.client.TopicPartition;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;
@@ -16,6 +17,9 @@ import barnabas.sim.ports.SimWorld;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,7 @@ final class Insight {
   private final Replicas replicas;
   private final Configs configs;
   private ObjIntConsumer<Act.Moment> moments = (_, _) -> {};
+  private BiConsumer<ClusterImage, ClusterImage> onImage = (_, _) -> {};
   private QuorumStatus quorum = new QuorumStatus(-1, -1, -1, List.of(), List.of());
   private ClusterImage image = ClusterImage.EMPTY;
   private long index = -1;
@@ -64,8 +69,30 @@ final class Insight {
     }
   }
 
+  /// The machines that have a node now.
   List<BrokerMachine> nodes() {
+    return nodes.stream().filter(each -> each.installation().present()).toList();
+  }
+
+  /// Also those whose node comes later, or was removed.
+  List<BrokerMachine> machines() {
     return nodes;
+  }
+
+  /// Shows an observer each newest image after the one before it.
+  void onImage(BiConsumer<ClusterImage, ClusterImage> observer) {
+    onImage = observer;
+  }
+
+  /// All partitions of the newest image.
+  SortedMap<TopicPartition, PartitionState> partitions() {
+    SortedMap<TopicPartition, PartitionState> all = new TreeMap<>();
+    for (Topic topic : image.topics().values()) {
+      for (int number = 0; number < topic.partitions().size(); number++) {
+        all.put(new TopicPartition(topic.name(), number), topic.partitions().get(number));
+      }
+    }
+    return all;
   }
 
   BrokerMachine node(int id) {
@@ -139,6 +166,7 @@ final class Insight {
     ClusterImage before = image;
     index = newIndex;
     image = newest;
+    onImage.accept(before, newest);
     newest
         .brokers()
         .forEach(

@@ -62,6 +62,11 @@ record Layout(
     boolean controller = node < controllers;
     boolean joins = node >= voters && (controller || bootstraps);
     return new Story.Roles(
-        node >= nodes - brokers, controller, voters, joins ? controllers : 0, sharedListener);
+        node >= nodes - brokers,
+        controller,
+        voters,
+        joins ? controllers : 0,
+        sharedListener,
+        Story.Entry.AT_ONCE);
   }
 }

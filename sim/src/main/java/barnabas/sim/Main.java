@@ -32,6 +32,9 @@ public final class Main {
              barnabas sim --hours COUNT [SEED]
                                           the same with clusters that run for hours, mostly
                                           idle: from 3000000000 on
+             barnabas sim --operations COUNT [SEED]
+                                          the same with clusters that grow, move replicas and
+                                          are upgraded: from 4000000000 on
              barnabas sim --told SEED     play a seed and tell all that happens and is logged
              barnabas sim --defences [WORDS [STARTS]]
                                           take away one defence of the product after the other,
@@ -64,6 +67,7 @@ public final class Main {
             case "--transactions" -> spread(rest, Seeds.TRANSACTIONS::spread);
             case "--clusters" -> spread(rest, Seeds.CLUSTERS::spread);
             case "--hours" -> spread(rest, Seeds.HOURS::spread);
+            case "--operations" -> spread(rest, Seeds.OPERATIONS::spread);
             default -> from(Long.parseLong(arguments.getFirst()), rest);
           };
     } catch (NumberFormatException notANumber) {

@@ -1,5 +1,8 @@
 package barnabas.sim;
 
+import barnabas.metadata.AlterConfigs;
+import barnabas.metadata.Command;
+import barnabas.metadata.ConfigResource;
 import barnabas.metadata.ElectLeaders;
 import barnabas.metadata.Metadata;
 import barnabas.quorum.QuorumStatus;
@@ -10,8 +13,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes voters and leaders through any node that serves, and takes a refusal for an answer.
-/// Owned by the cluster.
+/// Changes the metadata through any node that serves, and takes a refusal for an answer. Owned by
+/// the cluster.
 final class Operator {
   private static final int TIMEOUT_MS = 5_000;
 
@@ -28,17 +31,47 @@ final class Operator {
   void act(Act.OfOperator act, BrokerMachine subject) {
     switch (act) {
       case Act.ChangeVoter _ -> changeVoter(subject.id());
-      case Act.ElectPreferred _ ->
-          ask(
-              metadata ->
-                  metadata.submit(
-                      new ElectLeaders(false, null),
-                      TIMEOUT_MS,
-                      answer -> chronicle.say(() -> "the operator hears " + answer)));
+      case Act.ElectPreferred _ -> submit(new ElectLeaders(false, null), _ -> {});
     }
   }
 
+  /// @param listener is not called if no node serves, or the one that is asked ends
+  <A> void submit(Command<A> command, Consumer<A> listener) {
+    ask(
+        metadata ->
+            metadata.submit(
+                command,
+                TIMEOUT_MS,
+                answer -> {
+                  chronicle.say(() -> "the operator hears " + answer + " of " + command);
+                  listener.accept(answer);
+                }));
+  }
+
+  /// Asks for a config unless it has that value.
+  ///
+  /// @param value null to take it away
+  /// @return whether it has that value already
+  boolean ensure(ConfigResource resource, String key, @Nullable String value) {
+    if (Objects.equals(value, insight.image().configs(resource).get(key))) {
+      return true;
+    }
+    var operation =
+        new AlterConfigs.Operation(
+            key, value == null ? AlterConfigs.Deed.DELETE : AlterConfigs.Deed.SET, value);
+    submit(
+        new AlterConfigs(
+            List.of(new AlterConfigs.Change(resource, List.of(operation))), false, false),
+        _ -> {});
+    return false;
+  }
+
   private void changeVoter(int id) {
+    removeVoter(id);
+    addVoter(id);
+  }
+
+  void removeVoter(int id) {
     for (QuorumStatus.Member voter : insight.quorum().voters()) {
       if (voter.nodeId() == id) {
         ask(
@@ -47,6 +80,9 @@ final class Operator {
                     id, voter.directoryId(), TIMEOUT_MS, counting(Sometimes.VOTER_REMOVED)));
       }
     }
+  }
+
+  private void addVoter(int id) {
     for (QuorumStatus.Member observer : insight.quorum().observers()) {
       if (observer.nodeId() == id) {
         ask(

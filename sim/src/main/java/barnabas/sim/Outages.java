@@ -15,8 +15,11 @@ final class Outages {
 
   static final long OUTAGE_MS = 30_000;
 
+  /// For a node that stops cleanly and comes back.
+  private static final long RESTART_MS_MAX = 1_000;
+
   /// For a process whose machine refuses connections.
-  private static final long DEAD_MS_MAX = 1_500;
+  static final long DEAD_MS_MAX = 1_500;
 
   /// For a node that the others hear nothing of. The client's own timeouts are part of it.
   private static final long SILENT_MS_MAX = 7_000;
@@ -55,9 +58,31 @@ final class Outages {
     stage.cluster().heal();
   }
 
+  /// Restarts one node after the other, each when all are in sync again, while records are written.
+  void roll() {
+    ProbeClient probe = new ProbeClient(stage);
+    Convergence convergence = new Convergence(stage.world(), insight);
+    write(probe, DEAD_MS_MAX, "before a rolling restart");
+    for (BrokerMachine node : insight.nodes()) {
+      if (canSpare(node.id())) {
+        node.stop(stage.world().chance().nextInt(1_000));
+        convergence.await(
+            PROMISE,
+            () -> {
+              write(probe, RESTART_MS_MAX, "during the restart of " + node.machine().name());
+              return convergence.lag();
+            });
+        stage.world().count(Sometimes.ROLLED.words());
+      }
+    }
+    probe.kill();
+  }
+
   private boolean canSpare(int nodeId) {
     boolean majority = insight.voters().size() >= 3 || !insight.voters().contains(nodeId);
-    return majority && partitions().getFirst().replicas().size() > insight.inSyncMin(topic);
+    return majority
+        && partitions().stream()
+            .allMatch(each -> each.replicas().size() > insight.inSyncMin(topic));
   }
 
   private static long boundMs(Act.Fault fault) {
@@ -69,7 +94,8 @@ final class Outages {
     };
   }
 
-  private void write(ProbeClient probe, long ms, String when) {
+  /// Requires that each partition takes a record within that time.
+  void write(ProbeClient probe, long ms, String when) {
     probe.write(topic, partitions().size());
     if (!stage.world().runUntil(probe.waiting()::isEmpty, ms)) {
       int index = probe.waiting().first();

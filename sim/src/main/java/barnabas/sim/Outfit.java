@@ -38,6 +38,11 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
     return directories().mapToObj(i -> machine.medium(folder(i))).toList();
   }
 
+  /// What requests call a log directory.
+  String path(int directory) {
+    return machine.disk(folder(directory)).path();
+  }
+
   private IntStream directories() {
     return IntStream.range(0, shape.directories());
   }
@@ -118,7 +123,7 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
     return new NodeSettings(
         new Configs(CATALOGUE, id, shape.keys()),
         null,
-        null,
+        shape.keys().get("broker.rack"),
         listeners,
         SessionLimits.DEFAULT,
         REQUEST_BYTES_MAX,

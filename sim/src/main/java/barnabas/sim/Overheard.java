@@ -26,7 +26,7 @@ final class Overheard {
       case FetchResponse fetched ->
           fetched.responses().stream()
               .flatMap(topic -> topic.partitions().stream())
-              .forEach(partition -> count(world, fetch(partition.errorCode())));
+              .forEach(partition -> count(world, fetch(partition)));
       case OffsetCommitResponse committed ->
           committed.topics().stream()
               .flatMap(topic -> topic.partitions().stream())
@@ -53,8 +53,13 @@ final class Overheard {
     };
   }
 
-  private static @Nullable Sometimes fetch(short code) {
-    return ErrorCode.of(code) == ErrorCode.OFFSET_OUT_OF_RANGE ? Sometimes.READ_OUT_OF_RANGE : null;
+  private static @Nullable Sometimes fetch(FetchResponse.PartitionData answer) {
+    boolean redirected = answer.preferredReadReplica() >= 0;
+    return switch (ErrorCode.of(answer.errorCode())) {
+      case OFFSET_OUT_OF_RANGE -> Sometimes.READ_OUT_OF_RANGE;
+      case NONE -> redirected ? Sometimes.SENT_TO_FOLLOWER : null;
+      default -> redirected ? Sometimes.SENT_BACK_TO_LEADER : null;
+    };
   }
 
   private static @Nullable Sometimes group(short code) {

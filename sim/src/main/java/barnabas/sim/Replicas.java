@@ -2,11 +2,13 @@ package barnabas.sim;
 
 import barnabas.broker.Node;
 import barnabas.broker.Shard;
+import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.EpochHistory;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
+import barnabas.metadata.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.PartitionListener;
 import barnabas.sim.check.CommittedIsSynced;
@@ -59,6 +61,16 @@ final class Replicas {
     return known
         ? of(id).values().stream().mapToLong(replica -> replica.inSyncOffset).min().orElse(0)
         : 0;
+  }
+
+  /// Requires that a record which a consumer was given, by whichever replica, is committed.
+  void read(TopicPartition partition, long offset) {
+    Topic topic = image.get().topic(partition.topic());
+    if (topic != null
+        && commits.get(new PartitionId(topic.id(), partition.partition()))
+            instanceof CommittedIsSynced commit) {
+      commit.read(offset);
+    }
   }
 
   /// Requires that whoever may be elected has all that is committed.

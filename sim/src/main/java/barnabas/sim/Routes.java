@@ -10,6 +10,11 @@ interface Routes {
   /// All of its brokers.
   List<Network.Address> brokers();
 
+  /// Those that clients are told of, which may come later or be gone.
+  default List<Network.Address> bootstrap() {
+    return brokers();
+  }
+
   /// Where a client without metadata of its own sends a request.
   default Network.Address of(RequestMessage request) {
     return brokers().getFirst();

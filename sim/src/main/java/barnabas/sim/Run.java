@@ -8,6 +8,7 @@ import barnabas.sim.ports.SimFailure;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -36,6 +37,7 @@ public final class Run {
   private final Stage stage;
   private final Cast cast;
   private final Convergence convergence;
+  private final @Nullable Operations operations;
 
   private Run(Story story, Build build, int linesMax) {
     this.story = story;
@@ -48,6 +50,7 @@ public final class Run {
     this.stage = new Stage(world, cluster, history, chronicle, lines);
     this.cast = new Cast(stage, story);
     this.convergence = new Convergence(world, cluster.insight());
+    this.operations = story.operated() ? new Operations(stage) : null;
   }
 
   /// Plays a story.
@@ -123,6 +126,9 @@ public final class Run {
     cluster.insight().expectCalm(true);
     world.runFor(REST_MS);
     cluster.insight().expectCalm(false);
+    if (operations != null) {
+      operations.drill(story.topics().getFirst().name());
+    }
     for (Act.Aimed outage : story.outages()) {
       new Outages(stage, story.topics().getFirst().name()).bear(outage);
       awaitStart("a start after " + outage);
@@ -163,6 +169,8 @@ public final class Run {
     switch (act) {
       case Act.Fault fault -> cluster.befall(fault);
       case Act.Aimed aimed -> cluster.aiming().arm(aimed);
+      case Act.Operate(Operation operation) ->
+          Objects.requireNonNull(operations).perform(operation);
       case Act.Deed deed -> cast.act(deed);
     }
   }
@@ -171,6 +179,9 @@ public final class Run {
   private void settle() {
 
     await(START_MS, cluster::everybodyRuns, () -> "the end of the last pause");
+    if (operations != null) {
+      operations.finish();
+    }
     awaitStart("a start after the faults");
     writeOnceMore();
     cast.groups().stream().filter(GroupCrowd::isEmpty).forEach(GroupCrowd::join);

@@ -11,7 +11,9 @@ public enum Seeds {
   /// A cluster, for a minute or two that are full of faults.
   CLUSTERS(2_000_000_000L),
   /// A cluster for some hours, idle for most of them.
-  HOURS(3_000_000_000L);
+  HOURS(3_000_000_000L),
+  /// A cluster that grows, moves its replicas and is upgraded while faults come.
+  OPERATIONS(4_000_000_000L);
 
   static final long RANGE = 1_000_000_000;
 

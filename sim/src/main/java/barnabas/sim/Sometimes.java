@@ -83,7 +83,27 @@ enum Sometimes {
   DISK_DESTROYED("a disk is replaced by an empty one for good"),
   DISK_OUTDATED("a disk is replaced by an older one for good"),
   REPLICA_DAMAGED("a replica's records are damaged"),
-  OUTAGE_BORNE("writes go on during an outage");
+  OUTAGE_BORNE("writes go on during an outage"),
+
+  // From here on, only with an operator.
+  MOVE_ACCEPTED("a move is accepted"),
+  MOVE_REDIRECTED("a move gets another target"),
+  MOVE_CANCELLED("a move is cancelled"),
+  REPLICA_REMOVED("a replica is removed"),
+  MOVE_THROTTLED("a throttle holds a move up"),
+  DIRECTORY_ACCEPTED("a move between directories is accepted"),
+  DIRECTORY_CHANGED("a replica is found in its new directory"),
+  SENT_TO_FOLLOWER("a leader sends a consumer to a follower"),
+  SENT_BACK_TO_LEADER("a follower sends a consumer back"),
+  READ_NEARBY("a follower serves the newest record"),
+  ROLLED_BACK("a node goes back to the previous release"),
+  LEVEL_REFUSED("the feature level is refused"),
+  LEVEL_RAISED("the feature level is raised"),
+  REPLICATED("one node has grown to three"),
+  NODE_REMOVED("a node is drained and removed"),
+  DEAD_NODE_REMOVED("a dead node's replicas are made anew"),
+  ALONE_AGAIN("the last node runs on its own"),
+  ROLLED("writes go on during a rolling restart");
 
   private final String words;
 
@@ -96,6 +116,9 @@ enum Sometimes {
   }
 
   private Seeds range() {
+    if (compareTo(MOVE_ACCEPTED) >= 0) {
+      return Seeds.OPERATIONS;
+    }
     if (compareTo(CONTROLLER_ELECTED) >= 0) {
       return Seeds.CLUSTERS;
     }

@@ -2,6 +2,7 @@ package barnabas.sim;
 
 import barnabas.client.TopicPartition;
 import barnabas.log.directory.LogDirectorySettings;
+import barnabas.metadata.Features;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
@@ -49,6 +50,15 @@ public record Story(
       QuorumSettings quorum,
       @Nullable Roles roles) {
 
+    Broker with(
+        SortedMap<String, String> otherKeys, int directoryCount, @Nullable Roles otherRoles) {
+      return new Broker(loops, skewMs, otherKeys, directoryCount, logs, quorum, otherRoles);
+    }
+
+    boolean isOfPreviousRelease() {
+      return keys.containsKey(Features.LEVEL_MAX_KEY);
+    }
+
     boolean holdsPartitions() {
       return roles == null || roles.broker();
     }
@@ -61,7 +71,26 @@ public record Story(
   ///   voters
   /// @param sharedListener whether brokers reach each other where clients do
   public record Roles(
-      boolean broker, boolean controller, int voters, int bootstrap, boolean sharedListener) {}
+      boolean broker,
+      boolean controller,
+      int voters,
+      int bootstrap,
+      boolean sharedListener,
+      Entry entry) {
+
+    Roles entering(Entry how) {
+      return new Roles(broker, controller, voters, bootstrap, sharedListener, how);
+    }
+  }
+
+  /// How a node comes into its cluster.
+  public enum Entry {
+    AT_ONCE,
+    /// It runs on its own until an operator expands the cluster.
+    ALONE,
+    /// It does not run until then.
+    LATER
+  }
 
   /// Longer than a story lasts, whatever its clocks do.
   static final String FOREVER_MS = "100000000000";
@@ -190,6 +219,11 @@ public record Story(
   /// Whether its nodes share one cluster.
   boolean clustered() {
     return brokers.getFirst().roles() != null;
+  }
+
+  /// Whether an operator changes its cluster.
+  boolean operated() {
+    return Seeds.of(seed) == Seeds.OPERATIONS;
   }
 
   /// How many clusters there are.

@@ -4,6 +4,7 @@ import barnabas.sim.Act.Aim;
 import barnabas.sim.Act.Moment;
 import barnabas.sim.ports.SimRandomness;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.IntFunction;
 
@@ -24,6 +25,10 @@ final class SwarmDraw extends ClusterActDraw {
           Aim.TRANSACTION_COORDINATOR,
           Aim.SAME);
 
+  /// Those that faults bring about.
+  private static final List<Moment> MOMENTS =
+      List.copyOf(EnumSet.range(Moment.NOW, Moment.ISR_GROWN));
+
   SwarmDraw(SimRandomness chance, StoryDraw story, long safetyMs, Layout layout) {
     super(chance, story, safetyMs, layout);
   }
@@ -34,7 +39,7 @@ final class SwarmDraw extends ClusterActDraw {
     List<IntFunction<Act.Fault>> ofMany = someOf(kinds());
     long atMs = anyTime();
     for (int left = 2 + chance.nextInt(10); left > 0; left--) {
-      Moment moment = chance.chance(70) ? Moment.NOW : anyOf(List.of(Moment.values()));
+      Moment moment = chance.chance(70) ? Moment.NOW : anyOf(MOMENTS);
       // A moment follows from the fault before.
       if (moment == Moment.NOW) {
         atMs = chance.chance(70) ? anyTime() : atMs + chance.nextInt(3_000);
@@ -45,6 +50,12 @@ final class SwarmDraw extends ClusterActDraw {
         add(chance.chance(50) ? anyTime() : atMs + chance.nextInt(1_000) - 100, hazard());
       }
     }
+  }
+
+  /// A fault of any kind.
+  Act.Fault any() {
+    return anyOf(chance.chance(25) ? new FaultDraw(chance, story, safetyMs).kinds() : kinds())
+        .apply(AIMED);
   }
 
   private <T> List<T> someOf(List<T> all) {

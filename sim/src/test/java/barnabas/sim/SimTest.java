@@ -19,6 +19,7 @@ final class SimTest {
   private static final int FIRST_SEEDS = 200;
 
   private static final int CLUSTERS = 40;
+  private static final int OPERATIONS = 16;
 
   @Test
   void everyPromiseHoldsAndEveryFaultIsMet() {
@@ -41,6 +42,20 @@ final class SimTest {
             Sometimes.TRUNCATED.words(),
             Sometimes.DISK_DESTROYED.words(),
             Sometimes.OUTAGE_BORNE.words());
+  }
+
+  @Test
+  void clustersKeepEveryPromiseWhileTheyGrowMoveAndAreUpgraded() {
+    Tally tally =
+        play(LongStream.range(0, OPERATIONS).map(index -> Seeds.OPERATIONS.first() + index));
+
+    assertThat(tally.counts())
+        .containsKeys(
+            Sometimes.MOVE_CANCELLED.words(),
+            Sometimes.DIRECTORY_CHANGED.words(),
+            Sometimes.READ_NEARBY.words(),
+            Sometimes.LEVEL_RAISED.words(),
+            Sometimes.ALONE_AGAIN.words());
   }
 
   @Test
@@ -76,7 +91,7 @@ final class SimTest {
   }
 
   private static List<Long> oneOfEachKind(long index) {
-    return Stream.of(Seeds.PLAIN, Seeds.TRANSACTIONS, Seeds.CLUSTERS)
+    return Stream.of(Seeds.PLAIN, Seeds.TRANSACTIONS, Seeds.OPERATIONS)
         .map(range -> range.first() + index)
         .toList();
   }

@@ -170,7 +170,8 @@ public final class Defences {
             CONSUMER_GROUPS,
             METADATA,
             TransactionDefences.all(),
-            ClusterDefences.all())
+            ClusterDefences.all(),
+            OperationsDefences.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -28,6 +28,15 @@ public final class CommittedIsSynced {
     }
   }
 
+  /// A consumer was given a record.
+  public void read(long offset) {
+    if (offset >= end) {
+      throw new Violation(
+          "only what is committed is read",
+          "%s is committed to %d, and %d was read".formatted(name, end, offset));
+    }
+  }
+
   /// @param epoch the leader epoch of that replica's record before [#end], -1 if that is not known
   public void check(PartitionState state, int nodeId, long syncedOffset, int epoch) {
     boolean eligible = state.isr().contains(nodeId) || state.elr().contains(nodeId);

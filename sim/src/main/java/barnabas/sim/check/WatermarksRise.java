@@ -8,7 +8,8 @@ import java.util.TreeMap;
 
 /// What clients hear of a partition's start, last stable offset and high watermark never goes back:
 /// an answer to a fetch says no less than the answers that had come before it was sent. With
-/// replicas that holds within a leader epoch, for fetches that name it.
+/// replicas that holds within a leader epoch, for fetches that name it. A fetch that names a rack
+/// may be answered by any replica, and each learns of them at its own time.
 public final class WatermarksRise implements Checker {
   private static final String PROMISE = "watermarks rise";
 
@@ -23,7 +24,8 @@ public final class WatermarksRise implements Checker {
 
   @Override
   public void exchanged(Exchange exchange) {
-    if (exchange.response() instanceof FetchResponse response) {
+    if (exchange.response() instanceof FetchResponse response
+        && !(exchange.request() instanceof FetchRequest asked && !asked.rackId().isEmpty())) {
       for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
         if (topics.keeps(topic.topic())) {
           topic.partitions().forEach(answer -> heard(exchange, topic.topic(), answer));

@@ -2,14 +2,17 @@ package barnabas.sim.check;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.client.TopicPartition;
 import barnabas.log.producer.ProducerSummary;
 import barnabas.metadata.ClusterCreated;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Move;
 import barnabas.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,50 @@ final class ClusterCheckersTest {
     assertViolated(() -> checker.check(state, 1, 9, 7));
     assertViolated(() -> checker.check(state, 2, 9, 7));
     assertViolated(() -> checker.check(state, 2, 12, 6));
+  }
+
+  @Test
+  void nothingIsReadAtOrBehindTheHighWatermark() {
+    CommittedIsSynced checker = new CommittedIsSynced("t-0");
+    checker.committed(10, 7);
+
+    checker.read(9);
+
+    assertViolated(() -> checker.read(10));
+  }
+
+  @Test
+  void aMoveEndsAtItsTargetWithItsNewReplicasFilled() {
+    MovesAsAsked checker = new MovesAsAsked();
+    TopicPartition name = new TopicPartition("t", 0);
+    List<Integer> target = List.of(1, 3);
+    PartitionState before = assigned(List.of(1, 2), List.of(), null);
+    Move move = new Move(before.replicas(), target);
+    PartitionState moving = assigned(List.of(1, 3, 2), List.of(3), move);
+    PartitionState after = assigned(target, List.of(), null);
+    checker.allow(name, target);
+    checker.accepted(name, target);
+
+    checker.changed(name, before, moving);
+    checker.changed(name, moving, after);
+    checker.rests(name, after);
+
+    assertViolated(() -> checker.changed(name, moving, assigned(List.of(1), List.of(), null)));
+    assertViolated(() -> checker.changed(name, moving, assigned(target, List.of(3), null)));
+    assertViolated(() -> checker.rests(name, before));
+  }
+
+  @Test
+  void newReplicasShareARackOnlyWhereNoOtherIsOpen() {
+    Map<Integer, String> racks = Map.of(1, "a", 2, "a", 3, "b");
+    Set<Integer> all = racks.keySet();
+
+    PlacementSpreads.check("t-0", List.of(1, 3), racks, all, Set.of());
+    PlacementSpreads.check("t-0", List.of(1, 2), racks, all, Set.of(3));
+    PlacementSpreads.check("t-0", List.of(1, 2), racks, Set.of(1, 2), Set.of());
+
+    assertViolated(() -> PlacementSpreads.check("t-0", List.of(1, 2), racks, all, Set.of()));
+    assertViolated(() -> PlacementSpreads.check("t-0", List.of(1, 3), racks, all, Set.of(3)));
   }
 
   @Test
@@ -108,6 +155,12 @@ final class ClusterCheckersTest {
 
   private static PartitionState state(int leader, int epoch, List<Integer> isr, List<Integer> elr) {
     return new PartitionState(List.of(1, 2, 3), isr, leader, epoch, 0, elr, List.of());
+  }
+
+  private static PartitionState assigned(List<Integer> replicas, List<Integer> adding, Move move) {
+    List<Integer> isr = replicas.stream().filter(id -> !adding.contains(id)).toList();
+    return new PartitionState(
+        replicas, isr, 1, 0, 0, List.of(), List.of(), adding, List.of(), -1, move);
   }
 
   private static void assertViolated(Runnable step) {

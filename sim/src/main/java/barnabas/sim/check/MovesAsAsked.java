@@ -1,0 +1,75 @@
+package barnabas.sim.check;
+
+import barnabas.client.TopicPartition;
+import barnabas.metadata.PartitionState;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A partition has the replicas that it was made with, or ones that were asked for. A move takes
+/// none away before it ends, and ends only with its new replicas in sync. The last move that was
+/// accepted decides where a partition stays.
+public final class MovesAsAsked {
+
+  private static final String PROMISE = "replicas move as asked";
+
+  private final Map<TopicPartition, Set<Set<Integer>>> allowed = new HashMap<>();
+  private final Map<TopicPartition, List<Integer>> promised = new HashMap<>();
+  private final Set<TopicPartition> unsure = new HashSet<>();
+
+  /// A request for these replicas is about to leave, or the cluster may give them unasked.
+  public void allow(TopicPartition name, List<Integer> replicas) {
+    allowed.computeIfAbsent(name, _ -> new HashSet<>()).add(Set.copyOf(replicas));
+  }
+
+  /// @param target null if no replicas are promised any more, as after a cancellation
+  public void accepted(TopicPartition name, @Nullable List<Integer> target) {
+    promised.compute(name, (_, _) -> target);
+  }
+
+  /// A request got no clear answer, and may take effect at any time.
+  public void leftOpen(TopicPartition name) {
+    unsure.add(name);
+  }
+
+  public void changed(TopicPartition name, PartitionState was, PartitionState is) {
+    if (was.move() == null) {
+      allow(name, was.replicas());
+    }
+    Set<Set<Integer>> known = allowed.getOrDefault(name, Set.of());
+    boolean whole =
+        is.move() != null
+            ? known.stream().anyMatch(is.replicas()::containsAll)
+            : known.contains(Set.copyOf(is.replicas()));
+    if (!whole) {
+      throw new Violation(PROMISE, "%s was %s, and nobody asked for %s".formatted(name, was, is));
+    }
+    boolean shrunk = !is.replicas().containsAll(was.replicas());
+    if (!is.replicas().containsAll(was.original())
+        && is.adding().stream()
+            .anyMatch(id -> is.original().contains(id) && !was.original().contains(id))) {
+      throw new Violation(
+          PROMISE, "%s was %s, and has left for empty replicas: %s".formatted(name, was, is));
+    }
+    if (shrunk && hasCompleteReplica(was) && !hasCompleteReplica(is)) {
+      throw new Violation(
+          PROMISE, "%s was %s, and has no complete replica: %s".formatted(name, was, is));
+    }
+  }
+
+  /// Nothing moves any more.
+  public void rests(TopicPartition name, PartitionState state) {
+    List<Integer> target = promised.get(name);
+    if (target != null && !unsure.contains(name) && !target.equals(state.replicas())) {
+      throw new Violation(
+          PROMISE, "%s was to move to %s, and is %s".formatted(name, target, state));
+    }
+  }
+
+  private static boolean hasCompleteReplica(PartitionState state) {
+    return !state.isr().isEmpty() || !state.elr().isEmpty();
+  }
+}
