@@ -2,7 +2,6 @@ package barnabas.broker;
 
 import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.ProducerIdentity;
-import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
@@ -44,7 +43,7 @@ public final class TopicCoordinators<T extends Coordinator> {
     this.topic = topic;
     this.peers = peers;
     shard.partitions().onArrival(partition -> arrived(partition, make));
-    shard.onChange(this::changed);
+    shard.onChange(_ -> forgetDeparted());
   }
 
   /// The name of the internal topic.
@@ -176,9 +175,12 @@ public final class TopicCoordinators<T extends Coordinator> {
     }
   }
 
-  private void changed(ClusterDelta delta) {
-    for (Topic deleted : delta.deletedTopics()) {
-      hosts.values().removeIf(host -> host.partition().id().topicId().equals(deleted.id()));
-    }
+  /// A partition that was deleted or moved away keeps naming its last leader.
+  private void forgetDeparted() {
+    hosts.values().removeIf(host -> !isHere(host.partition()));
+  }
+
+  private boolean isHere(Partition partition) {
+    return shard.partitions().find(partition.id().topicId(), partition.id().partition()) != null;
   }
 }

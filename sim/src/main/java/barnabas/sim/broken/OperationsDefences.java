@@ -30,6 +30,9 @@ final class OperationsDefences {
               "raise the epoch when a replica goes",
               gives("metadata.Eligibility", "hasRemovedReplica", 0)),
           late("let internal topics grow", gives("metadata.InternalTopics", "growOnto", null)),
+          late(
+              "forget a coordinator that moved away",
+              gives("broker.TopicCoordinators", "forgetDeparted", null)),
           late("give leaders back", gives("metadata.PreferredLeaders", "returnWhatIsDue", null)),
           late("throttle a new replica", gives("replica.Throttle", "charge", null)),
           late("throttle no replica that is in sync", gives(STREAM, "isExempt", 0)));
