@@ -127,6 +127,35 @@ class ReplicationLinkTest {
   }
 
   @Test
+  void onlyPartitionsThatMoveAreSpokenOf() {
+    three.create("wide", 20);
+    Poll.Open wide = empty.withTopicId(three.nodes.image().topic("wide").id());
+    send(
+        poll.withOpens(
+            IntStream.range(0, 20).mapToObj(i -> wide.withStream(i).withPartition(i)).toList()));
+    assertThat(parts).hasSize(20);
+    parts.clear();
+
+    three.nodes.caller(1).send(OneNode.produce("wide", 7, OneNode.batch("b")), 9);
+    three.world.runFor(2_000);
+
+    assertThat(parts).extracting(Delivery.Part::stream).containsExactly(7L);
+  }
+
+  @Test
+  void aFollowerWithALinkKeepsItsPlaceWhileItOpensItsLogs() {
+    three.create("wide", 2);
+
+    for (int second = 0; second < 8; second++) {
+      send(poll.withPing(true));
+      three.world.runFor(1_000);
+    }
+
+    assertThat(three.nodes.image().topic("wide").partitions())
+        .allSatisfy(partition -> assertThat(partition.isr()).containsExactly(1, 2, 3));
+  }
+
+  @Test
   void aSenselessPollCostsOnlyItsLink() {
     for (Poll senseless :
         List.of(
