@@ -84,6 +84,8 @@ class ReassignmentTest {
     three.send(1, -1, "b");
 
     move(List.of(follower));
+    assertThat(three.look(follower, Partition::leadership).leaderId()).isEqualTo(follower);
+    assertThat(three.look(follower, Partition::isLeading)).isFalse();
     three.world.runFor(1_000);
     three.commit("c");
 
