@@ -32,11 +32,17 @@ final class Balancer {
   private final LayoutDraft draft;
   private final Group whole;
   private final List<Integer> brokerIds;
+  private long stepsLeft = Long.MAX_VALUE;
 
   Balancer(LayoutDraft draft, List<Integer> brokerIds) {
     this.draft = draft;
     this.whole = draft.whole();
     this.brokerIds = brokerIds;
+  }
+
+  /// Ends the search early. Each step looks at every partition.
+  void stopAfter(int steps) {
+    stepsLeft = steps;
   }
 
   /// Shifts replicas as long as a permitted shift helps.
@@ -75,7 +81,8 @@ final class Balancer {
             .thenComparingLong(id -> whole.of(id).bytes());
     Set<Pair> failed = new HashSet<>();
     boolean changed = false;
-    while (stepOnce(brokerIds.stream().sorted(byLoad).toList(), step, failed)) {
+    while (stepsLeft > 0 && stepOnce(brokerIds.stream().sorted(byLoad).toList(), step, failed)) {
+      stepsLeft--;
       changed = true;
     }
     return changed;

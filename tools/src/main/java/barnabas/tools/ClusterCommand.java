@@ -23,12 +23,13 @@ import picocli.CommandLine.Parameters;
 /// cluster.
 @Command(
     name = "cluster",
-    description = "Shows how the cluster is and what to do; changes leaders and voters.",
+    description = "Shows how the cluster is and what to do; moves replicas, changes nodes.",
     footer = {
       "",
       "Examples:",
       "  ./barnabas cluster",
       "  ./barnabas cluster elect",
+      "  ./barnabas cluster fill 4",
       "  ./barnabas cluster describe",
       "  ./barnabas cluster apis",
       "  ./barnabas cluster features",

@@ -57,10 +57,7 @@ record ClusterFacts(
       for (Topology.Partition one : topic.partitions()) {
         var name = new TopicPartition(topic.name(), one.index());
         Reassignment move = assignments.moves().get(name);
-        int settled =
-            move == null
-                ? one.replicas().size()
-                : Math.min(move.origin().size(), move.target().size());
+        int settled = move == null ? one.replicas().size() : move.origin().size();
         partitions.add(
             new Partition(
                 name,

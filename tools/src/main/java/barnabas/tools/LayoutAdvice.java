@@ -5,12 +5,14 @@ import barnabas.tools.Plan.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /// What could be better about where replicas are, and which command helps. Unlike [ClusterAdvice],
 /// none of it is a fault. Owned by one command.
 final class LayoutAdvice {
-  /// A broker that has this much of its share is not worth a line.
+  /// A broker that has this much of the average is not worth a line.
   private static final double ENOUGH = 0.8;
 
   private final ClusterFacts cluster;
@@ -33,7 +35,7 @@ final class LayoutAdvice {
     if (moves.isEmpty() && cluster.brokers().keySet().stream().allMatch(disks::isOnline)) {
       Layout layout = Layout.of(cluster, disks, Set.of());
       advice.onReplicationFactors(layout);
-      advice.onBalance(Planner.fill(layout, Set.of()));
+      advice.onBalance(Planner.glance(layout));
     }
     return advice.lines;
   }
@@ -80,27 +82,31 @@ final class LayoutAdvice {
     }
   }
 
-  private void onBalance(Plan fill) {
-    if (fill.onMoreRacks() > 0) {
-      lines.add(
-          "%s could be in more racks: './barnabas cluster fill'."
-              .formatted(TopicsCommand.counted(fill.onMoreRacks())));
+  private void onBalance(Plan glance) {
+    if (glance.onMoreRacks() > 0) {
+      lines.add("Some partitions could be in more racks: './barnabas cluster fill'.");
     }
-    for (Plan.Change one : fill.brokers()) {
-      if (lacks(one, Share::replicas, 1)
-          || lacks(one, Share::leaders, 1)
-          || lacks(one, Share::bytes, Balancer.TOLERATED_BYTES)) {
-        lines.add(
-            "Node %d has less than its share: './barnabas cluster fill'."
-                .formatted(one.brokerId()));
-      }
+    List<Plan.Change> open =
+        glance.brokers().stream().filter(one -> !disks.isCordoned(one.brokerId())).toList();
+    SortedSet<Integer> lacking = new TreeSet<>(lacking(open, Share::replicas, 1));
+    lacking.addAll(lacking(open, Share::leaders, 1));
+    lacking.addAll(lacking(open, Share::bytes, Balancer.TOLERATED_BYTES));
+    for (int id : lacking) {
+      lines.add("Node %d has less than its share: './barnabas cluster fill'.".formatted(id));
     }
   }
 
-  private static boolean lacks(Plan.Change change, ToLongFunction<Share> measure, long tolerated) {
-    long has = measure.applyAsLong(change.before());
-    long due = measure.applyAsLong(change.after());
-    return due - has > tolerated && has < ENOUGH * due;
+  /// The brokers that have little of something, and could get more.
+  private static List<Integer> lacking(
+      List<Plan.Change> brokers, ToLongFunction<Share> measure, long tolerated) {
+    double average =
+        brokers.stream().map(Plan.Change::before).mapToLong(measure).average().orElse(0);
+    double enough = Math.min(ENOUGH * average, average - tolerated);
+    return brokers.stream()
+        .filter(one -> measure.applyAsLong(one.before()) < enough)
+        .filter(one -> measure.applyAsLong(one.before()) < measure.applyAsLong(one.after()))
+        .map(Plan.Change::brokerId)
+        .toList();
   }
 
   private static String named(List<String> topics) {

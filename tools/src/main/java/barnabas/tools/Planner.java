@@ -15,6 +15,8 @@ import java.util.function.ToIntFunction;
 /// Only `fill` copies anything for the sake of balance. The others copy what they must, and choose
 /// where to.
 final class Planner {
+  private static final int GLANCE_STEPS = 200;
+
   private final LayoutDraft draft;
   private final Set<Integer> leaving;
   private final List<Integer> open;
@@ -73,6 +75,16 @@ final class Planner {
       planner.balancer.evenReplicas((one, _, _) -> isSettled(one));
     }
     planner.balancer.evenLeaders(Placement::isChanged);
+    planner.balancer.evenLeaders(Planner::isSettled);
+    return planner.plan();
+  }
+
+  /// The first steps of evening out all brokers: a quick way to see whom that would help.
+  static Plan glance(Layout layout) {
+    var planner = new Planner(layout, Set.of());
+    planner.balancer.stopAfter(GLANCE_STEPS);
+    planner.balancer.evenReplicas((one, _, _) -> isSettled(one));
+    planner.balancer.stopAfter(GLANCE_STEPS);
     planner.balancer.evenLeaders(Planner::isSettled);
     return planner.plan();
   }

@@ -49,8 +49,8 @@ record Step(String intent, Function<Administering, String> deed) {
       steps.add(
           new Step("give node " + id + " a vote", admin -> new NodeChanges(admin).addVoter(id)));
     }
-    for (Integer id : inOrder(cluster, leaving)) {
-      if (voters.remove(id)) {
+    for (int id : inOrder(cluster, leaving)) {
+      if (voters.removeIf(voter -> voter == id)) {
         if (!NodeChanges.areQuorum(cluster, voters)) {
           throw new ToolFailure("without node " + id + ", too few voters run for a quorum");
         }
