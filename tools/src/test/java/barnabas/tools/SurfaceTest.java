@@ -105,6 +105,7 @@ class SurfaceTest {
             "configs describe --broker 1 --all",
             "quotas describe",
             "cluster status",
+            "cluster fill",
             "cluster describe",
             "cluster apis",
             "cluster features",

@@ -1,7 +1,10 @@
 package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.application.Cluster;
+import barnabas.client.TopicPartition;
 import barnabas.host.LocalNodes;
 import barnabas.host.Server;
 import java.nio.file.Path;
@@ -9,8 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +89,86 @@ class ThreeNodesTest {
     running.remove(2).stopWithCluster();
 
     assertThat(once("There is no quorum").out()).contains("Start the nodes [2, 3]");
+  }
+
+  @Test
+  void nodesAreDrainedFilledAndReplacedDownToOne() {
+    Ran.of("a\nb\n", "produce", "flights", "-b", nodes.bootstrapServers()).done();
+    assertThat(run("cluster drain 3 --execute").refused()).contains("too few brokers");
+    assertThat(run("cluster remove 1 2 3").refused()).contains("no broker would be left");
+    run("cluster replicate --replication-factor 2 --execute").done();
+
+    assertThat(run("cluster drain 3").out()).contains("2 -> 0", "nothing was changed");
+    assertThat(run("cluster drain 3 --execute --json").out())
+        .contains("\"replicas\":{\"before\":2,\"after\":0}");
+    once("Node 3 is cordoned");
+    assertThat(run("cluster fill --execute").done()).contains("there is nothing to do");
+    assertThat(run("cluster --json").out()).contains("\"cordoned\":[3]");
+    assertThat(run("cluster fill 3 --throttle 10M --execute").out()).contains("0 -> 2", "done");
+    assertNoThrottle();
+    running.remove(3).stopWithCluster();
+    once("cluster replace 3 NEW");
+    assertThat(run("cluster replace 3 2 --execute").done()).contains("broker 3 is unregistered");
+    assertThat(run("cluster replace 3 2 --execute").done()).contains("there is nothing to do");
+    run("cluster remove-voter 2").done();
+    running.remove(2).stopWithCluster();
+    run("cluster remove 2 --lower-replication-factor --execute").done();
+
+    once("IN SYNC\n1 .* leader +0 +3 +3 +3\n");
+    assertThat(run("consume flights").done()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void cancellingEndsTheCommandThatMovesAndLeavesNoThrottle() {
+    run("cluster replicate --replication-factor 1 --execute").done();
+    String lines = ("x".repeat(100_000) + "\n").repeat(40);
+    Ran.of(lines, "produce", "flights", "-p", "0", "-b", nodes.bootstrapServers()).done();
+    var moving =
+        CompletableFuture.supplyAsync(() -> run("cluster replicate --throttle 1K --execute"));
+    assertThat(once("Moving ").done()).contains("All is well.");
+    assertThat(run("cluster moves --cancel").out()).contains("7.6 MiB", "nothing was changed");
+
+    run("cluster moves --cancel --execute").done();
+
+    assertThat(moving.join().refused()).contains("somebody else has cancelled");
+    once("fewer than 3 replicas of the topic flights");
+    assertNoThrottle();
+  }
+
+  @Test
+  void aCommandFinishesWhatAKilledOneHasLeft() {
+    var first = new TopicPartition("flights", 0);
+    run("configs set --topic flights follower.replication.throttled.replicas=0:2").done();
+    run("configs set --all-brokers follower.replication.throttled.rate=1").done();
+    once("a throttle is left on the topic flights");
+    try (var cluster = Cluster.at(nodes.bootstrapServers())) {
+      var admin = cluster.admin();
+      var offThree =
+          IntStream.range(0, 3)
+              .boxed()
+              .collect(
+                  Collectors.toMap(
+                      i -> new TopicPartition("flights", i),
+                      i -> i == 0 ? List.of(1) : List.of(1, 2)));
+      admin.reassign(offThree).join();
+      once("Node 3 has less than its share");
+      assertThatThrownBy(admin.cancelReassignments(List.of(first))::join)
+          .hasMessageContaining("flights-0");
+      String lines = ("x".repeat(100_000) + "\n").repeat(40);
+      Ran.of(lines, "produce", "flights", "-p", "0", "-b", nodes.bootstrapServers()).done();
+      admin.reassign(Map.of(first, List.of(1, 2, 3))).join();
+      assertThat(admin.reassignments().join()).containsOnlyKeys(first);
+    }
+
+    assertThat(run("cluster replicate --execute").done())
+        .contains("- wait for 1 partition already moving", "done");
+
+    assertNoThrottle();
+  }
+
+  private void assertNoThrottle() {
+    once("\\A(?![\\s\\S]*throttle)");
+    assertThat(run("configs describe --all-brokers").out()).doesNotContain("throttled");
   }
 
   /// `cluster`, again and again until it shows this.
