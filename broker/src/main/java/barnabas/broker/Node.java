@@ -349,7 +349,11 @@ public final class Node {
       start.fail(new IOException(reason));
       return;
     }
-    LOG.error("node {} can't go on: {}", id, reason);
+    if (reason.endsWith(Metadata.UNREGISTERED)) {
+      LOG.info("node {} ends: {}", id, reason);
+    } else {
+      LOG.error("node {} can't go on: {}", id, reason);
+    }
     failed.accept(reason);
   }
 }

@@ -1,6 +1,7 @@
 package barnabas.broker;
 
 import barnabas.broker.session.Desk;
+import barnabas.metadata.Broker;
 import barnabas.world.Loop;
 import java.util.List;
 
@@ -10,6 +11,10 @@ import java.util.List;
 final class NodeStop {
   /// Without a quorum nothing can be handed over, as when all nodes stop together.
   private static final int HAND_OVER_MS_MAX = 3_000;
+
+  /// For so long after the hand-over, clients are told the new leaders. One that is cut off instead
+  /// tries this node again, with growing pauses, until its next Metadata answer comes.
+  private static final long REDIRECT_MS = 200;
 
   private static final long DRAIN_CHECK_MS = 5;
   private static final long DRAIN_NANOS_MAX = 1_000_000_000L;
@@ -31,7 +36,16 @@ final class NodeStop {
       node.listening().close();
       leave();
     } else if (handOver) {
-      node.metadata().shutDown(HAND_OVER_MS_MAX, () -> node.quorum().resign(this::drain));
+      node.metadata().shutDown(HAND_OVER_MS_MAX, () -> node.quorum().resign(this::redirect));
+    } else {
+      drain();
+    }
+  }
+
+  private void redirect() {
+    Broker own = node.image().brokers().get(node.id());
+    if (own != null && own.state() == Broker.State.STOPPED) {
+      quorumLoop.after(REDIRECT_MS, this::drain);
     } else {
       drain();
     }
