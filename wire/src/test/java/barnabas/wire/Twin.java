@@ -26,7 +26,7 @@ final class Twin {
       for (int i = 0; i < components.length; i++) {
         types[i] = components[i].getType();
         values[i] =
-            KeptVersions.FIELDS.contains(components[i].getName())
+            isOnlyOurs(components[i])
                 ? components[i].getAccessor().invoke(type.getField("DEFAULT").get(null))
                 : component(kafka, components[i]);
       }
@@ -47,6 +47,12 @@ final class Twin {
       throw new AssertionError(copy.remaining() + " bytes left over by kafka-clients");
     }
     return kafka;
+  }
+
+  private static boolean isOnlyOurs(RecordComponent component) {
+    return KeptVersions.FIELDS.contains(component.getName())
+        || (component.getDeclaringRecord() == AlterPartitionReassignmentsRequest.class
+            && component.getName().equals("reason"));
   }
 
   private static Object component(Message kafka, RecordComponent component)
