@@ -5,7 +5,6 @@ import barnabas.log.file.LogId;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigResource;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
@@ -15,7 +14,6 @@ import barnabas.world.Work;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,7 @@ public final class Partitions {
   private final Placement placement;
   private final Surroundings surroundings;
   private final Openings openings;
-  private final BiFunction<ClusterImage, String, PartitionSettings> settings;
+  private final KeptSettings settings;
   private final Map<PartitionId, Partition> partitions = new LinkedHashMap<>();
   private final List<Consumer<Partition>> arrivals = new ArrayList<>();
   private ClusterImage image = ClusterImage.EMPTY;
@@ -48,7 +46,8 @@ public final class Partitions {
 
   /// @param loopNumber which loop of the placement this is
   /// @param batchBytesMax how much of the heap batches may take that are compressed anew
-  /// @param settings a topic's settings in an image
+  /// @param settings a topic's settings in an image; only for an internal topic may they depend on
+  ///   more than configs
   /// @param bugs hears of bugs that cost no more than a batch or a partition, and where they were
   ///   met
   public Partitions(
@@ -75,7 +74,7 @@ public final class Partitions {
             () -> image.brokers().size() > 1,
             () -> cluster == null ? null : replicator());
     this.openings = new Openings(loop, logs);
-    this.settings = settings;
+    this.settings = new KeptSettings(brokerId, settings);
   }
 
   /// Lets them copy from other brokers, and be copied. To be called before the loop runs.
@@ -118,19 +117,13 @@ public final class Partitions {
         delete(new PartitionId(topic.id(), index));
       }
     }
-    Map<Uuid, PartitionSettings> settingsOf = new HashMap<>();
+    Collection<String> reconfigured = settings.follow(delta);
     for (PartitionId id : delta.changedPartitions()) {
       if (placement.loopOf(id.topicId(), id.index()) == loopNumber) {
-        refresh(id, settingsOf);
+        refresh(id);
       }
     }
-    for (ConfigResource resource : delta.changedConfigs()) {
-      switch (resource.kind()) {
-        case TOPIC -> refreshTopic(resource.name());
-        case BROKER -> image.topics().keySet().forEach(this::refreshTopic);
-        case GROUP -> {}
-      }
-    }
+    reconfigured.forEach(this::refreshTopic);
     if (replicator != null && !delta.changedBrokers().isEmpty()) {
       replicator.brokersChanged();
     }
@@ -189,24 +182,21 @@ public final class Partitions {
 
   private void refreshTopic(String name) {
     Topic topic = image.topic(name);
-    Map<Uuid, PartitionSettings> settingsOf = new HashMap<>();
     for (int index = 0; topic != null && index < topic.partitions().size(); index++) {
       if (partitions.containsKey(new PartitionId(topic.id(), index))) {
-        refresh(new PartitionId(topic.id(), index), settingsOf);
+        refresh(new PartitionId(topic.id(), index));
       }
     }
   }
 
-  /// @param settingsOf the topics' settings that were read already
-  private void refresh(PartitionId id, Map<Uuid, PartitionSettings> settingsOf) {
+  private void refresh(PartitionId id) {
     Topic topic = image.topic(id.topicId());
     PartitionState state = image.partition(id);
     if (topic == null || state == null || !state.replicas().contains(brokerId)) {
       delete(id);
       return;
     }
-    PartitionSettings current =
-        settingsOf.computeIfAbsent(topic.id(), _ -> settings.apply(image, topic.name()));
+    PartitionSettings current = settings.of(image, topic);
     Leadership leadership = Leadership.of(state);
     Partition partition = partitions.get(id);
     if (partition == null) {

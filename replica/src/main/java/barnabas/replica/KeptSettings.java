@@ -1,0 +1,61 @@
+package barnabas.replica;
+
+import barnabas.metadata.ClusterDelta;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ConfigResource;
+import barnabas.metadata.Topic;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/// The settings of topics, read once after each change of their configs, so that a fail-over reads
+/// none. Owned by the partitions' loop.
+final class KeptSettings {
+  /// The key of what all topics share that are not internal and have no configs of their own.
+  private static final String PLAIN = "";
+
+  private final String brokerName;
+  private final BiFunction<ClusterImage, String, PartitionSettings> reader;
+  private final Map<String, PartitionSettings> kept = new HashMap<>();
+
+  KeptSettings(int brokerId, BiFunction<ClusterImage, String, PartitionSettings> reader) {
+    this.brokerName = ConfigResource.broker(brokerId).name();
+    this.reader = reader;
+  }
+
+  /// @param image that after the last change that was followed
+  PartitionSettings of(ClusterImage image, Topic topic) {
+    boolean plain =
+        !topic.internal() && image.configs(ConfigResource.topic(topic.name())).isEmpty();
+    return kept.computeIfAbsent(
+        plain ? PLAIN : topic.name(), _ -> reader.apply(image, topic.name()));
+  }
+
+  /// Forgets what a change outdates, and gives the topics whose settings may be others now.
+  Collection<String> follow(ClusterDelta delta) {
+    for (Topic deleted : delta.deletedTopics()) {
+      kept.remove(deleted.name());
+    }
+    List<String> topics = new ArrayList<>();
+    for (ConfigResource resource : delta.changedConfigs()) {
+      if (bearsOnThisBroker(resource)) {
+        kept.clear();
+        return delta.before().topics().keySet();
+      }
+      if (resource.kind() == ConfigResource.Kind.TOPIC) {
+        kept.remove(resource.name());
+        topics.add(resource.name());
+      }
+    }
+    return topics;
+  }
+
+  private boolean bearsOnThisBroker(ConfigResource resource) {
+    return resource.kind() == ConfigResource.Kind.BROKER
+        && (resource.name().equals(brokerName)
+            || resource.name().equals(ConfigResource.ALL_BROKERS.name()));
+  }
+}
