@@ -23,6 +23,11 @@ public record RepairSwap(LogId log, boolean rebuilds) {
     discard(folder, log, folder.list(log.folderName()));
   }
 
+  /// Whether a name in a log's folder belongs to a repair that has not ended.
+  static boolean isUnfinished(String name) {
+    return name.endsWith(SUFFIX) || name.equals(MARK) || name.equals(REBUILDING_MARK);
+  }
+
   /// Finishes a swap that was interrupted, or throws its segments away if it was not decided.
   ///
   /// @param names those in the log's folder

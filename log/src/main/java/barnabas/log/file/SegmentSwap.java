@@ -57,8 +57,24 @@ public record SegmentSwap(LogId log, long base, long end) {
 
   /// Finishes a swap that was interrupted, and throws away new segments that never came to count.
   /// The first thing that a start does with a log.
-  public static void recover(Folder folder, LogId log) throws IOException {
+  ///
+  /// @return the names in the log's folder afterwards
+  public static List<String> recover(Folder folder, LogId log) throws IOException {
     List<String> names = folder.list(log.folderName());
+    for (String name : names) {
+      if (isUnfinished(name) || RepairSwap.isUnfinished(name)) {
+        settle(folder, log, names);
+        return folder.list(log.folderName());
+      }
+    }
+    return names;
+  }
+
+  private static boolean isUnfinished(String name) {
+    return name.endsWith(CLEANED_SUFFIX) || LogFiles.swapBase(name) >= 0;
+  }
+
+  private static void settle(Folder folder, LogId log, List<String> names) throws IOException {
     RepairSwap.recover(folder, log, names);
     for (String name : names) {
       if (LogFiles.swapBase(name) >= 0) {

@@ -99,12 +99,13 @@ public final class DirectoryRecovery {
       for (Map.Entry<LogId, Known> each : known.entrySet()) {
         LogId log = each.getKey();
         Known files = each.getValue();
-        SegmentSwap.recover(folder, log);
+        List<String> names = SegmentSwap.recover(folder, log);
         boolean unknown = pointsLost && (stopped || files.durableEnd == 0);
         Evidence evidence = new Evidence(files.durableEnd, stopped, unknown);
         logs.put(
             log,
-            new LogRecovery(folder, log, syncs).run(files.facts, checkpoint.get(log), evidence));
+            new LogRecovery(folder, log, syncs)
+                .run(names, files.facts, checkpoint.get(log), evidence));
       }
       syncs.sync();
     }

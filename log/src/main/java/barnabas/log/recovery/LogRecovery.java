@@ -27,7 +27,9 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +51,9 @@ public final class LogRecovery {
   private final List<SegmentFacts> segments = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
   private final EpochRecovery epochFile;
+
+  /// The sizes of segments before their scan, by base offset.
+  private final Map<Long, Integer> sizes = new HashMap<>();
 
   /// Everything below is known to have been acknowledged.
   private long committed;
@@ -80,18 +85,27 @@ public final class LogRecovery {
     try (SyncBatch syncs = new SyncBatch(folder)) {
       LogRecovery recovery = new LogRecovery(folder, log, syncs);
       recovery.epochFile.given(epochs);
-      RecoveredLog recovered = recovery.run(new LogFacts.Stored(facts, true), null, Evidence.CLEAN);
+      RecoveredLog recovered =
+          recovery.run(
+              folder.list(log.folderName()),
+              new LogFacts.Stored(facts, true),
+              null,
+              Evidence.CLEAN);
       syncs.sync();
       return recovered;
     }
   }
 
+  /// @param names those in the log's folder
   /// @param found the facts as they are stored, null if they are missing or damaged
   /// @param known what the last checkpoint said, if it spoke of this log
   RecoveredLog run(
-      LogFacts.@Nullable Stored found, Checkpoint.@Nullable Entry known, Evidence evidence)
+      List<String> names,
+      LogFacts.@Nullable Stored found,
+      Checkpoint.@Nullable Entry known,
+      Evidence evidence)
       throws IOException {
-    listFiles();
+    sortFiles(names);
     LogFacts facts = found != null ? found.facts().upTo(known) : guessFacts(known);
     boolean proven = evidence.clean() || known != null && known.agreesWith(facts);
     if (!proven || found == null || !found.whole()) {
@@ -206,9 +220,9 @@ public final class LogRecovery {
     }
   }
 
-  private void listFiles() throws IOException {
+  private void sortFiles(List<String> names) throws IOException {
     List<Long> blockFiles = new ArrayList<>();
-    for (String name : folder.list(log.folderName())) {
+    for (String name : names) {
       if (LogFiles.segmentBase(name) >= 0) {
         bases.add(LogFiles.segmentBase(name));
       } else if (LogFiles.producersOffset(name) >= 0) {
@@ -394,6 +408,15 @@ public final class LogRecovery {
   }
 
   private int sizeOf(long base) throws IOException {
+    Integer size = sizes.get(base);
+    if (size == null) {
+      size = readSize(base);
+      sizes.put(base, size);
+    }
+    return size;
+  }
+
+  private int readSize(long base) throws IOException {
     DiskFile file = folder.open(LogFiles.segment(log, base));
     try {
       return (int) Math.min(file.size(), Integer.MAX_VALUE);

@@ -71,7 +71,7 @@ public final class Defences {
               leavesOut("log.file.SegmentSwap", "finish", "sync", null)),
           late(
               "finish at a start what compaction began",
-              gives("log.file.SegmentSwap", "recover", null)),
+              gives("log.file.SegmentSwap", "settle", null)),
           unsynced("sync a compacted segment before it counts", ".*\\.cleaned"));
 
   private static final List<Defence> PRODUCERS =
