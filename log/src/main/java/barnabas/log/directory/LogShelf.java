@@ -54,6 +54,7 @@ public final class LogShelf {
 
   private final TreeMap<LogId, PartitionLog> logs = new TreeMap<>();
   private final Map<LogId, LogCompaction> compactions = new TreeMap<>();
+  private final CreationQueue creations;
   private final Meter.Counter repairs;
   private long bytesSinceCheckpoint;
   private int producersSinceCount;
@@ -73,6 +74,7 @@ public final class LogShelf {
     this.directory = directory;
     this.repairs = meter.counter("log_repairs");
     this.settings = settings;
+    this.creations = new CreationQueue(loop, disk);
     this.environment =
         new LogEnvironment(
             loop,
@@ -104,9 +106,9 @@ public final class LogShelf {
         log,
         Outcome.of(
             floor ->
-                run(
+                creations.add(
                     log,
-                    folder -> LogCreation.run(folder, log, floor),
+                    floor,
                     Outcome.of(
                         recovered -> {
                           directory.created(log, recovered.checkpoint());
