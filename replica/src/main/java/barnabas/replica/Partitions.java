@@ -14,6 +14,7 @@ import barnabas.world.Work;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// The partitions that are placed on one loop, of those that this broker holds. Owned by that loop.
 public final class Partitions {
   private static final long SWEEP_MS = 5_000;
+
+  /// So many logs are swept in one turn, so that requests get in between.
+  private static final int SWEEP_LOGS_MAX = 500;
 
   private final int brokerId;
   private final int loopNumber;
@@ -223,10 +227,16 @@ public final class Partitions {
 
   /// Has each log do what it does from time to time: retention, forgetting of producers.
   private void sweep() {
-    for (Partition partition : List.copyOf(partitions.values())) {
-      partition.replica().sweep();
+    sweepSome(List.copyOf(partitions.values()).iterator());
+  }
+
+  private void sweepSome(Iterator<Partition> left) {
+    for (int i = 0; i < SWEEP_LOGS_MAX && left.hasNext(); i++) {
+      left.next().replica().sweep();
     }
-    if (!stopped) {
+    if (left.hasNext()) {
+      loop.post(() -> sweepSome(left));
+    } else if (!stopped) {
       loop.after(SWEEP_MS, this::sweep);
     }
   }
