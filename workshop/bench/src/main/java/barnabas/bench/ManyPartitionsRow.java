@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -76,6 +77,7 @@ final class ManyPartitionsRow implements ClusterRow {
       double cpuBefore = cpuSeconds();
       long began = System.nanoTime();
       cluster.admin().createTopics(topics).all().get();
+      learnTopics();
       write(partitions);
       figures.put("creation until all are served, s", secondsSince(began));
       figures.put("creation, CPU s of all nodes", cpuSeconds() - cpuBefore);
@@ -115,6 +117,13 @@ final class ManyPartitionsRow implements ClusterRow {
       cluster.bringInSync();
       figures.put(figure, secondsSince(began));
       cluster.makeWhole();
+    }
+
+    /// All at once: the producer backs off between two requests for metadata.
+    private void learnTopics() {
+      try (var threads = Executors.newCachedThreadPool()) {
+        TOPICS.forEach(topic -> threads.execute(() -> producer.partitionsFor(topic)));
+      }
     }
 
     private List<TopicPartition> ledBy(int id) throws InterruptedException, ExecutionException {
