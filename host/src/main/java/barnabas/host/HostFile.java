@@ -33,7 +33,7 @@ final class HostFile implements LeasedFile, SendableFile {
   private final DirectAccess directAccess;
   private final Warmth warmth;
   private final AtomicInteger leases = new AtomicInteger(1);
-  private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>();
+  private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>(0);
   private List<Outcome<Long>> syncsWaiting = new ArrayList<>();
   private boolean syncing;
 

@@ -32,10 +32,10 @@ final class AppendQueue {
   private final Listener listener;
 
   /// Has its place, but its segment's file isn't open yet.
-  private final ArrayDeque<Append> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Append> waiting = new ArrayDeque<>(0);
 
-  private final ArrayDeque<Append> writing = new ArrayDeque<>();
-  private final ArrayDeque<Durable> syncing = new ArrayDeque<>();
+  private final ArrayDeque<Append> writing = new ArrayDeque<>(0);
+  private final ArrayDeque<Durable> syncing = new ArrayDeque<>(0);
 
   /// Appends of transactions that are not synced yet.
   private final ArrayDeque<Append> transactional = new ArrayDeque<>(0);

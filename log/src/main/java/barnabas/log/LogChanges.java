@@ -38,7 +38,7 @@ final class LogChanges {
   private final LogEnvironment environment;
 
   /// Those that wait for their turn, and whether one is under way.
-  private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> changes = new ArrayDeque<>(0);
 
   private boolean changing;
 

@@ -49,7 +49,7 @@ final class Appender {
   private final Verifications verifications;
   private final RefusedProducers refused;
   private final PartitionCounts counts;
-  private final ArrayDeque<Candidate> queue = new ArrayDeque<>();
+  private final ArrayDeque<Candidate> queue = new ArrayDeque<>(0);
 
   /// Sound batches that wait while the log switches to another directory.
   private final ArrayDeque<Held> held = new ArrayDeque<>(0);

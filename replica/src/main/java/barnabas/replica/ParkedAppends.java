@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// Answers are given one at a time after the entry is gone, so that whoever hears one may append
 /// again at once.
 final class ParkedAppends {
-  private final ArrayDeque<Parked> parked = new ArrayDeque<>();
+  private final ArrayDeque<Parked> parked = new ArrayDeque<>(0);
 
   void park(AppendRequest request, long requiredEnd, AppendAnswer answer, long deadlineNanos) {
     parked.addLast(new Parked(request, requiredEnd, answer, deadlineNanos));

@@ -8,19 +8,22 @@ import java.util.Arrays;
 /// Batches follow one another without a gap, except where bytes between them are damaged.
 public final class BatchMap {
 
-  private static final int FIRST_CAPACITY = 8;
+  /// Each open segment has two maps, which in a quiet partition are empty or nearly so.
+  private static final int[] NONE = {};
 
-  private int[] offsetDelta = new int[FIRST_CAPACITY];
-  private int[] nextDelta = new int[FIRST_CAPACITY];
-  private int[] position = new int[FIRST_CAPACITY];
-  private int[] end = new int[FIRST_CAPACITY];
+  private static final int FIRST_CAPACITY = 2;
+
+  private int[] offsetDelta = NONE;
+  private int[] nextDelta = NONE;
+  private int[] position = NONE;
+  private int[] end = NONE;
   private int count;
 
   /// @param delta the batch's base offset less the segment's
   /// @param next the offset behind its last record less the segment's base offset
   void add(int delta, int next, int from, int size) {
     if (count == position.length) {
-      int capacity = count * 2;
+      int capacity = Math.max(FIRST_CAPACITY, count * 2);
       offsetDelta = Arrays.copyOf(offsetDelta, capacity);
       nextDelta = Arrays.copyOf(nextDelta, capacity);
       position = Arrays.copyOf(position, capacity);
