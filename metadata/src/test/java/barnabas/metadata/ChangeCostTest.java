@@ -54,10 +54,7 @@ class ChangeCostTest {
   }
 
   private static Rulings cluster(int topics) {
-    Rulings rulings = new Rulings().brokers(4);
-    rulings.image =
-        rulings.image.with(
-            List.of(new FeatureSet(Features.BARNABAS_VERSION, Features.MOVES_LEVEL, List.of())));
+    Rulings rulings = new Rulings().brokers(4).finalized();
     for (int i = 0; i < topics; i++) {
       assertThat(rulings.created("t" + i, 50, 3).refused()).isFalse();
     }
