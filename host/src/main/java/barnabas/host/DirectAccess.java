@@ -3,32 +3,27 @@ package barnabas.host;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Opens a file that is open already a second time, with O_DIRECT. Java can do so only by name, and
 /// the name may have passed to another file since.
-///
-/// @param key what the file system knows the file by; null if it does not tell
-record DirectAccess(Path name, @Nullable Object key) {
+final class DirectAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
 
-  /// For the file that was just opened under this name.
-  static DirectAccess to(Path name) {
-    return new DirectAccess(name, keyOf(name));
-  }
+  private DirectAccess() {}
 
   /// A channel for the caller to close, or null if the file can't be reached this way.
-  @Nullable FileChannel open() {
+  static @Nullable FileChannel reopen(FileChannel file, Path name) {
     try {
       FileChannel direct =
           FileChannel.open(name, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
-      if (key != null && key.equals(keyOf(name))) {
+      if (isSameFile(file, direct)) {
         return direct;
       }
       direct.close();
@@ -38,12 +33,18 @@ record DirectAccess(Path name, @Nullable Object key) {
     return null;
   }
 
-  private static @Nullable Object keyOf(Path name) {
-    try {
-      return Files.readAttributes(name, BasicFileAttributes.class).fileKey();
+  /// Java has no `fstat`, but it refuses a second lock on the same bytes of one file. Each thread
+  /// locks a byte of its own.
+  private static boolean isSameFile(FileChannel one, FileChannel other) {
+    long position = Thread.currentThread().threadId();
+    try (FileLock _ = one.tryLock(position, 1, false);
+        FileLock _ = other.tryLock(position, 1, false)) {
+      return false;
+    } catch (OverlappingFileLockException _) {
+      return true;
     } catch (IOException e) {
-      LOG.debug("{} can't be identified: {}", name, e.toString());
-      return null;
+      LOG.debug("files can't be compared: {}", e.toString());
+      return false;
     }
   }
 }

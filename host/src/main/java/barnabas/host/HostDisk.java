@@ -321,8 +321,7 @@ public final class HostDisk implements Disk {
   }
 
   HostFile file(String path, FileChannel channel) {
-    return new HostFile(
-        this, path, channel, DirectAccess.to(directory.resolve(path)), new Warmth(clock));
+    return new HostFile(this, path, channel, new Warmth(clock));
   }
 
   void execute(Runnable piece) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ final class HostFile implements LeasedFile, SendableFile {
   private final HostDisk disk;
   private final String path;
   private final FileChannel channel;
-  private final DirectAccess directAccess;
+
   private final Warmth warmth;
   private final AtomicInteger leases = new AtomicInteger(1);
   private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>(0);
@@ -56,12 +57,11 @@ final class HostFile implements LeasedFile, SendableFile {
   /// An operation that has to follow the writes issued before it.
   private record AfterWrites(long writes, Runnable begin) {}
 
-  HostFile(
-      HostDisk disk, String path, FileChannel channel, DirectAccess directAccess, Warmth warmth) {
+  HostFile(HostDisk disk, String path, FileChannel channel, Warmth warmth) {
     this.disk = disk;
     this.path = path;
     this.channel = channel;
-    this.directAccess = directAccess;
+
     this.warmth = warmth;
   }
 
@@ -109,7 +109,7 @@ final class HostFile implements LeasedFile, SendableFile {
   /// @param source at least a block
   /// @param aligned memory to copy the blocks through
   void writeUncached(long position, ByteBuffer source, ByteBuffer aligned) throws IOException {
-    FileChannel direct = directAccess.open();
+    FileChannel direct = DirectAccess.reopen(channel, Path.of(disk.path(), path));
     if (direct == null) {
       write(position, source);
       return;

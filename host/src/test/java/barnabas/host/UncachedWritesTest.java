@@ -24,6 +24,7 @@ class UncachedWritesTest {
   private HostRig rig;
   private Loop loop;
   private DiskFile file;
+  private boolean hasDirectIo;
 
   @BeforeEach
   void open() {
@@ -37,6 +38,7 @@ class UncachedWritesTest {
             1,
             f -> {
               f.openDurable("journal").close();
+              hasDirectIo = ((HostFolder) f).hasDirectIo();
               return f.open("log");
             },
             Outcome.of(files::add, _ -> {}));
@@ -54,6 +56,7 @@ class UncachedWritesTest {
   void piecesOfAnySizeAndAlignmentLandInOrder() throws IOException {
     write(0, 262_144, 524_289, 524_300, 900_000, 3_002_367, expected.length);
 
+    assertThat(((HostFile) file).isWarm(2_000_000, 1)).isEqualTo(!hasDirectIo);
     var read = ByteBuffer.allocate(expected.length);
     file.read(0, read);
     assertThat(Arrays.mismatch(read.array(), expected)).isEqualTo(-1);
