@@ -46,6 +46,9 @@ public final class DirectoryRecovery {
   private final List<LogId> futures = new ArrayList<>();
   private final ReplayedWrites writes;
 
+  /// Whether half a checkpoint lies about, which the next one replaces.
+  private boolean checkpointUnfinished;
+
   public DirectoryRecovery(Folder folder, JournalSettings settings, long journalRunId) {
     this.folder = folder;
     this.writes = new ReplayedWrites(folder);
@@ -83,7 +86,8 @@ public final class DirectoryRecovery {
     Map<LogId, Checkpoint.Entry> now = new TreeMap<>();
     logs.forEach((log, recovered) -> now.put(log, recovered.checkpoint()));
     Set<LogId> checkpointed = new TreeSet<>(now.keySet());
-    if (!now.equals(checkpoint) && !LogTasks.storeCheckpoint(folder, now)) {
+    if ((checkpointUnfinished || !now.equals(checkpoint))
+        && !LogTasks.storeCheckpoint(folder, now)) {
       LOG.warn("no space for a checkpoint: a start will read some of the logs once more");
       checkpointed.addAll(checkpoint.keySet());
       // A folder that a move has just named may be about to become the only one of its log.
@@ -114,6 +118,7 @@ public final class DirectoryRecovery {
 
   private void findLogs() throws IOException {
     for (String name : folder.list("")) {
+      checkpointUnfinished |= name.equals(Checkpoint.NAME + WholeFile.UNFINISHED);
       LogId future = FutureFolder.logOf(name);
       if (future != null) {
         futures.add(future);

@@ -2,6 +2,7 @@ package barnabas.log.recovery;
 
 import barnabas.log.file.BlockBuilder;
 import barnabas.log.file.BlockTable;
+import barnabas.log.file.Damage;
 import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFacts;
@@ -10,9 +11,11 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentScan;
+import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ final class EpochRecovery {
   private final LogId log;
   private EpochFile.@Nullable Content stored;
   private @Nullable List<EpochHistory.Entry> given;
+
+  /// The last batches that had to be scanned and could not be read.
+  private @Nullable Damage missed;
 
   EpochRecovery(Folder folder, LogId log) {
     this.folder = folder;
@@ -68,6 +74,15 @@ final class EpochRecovery {
     return epochs;
   }
 
+  /// An epoch may have begun in batches that [#at] could not read. Their repair rebuilds the epochs
+  /// if the producers' state names them as missed.
+  void noteMissedIn(ProducerStates producers) {
+    Damage known = producers.missed();
+    if (missed != null && (known == null || known.toOffset() < missed.toOffset())) {
+      producers.missed(missed.fromOffset(), missed.toOffset());
+    }
+  }
+
   private static EpochHistory cutFrom(long offset, List<EpochHistory.Entry> entries) {
     EpochHistory epochs = new EpochHistory(entries);
     epochs.cutFrom(offset);
@@ -78,14 +93,21 @@ final class EpochRecovery {
     DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
     try {
       BlockBuilder blocks = new BlockBuilder(log, segment.baseOffset(), new BlockTable());
-      new SegmentScan(file, segment.baseOffset(), segment.size(), blocks, epochs)
-          .run(
-              segment.nextOffset(),
-              batch -> {
-                if (batch.baseOffset() >= epochs.knownUpTo()) {
-                  epochs.history().wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
-                }
-              });
+      var scan = new SegmentScan(file, segment.baseOffset(), segment.size(), blocks, epochs);
+      scan.run(
+          segment.nextOffset(),
+          batch -> {
+            if (batch.baseOffset() >= epochs.knownUpTo()) {
+              epochs.history().wrote(batch.partitionLeaderEpoch(), batch.baseOffset());
+            }
+          });
+      List<Damage> damages = new ArrayList<>(scan.damages());
+      if (scan.endOffset() < segment.nextOffset()) {
+        damages.add(new Damage(scan.endOffset(), segment.nextOffset(), "the bytes are missing"));
+      }
+      if (!damages.isEmpty() && damages.getLast().toOffset() > epochs.knownUpTo()) {
+        missed = damages.getLast();
+      }
     } finally {
       file.close();
     }

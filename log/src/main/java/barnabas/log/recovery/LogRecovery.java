@@ -127,6 +127,7 @@ public final class LogRecovery {
         epochFile.at(point.offset(), found == null ? null : facts, current != null, before(point));
     dropSnapshotsBehind(point.offset());
     ProducerStates producers = producers(point, current, epochs);
+    epochFile.noteMissedIn(producers);
     committed = committed(point, current, facts, evidence);
     sought = evidence.pointsLost() ? Long.MAX_VALUE : committed;
     ProducerReplay replay = new ProducerReplay(folder, log, producers, point.offset());
