@@ -43,10 +43,12 @@ record LogLosses(
     Set<LogId> stale = stale(image, directories, own);
     AbsentLogs absent = AbsentLogs.of(image, node, current);
     if (own.gone().isEmpty() && own.outdated().isEmpty()) {
-      if (!absent.ids().isEmpty()) {
+      AbsentLogs unexpected =
+          AbsentLogs.of(image, node, current, each -> !each.adding().contains(node));
+      if (!unexpected.ids().isEmpty()) {
         LOG.warn(
             "no log directory has a folder for {}: an empty log takes the place of each",
-            absent.inWords());
+            unexpected.inWords());
       }
       return new LogLosses(
           partitions(shortened), partitions(absent.ids()), partitions(stale), Set.of());
