@@ -3,6 +3,9 @@ package barnabas.broker;
 import static barnabas.broker.TwoDisks.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.PartitionLog;
+import barnabas.log.ReadResult;
+import barnabas.log.file.LogFiles;
 import barnabas.metadata.PartitionState;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.DiskFaults;
@@ -11,6 +14,7 @@ import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignableTopic;
 import barnabas.wire.AlterPartitionReassignmentsResponse;
 import barnabas.wire.ErrorCode;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +72,29 @@ final class ReplicaDirectoriesTest {
     disks.awaitOnlyIn("more");
     reassign(1, 2, 3);
     three.assertAllHave(2);
+  }
+
+  @Test
+  void whatWasCopiedAndThenRepairedIsCopiedAnew() throws IOException {
+    three.commit("y".repeat(100_000));
+    PartitionLog log = three.look(3, Partition::log);
+    String segment = LogFiles.segment(log.id(), 0);
+    disks.disk("data").flipBit(segment, 500, 0);
+    disks.throttle(1_000);
+    disks.beginMove();
+    three.world.runFor(2_000);
+
+    three.<ReadResult>ask(
+        3,
+        (_, answer) -> {
+          log.suspect(0);
+          log.read(0, 1, Long.MAX_VALUE, true, answer);
+        });
+    nodes.await("the repair", () -> log.facts().generation() > 0);
+    disks.throttle(Long.MAX_VALUE);
+
+    disks.awaitOnlyIn("more");
+    assertThat(disks.disk("more").bytes(segment)).isEqualTo(three.disk(1).bytes(segment));
   }
 
   @Test
