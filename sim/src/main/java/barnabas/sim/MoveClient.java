@@ -15,7 +15,6 @@ import barnabas.wire.AlterReplicaLogDirsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
-import barnabas.world.Network;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +30,7 @@ final class MoveClient extends Client {
 
   private final Insight insight;
   private final MovesAsAsked checker;
-  private final RawClient raw = rawClient();
+
   private final ArrayDeque<Move> waiting = new ArrayDeque<>();
 
   MoveClient(Stage stage, MovesAsAsked checker) {
@@ -49,7 +48,7 @@ final class MoveClient extends Client {
   void reassign(TopicPartition name, @Nullable List<Integer> target) {
     waiting.add(new Move(name, target));
     if (waiting.size() == 1) {
-      loop().post(this::next);
+      next();
     }
   }
 
@@ -69,7 +68,7 @@ final class MoveClient extends Client {
         this::directoryAnswered);
   }
 
-  /// Sends a request on a connection of its own.
+  /// Sends a request on a connection of its own: an older one may have died unnoticed.
   void call(
       BrokerMachine broker,
       RequestMessage request,
@@ -99,7 +98,7 @@ final class MoveClient extends Client {
     }
     PartitionState state = insight.partition(move.name.topic(), move.name.partition());
     boolean moving = state != null && state.move() != null;
-    raw.call(
+    call(
         anyBroker(),
         move.request(),
         REASSIGN_VERSION,
@@ -110,17 +109,16 @@ final class MoveClient extends Client {
   }
 
   /// One that is at work, if there is any: a silent one would hold all other requests up.
-  private Network.Address anyBroker() {
+  private BrokerMachine anyBroker() {
     List<BrokerMachine> serving =
         insight.nodes().stream()
             .filter(
                 each ->
                     each.shape().holdsPartitions() && each.serves() && !each.machine().isPaused())
             .toList();
-    return (serving.isEmpty()
-            ? insight.nodes().getLast()
-            : serving.get(stage.world().chance().nextInt(serving.size())))
-        .address();
+    return serving.isEmpty()
+        ? insight.nodes().getLast()
+        : serving.get(stage.world().chance().nextInt(serving.size()));
   }
 
   private static ErrorCode code(@Nullable ResponseMessage answer) {

@@ -66,9 +66,9 @@ final class Replicas {
   /// Requires that a record which a consumer was given, by whichever replica, is committed.
   void read(TopicPartition partition, long offset) {
     Topic topic = image.get().topic(partition.topic());
-    if (topic != null
-        && commits.get(new PartitionId(topic.id(), partition.partition()))
-            instanceof CommittedIsSynced commit) {
+    CommittedIsSynced commit =
+        topic == null ? null : commits.get(new PartitionId(topic.id(), partition.partition()));
+    if (commit != null) {
       commit.read(offset);
     }
   }

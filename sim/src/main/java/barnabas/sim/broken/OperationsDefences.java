@@ -48,6 +48,9 @@ final class OperationsDefences {
           late(
               "delete the copy of a cancelled move",
               gives("log.directory.FutureLog", "discard", null)),
+          late(
+              "take appends again after the switch",
+              gives("replica.Appender", "switchEnded", null)),
           late("copy a log's small files too", gives("log.MoveSite", "isCopiedAsItIs", 0)),
           late(
               "forget the checkpoint of a former folder",
