@@ -6,6 +6,7 @@ import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimRandomness;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Draws moves of replicas, with faults at each of their steps. Used once.
 final class MoveDraw extends ClusterActDraw {
@@ -135,7 +136,15 @@ final class MoveDraw extends ClusterActDraw {
       return;
     }
     int id = able.getFirst();
-    throttle(30, Operation.Rate.DIRECTORIES);
+    if (chance.chance(60)) {
+      List<Integer> target =
+          Stream.concat(Stream.of(id), someBrokers(layout.replicas()).stream())
+              .distinct()
+              .limit(chance.chance(30) ? replicasMin : layout.replicas())
+              .toList();
+      next(new Operation.Reassign(topic, choice, target), someMs());
+    }
+    throttle(45, Operation.Rate.DIRECTORIES);
     for (int left = 2 + chance.nextInt(4); left > 0; left--) {
       if (chance.chance(50)) {
         strike(id, amidFiles());
@@ -153,6 +162,7 @@ final class MoveDraw extends ClusterActDraw {
         List.of(
             new Act.CutPowerMidway(AIMED, operations, 100),
             new Act.KillMidway(AIMED, operations, 100),
+            cutOff(Act.Traffic.ALL, 2_500),
             new Act.CutPowerAt(AIMED, LOG_FOLDERS, 1 + chance.nextInt(12), 100),
             new Act.FailDisk(AIMED, anyOf(List.of(DiskFaults.Kind.values())), 1, 100)));
   }

@@ -169,6 +169,10 @@ final class OperationsDraw extends ClusterActDraw {
   private void next(Operation operation, long pauseMsMax) {
     add(atMs, new Act.Operate(operation));
     writesAround(atMs, 2_000);
+    if (operation instanceof Operation.Remove) {
+      // While the node is cordoned.
+      add(atMs + chance.nextInt(500), new Act.RemakeTopic(0, "placed", THREE));
+    }
     if (chance.chance(operation instanceof Operation.Restart ? 15 : 60)) {
       moves.faultAt(atMs + chance.nextInt(1_500), Act.Moment.NOW, chance.nextInt(1_000));
     }

@@ -33,6 +33,7 @@ final class OperationsDefences {
           late(
               "forget a coordinator that moved away",
               gives("broker.TopicCoordinators", "forgetDeparted", null)),
+          late("delete what moved away meanwhile", gives("broker.StaleFolders", "add", null)),
           late("give leaders back", gives("metadata.PreferredLeaders", "returnWhatIsDue", null)),
           late("throttle a new replica", gives("replica.Throttle", "charge", null)),
           late("throttle no replica that is in sync", gives(STREAM, "isExempt", 0)));
