@@ -22,9 +22,10 @@ final class BrokerProcess implements AutoCloseable {
   private static final int REFUSED = 1;
   private static final String REFUSAL = "barnabas: ";
 
-  private final List<String> command;
   private final Path output;
   private final InetSocketAddress address;
+  private List<String> launcher;
+  private List<String> settings;
   private Process process;
   private long launchedNanos;
   private long outputBefore;
@@ -40,20 +41,31 @@ final class BrokerProcess implements AutoCloseable {
     this.address = address;
     this.output = output;
     this.newsFrom = output.toFile().length();
-    List<String> words = new ArrayList<>(launcher);
-    words.add("start");
-    settings.forEach(setting -> words.addAll(List.of("--override", setting)));
-    this.command = List.copyOf(words);
+    this.launcher = launcher;
+    this.settings = settings;
     this.process = launch();
   }
 
   private Process launch() throws IOException {
+    List<String> command = new ArrayList<>(launcher);
+    command.add("start");
+    settings.forEach(setting -> command.addAll(List.of("--override", setting)));
     launchedNanos = System.nanoTime();
     outputBefore = output.toFile().length();
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
         .start();
+  }
+
+  /// Another release, from the next start on.
+  void install(String otherLauncher) {
+    launcher = List.of(otherLauncher);
+  }
+
+  /// Other settings, from the next start on.
+  void configure(List<String> otherSettings) {
+    settings = otherSettings;
   }
 
   void startAgain() throws IOException {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Stories, one after the other. Those on the machine's own disk share one data directory, which
@@ -28,6 +29,7 @@ final class Campaign {
   private static final int POWERED_MEBIBYTES = 512;
   private static final int NODES_MAX = 5;
   private static final short REPLICAS = 3;
+  private static final short DEFAULT_REPLICAS = -1;
 
   private final Plan plan;
   private final PrintStream out;
@@ -42,6 +44,7 @@ final class Campaign {
   /// What a campaign is to be.
   ///
   /// @param home the folder of the broker's launcher
+  /// @param earlier the launcher of the release that upgrades begin with; empty if there is none
   /// @param folder takes everything that it leaves behind
   /// @param only the kinds of story that are played in turn, with commas; empty for all
   /// @param nodes of a cluster, 3 or 5; 0 to draw it
@@ -52,6 +55,7 @@ final class Campaign {
   /// @param pauseMs how long writers rest between bursts, on average
   record Plan(
       Path home,
+      String earlier,
       Path folder,
       long seed,
       String only,
@@ -64,6 +68,7 @@ final class Campaign {
     Plan of(Path otherHome, Path otherFolder, String kind) {
       return new Plan(
           otherHome,
+          earlier,
           otherFolder,
           seed,
           kind,
@@ -80,22 +85,6 @@ final class Campaign {
     }
   }
 
-  /// What is told.
-  enum Kind {
-    KILLS,
-    FULL,
-    POWER,
-    DAMAGE,
-    TRANSACTIONS,
-    TRANSACTIONS_POWER,
-    CLUSTER,
-    CLUSTER_TRANSACTIONS;
-
-    boolean isTransactional() {
-      return this == TRANSACTIONS || this == TRANSACTIONS_POWER || this == CLUSTER_TRANSACTIONS;
-    }
-  }
-
   /// What a story has before its brokers start.
   ///
   /// @param prefix how the names of its topics and groups begin
@@ -105,6 +94,7 @@ final class Campaign {
       Witness witness,
       Wiretap wiretap,
       TransactionEnds ends,
+      Racks racks,
       SplittableRandom fate) {
     LastLook look() {
       return new LastLook(wiretap.bootstrap(), prefix, fate.split());
@@ -155,7 +145,7 @@ final class Campaign {
     long end = System.nanoTime() + plan.seconds() * 1_000_000_000;
     do {
       SplittableRandom fate = chance.split();
-      Kind kind = kind(fate.nextInt(24));
+      Kind kind = kind(fate);
       number++;
       schedule.println("story " + number + ": " + kind + ", at " + Instant.now());
       Violation violation = play(kind, fate);
@@ -166,10 +156,19 @@ final class Campaign {
     return null;
   }
 
-  private Kind kind(int draw) {
+  private Kind kind(SplittableRandom fate) {
+    int draw = fate.nextInt(32);
     if (!plan.only().isEmpty()) {
       String[] kinds = plan.only().split(",", -1);
       return Kind.valueOf(kinds[number % kinds.length]);
+    }
+    if (draw >= 24) {
+      List<Kind> kinds =
+          Stream.of(Kind.values())
+              .filter(kind -> kind.isOperated() || kind.hasRacks())
+              .filter(kind -> !kind.upgrades() || !plan.earlier().isEmpty())
+              .toList();
+      return kinds.get(fate.nextInt(kinds.size()));
     }
     if (draw >= 14) {
       return draw < 20 ? Kind.CLUSTER : Kind.CLUSTER_TRANSACTIONS;
@@ -187,16 +186,28 @@ final class Campaign {
       throws IOException, InterruptedException {
     Path folder = plan.folder();
     TransactionEnds ends = new TransactionEnds(figures);
-    try (Witness witness = witness(kind, ends);
+    Racks racks = new Racks(kind.hasRacks(), figures);
+    try (Witness witness = witness(kind, ends, racks);
         Wiretap wiretap = new Wiretap(witness)) {
-      Setting setting = new Setting(kind, "s" + number + "-", witness, wiretap, ends, fate);
+      Setting setting = new Setting(kind, "s" + number + "-", witness, wiretap, ends, racks, fate);
       return switch (kind) {
         case KILLS, TRANSACTIONS -> playAlone(setting, new Ground.Folder(folder.resolve("data")));
         case DAMAGE -> playAlone(setting, new Ground.Folder(folder.resolve("data-" + number)));
         case FULL -> playAlone(setting, Ground.SmallDisk.mount(folder, SMALL_MEBIBYTES));
         case POWER, TRANSACTIONS_POWER ->
             playAlone(setting, Ground.PoweredDisk.make(folder, POWERED_MEBIBYTES));
-        case CLUSTER, CLUSTER_TRANSACTIONS -> playCluster(setting);
+        case CLUSTER,
+            CLUSTER_TRANSACTIONS,
+            RACKS,
+            RACKS_TRANSACTIONS,
+            GROWTH,
+            GROWTH_TRANSACTIONS,
+            MOVES,
+            MOVES_TRANSACTIONS,
+            RESTART,
+            UPGRADE,
+            UPGRADE_TRANSACTIONS ->
+            playCluster(setting);
       };
     }
   }
@@ -238,7 +249,7 @@ final class Campaign {
                   plan.folder().resolve("backup"),
                   fate.split())
               : setting.story(stage, killer, calamities, look);
-      Violation violation = outcome(setting.kind, setting.witness, killer, story);
+      Violation violation = outcome(setting, killer, story);
       if (violation != null) {
         broker.kill();
         ground.keep(plan.folder());
@@ -261,27 +272,77 @@ final class Campaign {
   private @Nullable Violation playCluster(Setting setting)
       throws IOException, InterruptedException {
     SplittableRandom fate = setting.fate;
-    int nodes = plan.nodes() > 0 ? plan.nodes() : fate.nextInt(3) == 0 ? NODES_MAX : REPLICAS;
+    int nodes = nodes(setting);
     int voters = fate.nextBoolean() ? nodes : REPLICAS;
     figures.count("clusters of %d nodes with %d voters".formatted(nodes, voters));
-    List<String> settings = new ArrayList<>(overrides(fate.split()));
-    settings.add("replica.lag.time.max.ms=" + fate.nextInt(3_000, 10_000));
     setting.witness.replicated();
-    try (Machines machines = new Machines(plan, routes)) {
-      machines.launch(nodes, voters, setting.wiretap, settings);
+    try (Machines machines = new Machines(plan, setting.wiretap, layout(setting, voters))) {
+      launch(setting.kind, machines, nodes);
       try (LastLook look = setting.look()) {
-        Stage stage = stage(setting, REPLICAS);
+        Stage stage = stage(setting, setting.kind.grows() ? DEFAULT_REPLICAS : REPLICAS);
         Cluster cluster = new Cluster(stage, machines, look.admin(), fate.split());
-        List<Calamity> calamities =
-            new ClusterCalamities(stage, cluster, machines, fate.split()).named(plan.faults());
-        Story story = setting.story(stage, cluster, calamities, look);
-        Violation violation = outcome(setting.kind, setting.witness, cluster, story);
+        Target target = cluster;
+        List<Calamity> calamities = List.of();
+        if (setting.kind.isOperated()) {
+          var placement = new Placement(stage, look.admin(), cluster.health());
+          var operator =
+              new Operator(stage, cluster, machines, placement, plan.launcher(), fate.split());
+          target = new OperatedCluster(cluster, procedure(setting.kind, operator));
+        } else {
+          calamities =
+              new ClusterCalamities(stage, cluster, machines, fate.split()).named(plan.faults());
+        }
+        Violation violation =
+            outcome(setting, target, setting.story(stage, target, calamities, look));
         if (violation != null) {
           machines.keep();
         }
         return violation;
       }
     }
+  }
+
+  private int nodes(Setting setting) {
+    if (setting.kind.isOperated() && setting.kind != Kind.RESTART) {
+      return REPLICAS;
+    }
+    return plan.nodes() > 0 ? plan.nodes() : setting.fate.nextInt(3) == 0 ? NODES_MAX : REPLICAS;
+  }
+
+  private Machines.Layout layout(Setting setting, int voters) {
+    List<String> common = new ArrayList<>(overrides(setting.fate.split()));
+    common.add("replica.lag.time.max.ms=" + setting.fate.nextInt(3_000, 10_000));
+    if (setting.kind.grows()) {
+      common.add(StoredFolder.KEEP_OFFSETS);
+    }
+    boolean operated = setting.kind.isOperated();
+    return new Machines.Layout(
+        voters,
+        operated ? 2 : 1,
+        routes && !operated,
+        id -> Stream.concat(common.stream(), setting.racks.nodeSettings(id).stream()).toList());
+  }
+
+  private void launch(Kind kind, Machines machines, int nodes)
+      throws IOException, InterruptedException {
+    if (kind.grows()) {
+      StoredFolder.unpack(plan.home(), machines.ground(1).data());
+      machines.add(1, Machines.Role.ALONE);
+    } else if (kind.upgrades() && plan.earlier().isEmpty()) {
+      throw new IllegalArgumentException(kind + " needs -Druin.earlier=LAUNCHER");
+    } else {
+      machines.form(nodes, kind.upgrades() ? plan.earlier() : plan.launcher());
+    }
+  }
+
+  private OperatedCluster.Procedure procedure(Kind kind, Operator operator) {
+    if (kind.grows()) {
+      return new Growth(operator);
+    }
+    if (kind.moves()) {
+      return new Moves(operator);
+    }
+    return kind.upgrades() ? new Upgrade(operator, plan.earlier()) : new RollingRestart(operator);
   }
 
   private Stage stage(Setting setting, short replicas) {
@@ -293,26 +354,33 @@ final class Campaign {
             ? TransactionStory.topics(setting.prefix, setting.fate)
             : Cast.topics(setting.prefix, setting.fate),
         replicas,
+        setting.racks,
         plan.folder(),
         plan.pauseMs());
   }
 
   /// The simulator's checkers must know of each record before it is sent, which clients that make
   /// their own records in other processes can't give them.
-  private Witness witness(Kind kind, TransactionEnds ends) throws IOException {
+  private Witness witness(Kind kind, TransactionEnds ends, Racks racks) throws IOException {
     return new Witness(
         plan.folder().resolve("events.log"),
         schedule,
         figures,
-        topics -> kind.isTransactional() ? List.of(ends) : Checkers.all(topics));
+        topics ->
+            kind.isTransactional()
+                ? List.of(ends, racks)
+                : Stream.concat(Checkers.all(topics).stream(), Stream.of(racks)).toList());
   }
 
-  private @Nullable Violation outcome(Kind kind, Witness witness, Target target, Story played)
+  private @Nullable Violation outcome(Setting setting, Target target, Story played)
       throws IOException, InterruptedException {
+    Kind kind = setting.kind;
+    Witness witness = setting.witness;
     long kills = figures.counted(Killer.KILLS);
     try {
       target.awaitServing();
       played.play(plan.storySeconds(), plan.restMs());
+      setting.racks.requireBothLibrariesServed();
     } catch (Violation found) {
       witness.broken(found);
     }

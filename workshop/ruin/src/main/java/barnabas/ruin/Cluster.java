@@ -5,6 +5,7 @@ import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
@@ -55,10 +56,14 @@ final class Cluster implements Target {
 
   private void awaitAnswers() throws IOException, InterruptedException {
     for (Machine machine : machines.all()) {
-      if (machine.process().awaitServing(START_TIMEOUT_MS) < 0) {
-        machine.process().requireAlive();
-        throw new Violation("it starts again", machine + " does not answer");
-      }
+      awaitAnswers(machine);
+    }
+  }
+
+  void awaitAnswers(Machine machine) throws IOException, InterruptedException {
+    if (machine.process().awaitServing(START_TIMEOUT_MS) < 0) {
+      machine.process().requireAlive();
+      throw new Violation("it starts again", machine + " does not answer");
     }
   }
 
@@ -124,7 +129,7 @@ final class Cluster implements Target {
     List<Machine> victims = new ArrayList<>(machines.all());
     Collections.shuffle(victims, chance);
     if (chance.nextInt(4) == 0) {
-      Collections.swap(victims, 0, victims.indexOf(machines.of(controller)));
+      victims.sort(Comparator.comparing(machine -> machine.id() != controller));
     }
     return victims;
   }

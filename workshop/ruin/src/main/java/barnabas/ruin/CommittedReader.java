@@ -76,6 +76,7 @@ final class CommittedReader extends Life {
     }
     current = session;
     Map<String, String> settings = settings(stage);
+    settings.putAll(stage.racks().consumerSettings(session, library, chance));
     settings.put("max.partition.fetch.bytes", "" + (16_000 << chance.nextInt(7)));
     long end = lifeEndNanos(10_000, 60_000);
     switch (library) {

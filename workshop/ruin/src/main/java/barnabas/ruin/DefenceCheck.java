@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 final class DefenceCheck {
   /// The defences of the simulator's list whose lack a real process can show, with the kind of
   /// story that does.
-  private static final Map<String, Campaign.Kind> SHOWN =
+  private static final Map<String, Kind> SHOWN =
       new LinkedHashMap<>(
           Map.of(
-              "acknowledge after the sync, not after the write", Campaign.Kind.POWER,
-              "replay the journal at a start", Campaign.Kind.POWER,
-              "hold answers of groups until they are durable", Campaign.Kind.POWER,
-              "look at checksums after a crash", Campaign.Kind.DAMAGE,
-              "remember producers across a restart", Campaign.Kind.KILLS,
-              "know a repeated batch", Campaign.Kind.KILLS,
-              "give each member its own part", Campaign.Kind.KILLS,
-              "give out each producer id once", Campaign.Kind.KILLS,
-              "store a topic's configs", Campaign.Kind.KILLS));
+              "acknowledge after the sync, not after the write", Kind.POWER,
+              "replay the journal at a start", Kind.POWER,
+              "hold answers of groups until they are durable", Kind.POWER,
+              "look at checksums after a crash", Kind.DAMAGE,
+              "remember producers across a restart", Kind.KILLS,
+              "know a repeated batch", Kind.KILLS,
+              "give each member its own part", Kind.KILLS,
+              "give out each producer id once", Kind.KILLS,
+              "store a topic's configs", Kind.KILLS));
 
   private DefenceCheck() {}
 
@@ -36,7 +36,7 @@ final class DefenceCheck {
   static int run(Campaign.Plan plan, String words) throws IOException, InterruptedException {
     int missed = 0;
     for (Defence defence : Defences.all()) {
-      Campaign.Kind kind = SHOWN.get(defence.words());
+      Kind kind = SHOWN.get(defence.words());
       if (kind != null && defence.words().contains(words)) {
         missed += noticed(plan, defence, kind) == null ? 1 : 0;
       }
@@ -44,8 +44,7 @@ final class DefenceCheck {
     return missed;
   }
 
-  private static @Nullable Violation noticed(
-      Campaign.Plan plan, Defence defence, Campaign.Kind kind)
+  private static @Nullable Violation noticed(Campaign.Plan plan, Defence defence, Kind kind)
       throws IOException, InterruptedException {
     Path folder = plan.folder().resolve(defence.words().replaceAll("[^a-z]+", "-"));
     Path home = BrokenHome.make(plan.home(), folder.resolve("home"), defence.off());

@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Looks at a cluster as its operator would, with stock clients. Owned by the story.
 final class Health {
-  private static final String TOPIC = "probe";
+  static final String TOPIC = "probe";
   private static final int TIMEOUT_MS = 90_000;
   private static final int PAUSE_MS = 500;
 
@@ -106,7 +106,10 @@ final class Health {
       }
       for (TopicDescription topic : topics()) {
         topic.partitions().stream()
-            .filter(partition -> partition.isr().size() < stage.replicas())
+            .filter(
+                partition ->
+                    partition.isr().size()
+                        < Math.max(stage.replicas(), partition.replicas().size()))
             .forEach(partition -> flaws.add(topic.name() + " " + partition));
       }
       admin.describeMetadataQuorum().quorumInfo().get().voters().stream()

@@ -1,6 +1,7 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
+import barnabas.ruin.TransactionalPlayer.Library;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -50,6 +51,7 @@ final class JavaMember extends Life {
     long end = lifeEndNanos(5_000, 45_000);
     Commits commits = Commits.values()[chance.nextInt(3)];
     Map<String, Object> settings = JavaReader.settings(stage.bootstrap(), session, chance);
+    settings.putAll(stage.racks().consumerSettings(session, Library.JAVA, chance));
     settings.put("group.id", group);
     settings.put("partition.assignment.strategy", assignor);
     settings.put("session.timeout.ms", 6_000);

@@ -1,6 +1,7 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
+import barnabas.ruin.TransactionalPlayer.Library;
 import barnabas.sim.Values;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -30,8 +31,9 @@ final class JavaReader extends Life {
   @Override
   void live(String session) {
     long end = lifeEndNanos(5_000, 60_000);
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(settings(stage.bootstrap(), session, chance))) {
+    Map<String, Object> settings = settings(stage.bootstrap(), session, chance);
+    settings.putAll(stage.racks().consumerSettings(session, Library.JAVA, chance));
+    try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings)) {
       begin(consumer, session);
       while (!isOver(end)) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {

@@ -34,7 +34,7 @@ final class JavaWriter extends Life {
   void live(String session) {
     long end = lifeEndNanos(3_000, 40_000);
     Map<String, Object> settings = settings(stage.bootstrap(), session, idempotent, chance);
-    if (stage.replicas() > 1) {
+    if (stage.replicas() != 1) {
       // What only the leader has acknowledged may go with it.
       settings.put("acks", "all");
     }

@@ -1,6 +1,7 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
+import barnabas.ruin.TransactionalPlayer.Library;
 import barnabas.sim.check.SentRecord;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class LibrdkafkaPlayer extends Life {
           case Member _ -> "member";
         },
         session,
-        settings(),
+        settings(session),
         switch (role) {
           case Writer _ -> List.of();
           case Reader(Stage.Topic topic) -> List.of(topic.name(), "" + topic.partitions());
@@ -141,7 +142,7 @@ final class LibrdkafkaPlayer extends Life {
     }
   }
 
-  private Map<String, String> settings() {
+  private Map<String, String> settings(String session) {
     Map<String, String> settings = new TreeMap<>();
     settings.put("bootstrap.servers", stage.bootstrap());
     settings.put("socket.timeout.ms", "4000");
@@ -174,6 +175,9 @@ final class LibrdkafkaPlayer extends Life {
           settings.put("auto.commit.interval.ms", "" + (100 + chance.nextInt(900)));
         }
       }
+    }
+    if (!(role instanceof Writer)) {
+      settings.putAll(stage.racks().consumerSettings(session, Library.LIBRDKAFKA, chance));
     }
     return settings;
   }

@@ -1,13 +1,14 @@
 package barnabas.ruin;
 
+import barnabas.sim.check.Violation;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes of a cluster, each with its address, disk and process. Owned by the campaign.
@@ -16,6 +17,9 @@ final class Machines implements AutoCloseable {
 
   private final Campaign.Plan plan;
   private final @Nullable Router router;
+  private final Wiretap wiretap;
+  private final Layout layout;
+  private final List<Listeners> listeners = new ArrayList<>();
   private final List<Ground> grounds = new ArrayList<>();
   private final List<Machine> all = new ArrayList<>();
 
@@ -27,79 +31,114 @@ final class Machines implements AutoCloseable {
     }
   }
 
-  /// Where a node listens. Only clients go through the wiretap.
-  record Listeners(String host, int clients, int brokers, int controller) {
-    /// An address of its own, so that no outgoing connection takes a port of a node that is down.
-    static Listeners onLoopback(int id) throws IOException {
-      String host = "127.0.1." + id;
-      InetAddress address = InetAddress.getAllByName(host)[0];
-      try (var first = new ServerSocket(0, 1, address);
-          var second = new ServerSocket(0, 1, address);
-          var third = new ServerSocket(0, 1, address)) {
-        return new Listeners(
-            host, first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
-      }
-    }
-
-    List<String> settings(boolean votes, String tap) {
-      String inner = ",BROKERS://" + host + ":" + brokers;
-      return List.of(
-          "process.roles=" + (votes ? "broker,controller" : "broker"),
-          "listeners=CLIENTS://%s:%d%s%s"
-              .formatted(
-                  host, clients, inner, votes ? ",CONTROLLER://" + host + ":" + controller : ""),
-          "advertised.listeners=CLIENTS://" + tap + inner,
-          "inter.broker.listener.name=BROKERS",
-          "allow.insecure.public.listener=true",
-          "controller.listener.names=CONTROLLER",
-          "listener.security.protocol.map=CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT");
-    }
-  }
-
+  /// What all nodes have in common.
+  ///
+  /// @param voters how many form the cluster; their ids begin at 1
+  /// @param directories how many log directories a node has
   /// @param apart whether each node gets a network namespace and a file system of its own
-  Machines(Campaign.Plan plan, boolean apart) {
+  /// @param overrides the settings of the node with an id
+  record Layout(int voters, int directories, boolean apart, IntFunction<List<String>> overrides) {}
+
+  /// What a node's settings make of it.
+  enum Role {
+    ALONE,
+    VOTER,
+    BROKER,
+    /// A broker and controller that has no vote until it is given one.
+    LATE_CONTROLLER
+  }
+
+  Machines(Campaign.Plan plan, Wiretap wiretap, Layout layout) {
     this.plan = plan;
-    this.router = apart ? new Router() : null;
+    this.wiretap = wiretap;
+    this.layout = layout;
+    this.router = layout.apart ? new Router() : null;
   }
 
-  /// Launches the nodes with empty disks. Their ids begin at 1, with the voters.
-  void launch(int nodes, int voters, Wiretap wiretap, List<String> overrides)
-      throws IOException, InterruptedException {
-    List<Listeners> listeners = new ArrayList<>();
-    List<String> quorum = new ArrayList<>();
+  /// Launches a new cluster of the launcher's release.
+  void form(int nodes, String launcher) throws IOException, InterruptedException {
     for (int id = 1; id <= nodes; id++) {
-      Listeners own =
-          router == null
-              ? Listeners.onLoopback(id)
-              : new Listeners(Router.address(id), 9092, 9094, 9093);
-      listeners.add(own);
-      quorum.add(id + "@" + own.host + ":" + own.controller);
-    }
-    for (int id = 1; id <= nodes; id++) {
-      Listeners own = listeners.get(id - 1);
-      var address = new InetSocketAddress(own.host, own.clients);
-      Ground ground = ground(id);
-      List<String> settings = new ArrayList<>(overrides);
-      settings.addAll(own.settings(id <= voters, wiretap.tap(address)));
-      settings.add("node.id=" + id);
-      settings.add("controller.quorum.voters=" + String.join(",", quorum.subList(0, voters)));
-      settings.add("log.dirs=" + ground.data());
-      List<String> launcher = new ArrayList<>(router == null ? List.of() : router.add(id));
-      launcher.add(plan.launcher());
-      Path printed = plan.folder().resolve("broker-" + id + ".log");
-      all.add(
-          new Machine(id, own, ground, new BrokerProcess(launcher, address, settings, printed)));
+      add(id, id <= layout.voters ? Role.VOTER : Role.BROKER, launcher);
     }
   }
 
-  private Ground ground(int id) throws IOException, InterruptedException {
+  /// Launches a node of today's release.
+  void add(int id, Role role) throws IOException, InterruptedException {
+    add(id, role, plan.launcher());
+  }
+
+  private void add(int id, Role role, String launcher) throws IOException, InterruptedException {
+    Ground ground = ground(id);
+    List<String> command = new ArrayList<>(router == null ? List.of() : router.add(id));
+    command.add(launcher);
+    Listeners own = listeners.get(id - 1);
+    Path printed = plan.folder().resolve("broker-" + id + ".log");
+    all.add(
+        new Machine(
+            id,
+            own,
+            ground,
+            new BrokerProcess(command, own.clients(), settings(id, role), printed)));
+  }
+
+  /// Holds from the node's next start on.
+  void configure(Machine machine, Role role) {
+    machine.process.configure(settings(machine.id, role));
+  }
+
+  /// The node, which has ended, is no part of the cluster any more.
+  void forget(Machine machine) {
+    all.remove(machine);
+  }
+
+  private List<String> settings(int id, Role role) {
+    Listeners own = listeners.get(id - 1);
+    List<String> settings = new ArrayList<>(layout.overrides.apply(id));
+    settings.add("node.id=" + id);
+    settings.add(
+        "log.dirs=" + String.join(",", directories(id).stream().map(Path::toString).toList()));
+    settings.addAll(role == Role.ALONE ? own.settingsAlone() : own.settings(role != Role.BROKER));
+    switch (role) {
+      case ALONE -> {}
+      case VOTER, BROKER ->
+          settings.add("controller.quorum.voters=" + voters(voter -> voter + "@"));
+      case LATE_CONTROLLER ->
+          settings.add("controller.quorum.bootstrap.servers=" + voters(_ -> ""));
+    }
+    return settings;
+  }
+
+  private String voters(IntFunction<String> prefix) {
+    return IntStream.rangeClosed(1, layout.voters)
+        .mapToObj(id -> prefix.apply(id) + listeners.get(id - 1).controllerAddress())
+        .collect(Collectors.joining(","));
+  }
+
+  /// Named as in the stored folders of earlier releases.
+  List<Path> directories(int id) {
+    Path data = grounds.get(id - 1).data();
+    return IntStream.range(0, layout.directories)
+        .mapToObj(index -> data.resolve("data-" + index).toAbsolutePath())
+        .toList();
+  }
+
+  /// A node's disk, which is empty at the first call. The node has its ports from then on, and so
+  /// have all voters.
+  Ground ground(int id) throws IOException, InterruptedException {
+    for (int next = grounds.size() + 1; next <= Math.max(id, layout.voters); next++) {
+      listeners.add(
+          router == null ? Listeners.onLoopback(next, wiretap) : Listeners.routed(next, wiretap));
+      grounds.add(emptyGround(next));
+    }
+    return grounds.get(id - 1);
+  }
+
+  private Ground emptyGround(int id) throws IOException, InterruptedException {
     Path folder = Files.createDirectories(folder(plan, id));
     Command.run("rm", "-rf", "" + folder.resolve("data"));
-    grounds.add(
-        router == null
-            ? new Ground.Folder(folder.resolve("data"))
-            : Ground.PoweredDisk.make(folder, DISK_MEBIBYTES));
-    return grounds.getLast();
+    return router == null
+        ? new Ground.Folder(folder.resolve("data"))
+        : Ground.PoweredDisk.make(folder, DISK_MEBIBYTES);
   }
 
   static Path folder(Campaign.Plan plan, int id) {
@@ -111,7 +150,12 @@ final class Machines implements AutoCloseable {
   }
 
   Machine of(int id) {
-    return all.get(id - 1);
+    return all.stream()
+        .filter(machine -> machine.id == id)
+        .findAny()
+        .orElseThrow(
+            () ->
+                new Violation("a removed node is gone", "the cluster still counts on node " + id));
   }
 
   /// Null if the nodes share this process's network and disk.

@@ -17,7 +17,8 @@ import org.apache.kafka.common.utils.internals.AppInfoParser;
 /// (`-Druin.keep=true` also if all held), `-Druin.only` the kinds of story to play, `-Druin.nodes`
 /// the size of clusters, `-Druin.faults` parts of the names of their faults, `-Druin.story` how
 /// many seconds a story takes, `-Druin.rest` how many ms the broker is left alone on average,
-/// `-Druin.pause` how many ms a writer rests between bursts.
+/// `-Druin.pause` how many ms a writer rests between bursts, `-Druin.earlier` the launcher of the
+/// release that upgrades begin with.
 public final class Main {
   private Main() {}
 
@@ -36,6 +37,7 @@ public final class Main {
     Path home = Path.of(System.getProperty("barnabas.home", "."));
     return new Campaign.Plan(
         home,
+        System.getProperty("ruin.earlier", ""),
         folder(),
         seed,
         System.getProperty("ruin.only", ""),

@@ -41,7 +41,7 @@ final class ReplicaContent {
   static ReplicaContent read(Replicas.Committed partition, int node, Path folder)
       throws IOException {
     var content = new ReplicaContent(partition, node);
-    content.require(Files.isDirectory(folder), "has no folder");
+
     try (Stream<Path> files = Files.list(folder)) {
       for (Path segment : files.filter(file -> Rot.segmentBase(file) >= 0).sorted().toList()) {
         RecordBatches.in(ByteBuffer.wrap(Files.readAllBytes(segment))).forEach(content::add);

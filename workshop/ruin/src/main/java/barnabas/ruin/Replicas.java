@@ -1,11 +1,15 @@
 package barnabas.ruin;
 
+import barnabas.ruin.Machines.Machine;
+import barnabas.sim.check.Violation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -61,16 +65,40 @@ record Replicas(Admin admin, Machines machines, Figures figures) {
 
   /// The nodes must have stopped.
   void compare(Committed partition) throws IOException {
+    for (Machine machine : machines.all()) {
+      List<Path> folders = folders(machine.id(), partition);
+      if (folders.size() > (partition.nodes.contains(machine.id()) ? 1 : 0)) {
+        throw new Violation(
+            "a move leaves no folder behind",
+            "%s is on %s, and in %s".formatted(partition.name, partition.nodes, folders));
+      }
+    }
     if (partition.start == partition.end) {
       return;
     }
     List<ReplicaContent> earlier = new ArrayList<>();
     for (int node : partition.nodes) {
-      Path folder = machines.of(node).ground().data().resolve(partition.folder);
+      Path folder =
+          folders(node, partition).stream()
+              .findAny()
+              .orElseThrow(
+                  () ->
+                      new Violation(
+                          ReplicaContent.PROMISE,
+                          partition.name + " has no folder on node " + node));
       ReplicaContent content = ReplicaContent.read(partition, node, folder);
       earlier.forEach(content::requireSameAs);
       earlier.add(content);
     }
     figures.count(COMPARED, earlier.getFirst().count());
+  }
+
+  private List<Path> folders(int node, Committed partition) {
+    return machines.directories(node).stream()
+        .flatMap(
+            directory ->
+                Stream.of(partition.folder, partition.folder + ".future").map(directory::resolve))
+        .filter(Files::isDirectory)
+        .toList();
   }
 }

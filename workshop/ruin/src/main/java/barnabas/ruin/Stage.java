@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /// What the players of a story share.
 ///
 /// @param bootstrap where the broker is reached
-/// @param replicas the replication factor of all topics
+/// @param replicas the replication factor of all topics, or -1 for the cluster's default
 /// @param folder takes what clients print
 /// @param pauseMs how long writers rest between bursts, on average
 record Stage(
@@ -19,6 +19,7 @@ record Stage(
     String bootstrap,
     List<Topic> topics,
     short replicas,
+    Racks racks,
     Path folder,
     int pauseMs) {
   private static final long AWAIT_TIMEOUT_MS = 120_000;

@@ -146,7 +146,8 @@ final class TappedConnection {
       Reader in = new Reader(frame);
       RequestHeader header = RequestHeader.read(in);
       name = String.valueOf(header.clientId());
-      body = HEARD.contains(api) ? plain(api.readRequest(in, version)) : null;
+      boolean heard = HEARD.contains(api) && !name.equals(Wiretap.UNHEARD);
+      body = heard ? plain(api.readRequest(in, version)) : null;
     }
     Asked request = new Asked(name, api, key, version, correlationId, body, 0);
     if (body instanceof ProduceRequest produce && produce.acks() == 0) {

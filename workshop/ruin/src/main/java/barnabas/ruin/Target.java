@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 /// What a story ruins: one broker, or a cluster. It serves whenever one of these calls returns.
-sealed interface Target permits Killer, Cluster {
+sealed interface Target permits Killer, Cluster, OperatedCluster {
   void awaitServing() throws IOException, InterruptedException;
 
   /// Lets one calamity after the other strike.

@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
 /// witness of every request before the broker has the last byte of it, and of every answer before
 /// the client has. Owned by the story.
 final class Wiretap implements AutoCloseable {
+  /// The id of clients whose requests the checkers are not to look into.
+  static final String UNHEARD = "unheard";
+
   private final Witness witness;
   private final List<ServerSocket> servers = new ArrayList<>();
   private final Dialect dialect = new Dialect();

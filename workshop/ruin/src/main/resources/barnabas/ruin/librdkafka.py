@@ -73,7 +73,8 @@ def write():
     def report(number):
         def reported(error, message):
             if error is None:
-                say("acked", number, message.partition(), message.offset())
+                # A batch has no offset if librdkafka concludes from a later one that it was written.
+                say("acked", number, message.partition(), -1 if message.offset() is None else message.offset())
             else:
                 say("open", number, error)
 

@@ -43,7 +43,17 @@ class RuinTest {
     Path folder = Files.createTempDirectory(TARGET.toAbsolutePath(), "ruin");
     var plan =
         new Campaign.Plan(
-            HOME, folder, Long.getLong("ruin.seed", 3), kind, 3, "SIGKILL", 1, seconds, 1_500, 60);
+            HOME,
+            "",
+            folder,
+            Long.getLong("ruin.seed", 3),
+            kind,
+            3,
+            "SIGKILL",
+            1,
+            seconds,
+            1_500,
+            60);
     var campaign = new Campaign(plan, System.out);
 
     var violation = campaign.play();
