@@ -37,6 +37,8 @@ public final class ClusterToolScenarios {
     all.add("kafka-leader-election can't elect a replica that is down", played::unavailable);
     all.add("kafka-cluster lists a fenced broker and unregisters it", played::unregister);
     all.add("kafka-leader-election gives the lead back to a broker that returns", played::elect);
+    all.add("kafka-features describes each node, and changes a level for all", played::features);
+    new ToolMoveScenarios(played.nodes, played.tools).addTo(all);
     all.play("");
   }
 
@@ -98,6 +100,20 @@ public final class ClusterToolScenarios {
                 + topic)
         .has("before")
         .has("meanwhile");
+  }
+
+  private void features() {
+    String level = "Feature: group.version … FinalizedVersionLevel: %d Epoch: …";
+    tools
+        .run("kafka-features downgrade --feature group.version=0")
+        .is("group.version was downgraded to 0.");
+    ThreeNodes.IDS.forEach(
+        id -> shows("kafka-features describe --node-id " + id, level.formatted(0)));
+    tools
+        .run("kafka-features upgrade --feature group.version=1")
+        .is("group.version was upgraded to 1.");
+    shows("kafka-features describe", level.formatted(1));
+    tools.refused("kafka-features upgrade --feature group.version=9");
   }
 
   private String election() {

@@ -56,7 +56,7 @@ final class ThreeNodes implements AutoCloseable {
               "controller.quorum.voters=" + voters,
               "controller.listener.names=CONTROLLER",
               "listeners=PLAINTEXT://" + address(id) + ",CONTROLLER://" + controllers.get(id),
-              "log.dirs=" + folder.resolve("data-" + id),
+              "log.dirs=" + directory(id, 0) + "," + directory(id, 1),
               "auto.leader.rebalance.enable=false",
               "group.initial.rebalance.delay.ms=0"));
     }
@@ -76,6 +76,11 @@ final class ThreeNodes implements AutoCloseable {
 
   private Path settings(int id) {
     return folder.resolve(id + ".properties");
+  }
+
+  /// One of the two log directories of a node.
+  Path directory(int id, int index) {
+    return folder.resolve("data-" + id).resolve("disk-" + index);
   }
 
   String address(int id) {
@@ -98,6 +103,10 @@ final class ThreeNodes implements AutoCloseable {
   void create(String topic, int partitions) throws ExecutionException, InterruptedException {
     var made = new NewTopic(topic, partitions, (short) IDS.size());
     admin.createTopics(List.of(made.configs(Map.of("min.insync.replicas", "2")))).all().get();
+    awaitLeaders(topic, partitions);
+  }
+
+  void awaitLeaders(String topic, int partitions) {
     var ends = new HashMap<TopicPartition, OffsetSpec>();
     for (int partition = 0; partition < partitions; partition++) {
       ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());

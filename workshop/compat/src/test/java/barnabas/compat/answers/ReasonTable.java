@@ -7,8 +7,8 @@ final class ReasonTable {
       """
       Barnabas has no security yet.
         ApiVersions | * | apiKeys[30] or apiKeys[31] or apiKeys[38] or apiKeys[39] or apiKeys[40] or apiKeys[41] or apiKeys[51] | there | absent
-      Barnabas moves no replicas, and a node on its own has no controller listener.
-        ApiVersions | * | apiKeys[34] or apiKeys[45] or apiKeys[94] | there | absent
+      A node on its own has no controller listener.
+        ApiVersions | * | apiKeys[94] | there | absent
         ApiVersions | * | *Features[kraft.version] or *Features[eligible.leader.replicas.version] | there | absent
         DescribeQuorum | * | nodes[1].listeners[CONTROLLER] | there | absent
         DescribeQuorum | * | nodes[1].listeners[PLAINTEXT] | absent | there
@@ -59,8 +59,10 @@ final class ReasonTable {
         ConsumerGroupHeartbeat | subscriptions: a pattern | assignment.topicPartitions[read] | absent | there
         ListGroups | subscriptions: * | groups[pattern-1] | absent | there
 
+      Apache Kafka gives an empty message for a request without topics.
+        AlterPartitionReassignments | moves: no move | errorMessage | | null
       Barnabas says in words what is wrong where Apache Kafka gives the code alone.
-        CreatePartitions or Produce or DeleteGroups or DescribeProducers | * | *.errorMessage | null | words
+        CreatePartitions or Produce or DeleteGroups or DescribeProducers or AlterPartitionReassignments | * | *.errorMessage | null | words
         DescribeConfigs | * | *.errorMessage | | words
       Apache Kafka answers an unexpected error, or gives no answer, to what can't be; Barnabas says what is wrong.
         IncrementalAlterConfigs | settings changed: an unknown operation | *.errorCode | -1 | 42

@@ -9,6 +9,7 @@ final class TopicQuestions {
         new Script("topics", TopicQuestions::topics),
         new Script("new topics", TopicQuestions::creation),
         new Script("partitions", TopicQuestions::partitions),
+        new Script("moves", TopicQuestions::moves),
         new Script("deletion", TopicQuestions::deletion));
   }
 
@@ -112,6 +113,28 @@ final class TopicQuestions {
         to an unknown broker | CreatePartitions timeoutMs: 10000, topics: [{name: grows-$v, count: 5, assignments: [{brokerIds: [9]}]}]
         to nobody            | CreatePartitions timeoutMs: 10000, topics: [{name: grows-$v, count: 5, assignments: [{brokerIds: []}]}]
         to one broker twice  | CreatePartitions timeoutMs: 10000, topics: [{name: grows-$v, count: 5, assignments: [{brokerIds: [1, 1]}]}]
+        """);
+  }
+
+  private static void moves(Asker broker) {
+    broker.topic("moved", 1, "");
+    broker.each(
+        """
+        no move              | AlterPartitionReassignments
+        where it is          | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: [1]}]}]
+        an unknown topic     | AlterPartitionReassignments topics: [{name: nope, partitions: [{partitionIndex: 0, replicas: [1]}]}]
+        an unknown partition | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 7, replicas: [1]}]}]
+        an unknown broker    | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: [77]}]}]
+        a broker < 0         | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: [-1]}]}]
+        a broker twice       | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: [1, 1]}]}]
+        no replicas          | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: []}]}]
+        cancel of none       | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: null}]}]
+        a partition twice    | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: [1]}, {partitionIndex: 0, replicas: [1]}]}]
+        the same factor      | AlterPartitionReassignments topics: [{name: moved, partitions: [{partitionIndex: 0, replicas: [1]}]}], allowReplicationFactorChange: false
+        no directory         | AlterReplicaLogDirs
+        an unknown directory | AlterReplicaLogDirs dirs: [{path: '/nope', topics: [{name: moved, partitions: [0]}]}]
+        a relative directory | AlterReplicaLogDirs dirs: [{path: 'nope', topics: [{name: moved, partitions: [0]}]}]
+        nothing to nowhere   | AlterReplicaLogDirs dirs: [{path: '/nope', topics: [{name: nope, partitions: [0]}]}]
         """);
   }
 
