@@ -97,6 +97,33 @@ class ThrottlesTest {
     assertThat(three.state().isr()).containsExactly(1, 2, 3);
   }
 
+  @Test
+  void aReplicaThatWritesNeedIsNotThrottled() {
+    three.nodes.stop(3);
+    three.commit("a");
+    throttle(TOPIC, "*", 0);
+    three.nodes.start(3);
+
+    three.nodes.stop(2);
+
+    assertThat(three.awaitIsr(1, 3)).isLessThan(500);
+  }
+
+  @Test
+  void duringAMoveOnlyTheNewReplicaIsThrottled() {
+    three.configure(ConfigResource.topic(TOPIC), "min.insync.replicas", "1");
+    three.move(1, 2);
+    three.nodes.stop(2);
+    three.commit("a");
+    throttle(TOPIC, "*", 0);
+    three.move(1, 2, 3);
+
+    three.nodes.start(2);
+    three.world.runFor(1_000);
+
+    assertThat(three.state().isr()).containsExactly(1, 2);
+  }
+
   private void throttle(String topic, String replicas, long bytesPerSecond) {
     rate(bytesPerSecond);
     three.configure(ConfigResource.topic(topic), end + ".replication.throttled.replicas", replicas);

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// (see [Intake]) and by its own throttle. Owned by the partition's loop.
 final class Allowance {
   private final Replicator replicator;
+  private final int followerId;
   private final Runnable grown;
   private boolean metered;
   private int grantedBytes;
@@ -13,8 +14,9 @@ final class Allowance {
   private @Nullable Turn turn;
 
   /// @param grown called when the throttle lets a part through
-  Allowance(Replicator replicator, Runnable grown) {
+  Allowance(Replicator replicator, int followerId, Runnable grown) {
     this.replicator = replicator;
+    this.followerId = followerId;
     this.grown = grown;
   }
 
@@ -46,7 +48,11 @@ final class Allowance {
   }
 
   private void adoptRate(Replica leader) {
-    long next = leader.settings().leaderThrottle().rateOf(leader.id().index());
+    long next =
+        leader
+            .settings()
+            .leaderThrottle()
+            .rateFor(followerId, leader, replicator.partitions().image());
     if (next != rate) {
       rate = next;
       endTurn(0);

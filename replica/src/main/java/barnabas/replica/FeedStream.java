@@ -26,7 +26,7 @@ final class FeedStream {
   FeedStream(Feed feed, Poll.Open position, Replicator replicator) {
     this.feed = feed;
     this.position = position;
-    this.allowance = new Allowance(replicator, this::resume);
+    this.allowance = new Allowance(replicator, feed.brokerId(), this::resume);
     this.reported =
         Poll.Report.DEFAULT
             .withStartOffset(position.startOffset())

@@ -75,7 +75,11 @@ final class Intake {
   /// Goes on after a change of the log, the metadata or the settings.
   void review() {
     caughtUp |= log.endOffset() >= highWatermark;
-    long nextRate = replica.settings().followerThrottle().rateOf(log.id().partition());
+    long nextRate =
+        replica
+            .settings()
+            .followerThrottle()
+            .rateFor(replicator.brokerId(), replica, replicator.partitions().image());
     Mode next = modeAt(nextRate);
     if (next != mode
         || nextRate != rate
