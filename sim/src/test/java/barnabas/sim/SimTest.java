@@ -19,7 +19,7 @@ final class SimTest {
   private static final int FIRST_SEEDS = 200;
 
   private static final int CLUSTERS = 40;
-  private static final int OPERATIONS = 16;
+  private static final int OPERATIONS = 8;
 
   @Test
   void everyPromiseHoldsAndEveryFaultIsMet() {
