@@ -38,7 +38,7 @@ final class ManyPartitionsRow implements ClusterRow {
 
   @Override
   public String name() {
-    return "10,000 partitions, RF 3";
+    return "10,000 replicated partitions";
   }
 
   @Override
