@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// after each. Owned by that loop.
 ///
 /// So a producer's batch finds at most one such part ahead of it, on the link or at a disk. A turn
-/// lasts from the request to the sync, and the rest is a multiple of that: whatever is scarce on
-/// the way slows the copying down, and nobody has to choose a rate.
+/// lasts from the request to the sync, and the rest grows with that: whatever is scarce on the way
+/// slows the copying down, and nobody has to choose a rate.
 final class Pace {
-  private static final int PART_BYTES = 512 << 10;
-  private static final int RESTS_PER_TURN = 2;
+  private static final int PART_BYTES = 1 << 20;
+  private static final int RESTS_PER_TURN = 1;
   private static final long REST_MS_MAX = 50;
 
   /// The next turn waits no longer for one whose leader or disk is stuck.
