@@ -18,10 +18,12 @@ public final class Cordons {
 
   private Cordons() {}
 
-  /// Whether a log directory of this broker is cordoned.
+  /// Whether a log directory of this broker is cordoned. All are if the controller takes the broker
+  /// for cordoned: it also counts paths that have since left `log.dirs`.
   public static boolean covers(Configs configs, ClusterImage image, String path) {
     Set<String> named = paths(configs.broker(image, KEY));
-    return named.contains(ALL) || named.contains(path);
+    Broker own = image.brokers().get(configs.nodeId());
+    return named.contains(ALL) || named.contains(path) || (own != null && covers(image, own));
   }
 
   /// Whether a broker takes no new replicas.
