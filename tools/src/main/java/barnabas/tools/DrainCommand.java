@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class DrainCommand extends MovingCommand {
 
-  @Parameters(paramLabel = "NODE", arity = "1..*")
+  @Parameters(paramLabel = "NODE", arity = "1..*", split = ",")
   SortedSet<Integer> nodeIds = new TreeSet<>();
 
   DrainCommand(Terminal terminal) {

@@ -22,6 +22,7 @@ final class FillCommand extends MovingCommand {
   @Parameters(
       paramLabel = "NODE",
       arity = "0..*",
+      split = ",",
       description = "Copy only to these, and uncordon them.")
   SortedSet<Integer> nodeIds = new TreeSet<>();
 

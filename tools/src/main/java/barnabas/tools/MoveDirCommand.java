@@ -83,13 +83,17 @@ final class MoveDirCommand implements Runnable {
               ? directories.plan(chosen, to == null ? null : directories.path(to))
               : directories.underWay(chosen);
       print(moves);
+      PrintStream words = json ? terminal.err() : terminal.out();
+      if (rate != null) {
+        words.println(Sizes.throttle(rate));
+        words.flush();
+      }
       if (execute) {
         SortedMap<TopicPartition, String> paths = new TreeMap<>();
         moves.forEach(
             one -> paths.put(one.replica().partition(), cancel ? one.replica().path() : one.to()));
         mover.carryOut(paths, rate);
       }
-      PrintStream words = json ? terminal.err() : terminal.out();
       if (moves.isEmpty()) {
         words.println(plans ? "there is nothing to do" : "no replica is moving");
       } else if (execute || plans || cancel) {

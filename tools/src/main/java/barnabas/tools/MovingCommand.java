@@ -70,6 +70,9 @@ abstract sealed class MovingCommand implements Runnable
         agenda.print(terminal.out(), all, underWay);
         terminal.out().flush();
       }
+      if (rate != null) {
+        say(Sizes.throttle(rate));
+      }
       if (execute) {
         carryOut(admin, agenda, new MoveThrottle(admin, cluster, rate));
       }

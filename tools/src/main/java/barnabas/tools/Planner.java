@@ -103,7 +103,8 @@ final class Planner {
         } else {
           throw new ToolFailure(
               ("too few brokers would be left for the replicas %s of %s; add a broker first, or use"
-                      + " './barnabas cluster remove' with --lower-replication-factor")
+                      + " './barnabas cluster remove' with --lower-replication-factor. A node that will"
+                      + " return needs neither: stop it with SIGTERM")
                   .formatted(one.given().replicas(), one.given().name()));
         }
       }

@@ -21,7 +21,11 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class RemoveCommand extends MovingCommand {
 
-  @Parameters(paramLabel = "NODE", arity = "1..*", description = "Running, or gone for good.")
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "1..*",
+      split = ",",
+      description = "Running, or gone for good.")
   SortedSet<Integer> nodeIds = new TreeSet<>();
 
   @Option(

@@ -39,5 +39,10 @@ final class Sizes {
         "--throttle: '%s' is no rate; give bytes per second, such as 500K or 50M".formatted(text));
   }
 
+  /// Says how `--throttle` was read, since a bare number is easily meant as megabytes.
+  static String throttle(long rate) {
+    return "the throttle is " + words(rate) + "/s";
+  }
+
   private Sizes() {}
 }

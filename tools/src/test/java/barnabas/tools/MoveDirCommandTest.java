@@ -43,6 +43,7 @@ final class MoveDirCommandTest {
 
     assertThat(move("--to", first, "--json").out().strip()).isEqualTo("[]");
     assertThat(broker.run("consume", "t").done()).containsExactly("one", "two");
+    assertThat(move("--to", second, "--throttle", "50").done()).contains("the throttle is 50 B/s");
     assertThat(move("--to", "/nowhere").refused()).contains(first, second);
     assertThat(move("--topic", "t", "--partition", "1").refused()).contains("no replica of t-1");
     assertThat(move("--partition", "0").misused()).contains("--topic");
@@ -62,6 +63,19 @@ final class MoveDirCommandTest {
     assertThat(move().done()).containsExactly("no replica is moving");
     assertThat(broker.run("configs", "describe", "--broker", "1").done())
         .noneMatch(line -> line.contains("replica.alter"));
+  }
+
+  @Test
+  void aCordonThatOutlivesItsDirectoryIsShownAndFillRemovesIt() throws StartRefused {
+    broker.run("configs", "set", "--broker", "1", "cordoned.log.dirs=" + second).done();
+    move("--from", second, "--execute").done();
+    broker.close();
+    broker = new Broker(folder, Map.of("log.dirs", first));
+
+    assertThat(broker.run("cluster").out()).contains("Node 1 is cordoned");
+    broker.run("cluster", "fill", "1", "--execute").done();
+
+    broker.run("topics", "create", "u").done();
   }
 
   private Ran move(String... options) {

@@ -94,8 +94,8 @@ class ThreeNodesTest {
   @Test
   void nodesAreDrainedFilledAndReplacedDownToOne() {
     Ran.of("a\nb\n", "produce", "flights", "-b", nodes.bootstrapServers()).done();
-    assertThat(run("cluster drain 3 --execute").refused()).contains("too few brokers");
-    assertThat(run("cluster remove 1 2 3").refused()).contains("no broker would be left");
+    assertThat(run("cluster drain 3 --execute").refused()).contains("too few brokers", "SIGTERM");
+    assertThat(run("cluster remove 1,2 3").refused()).contains("no broker would be left");
     run("cluster replicate --replication-factor 2 --execute").done();
 
     assertThat(run("cluster drain 3").out()).contains("2 -> 0", "nothing was changed");
@@ -104,7 +104,8 @@ class ThreeNodesTest {
     once("Node 3 is cordoned");
     assertThat(run("cluster fill --execute").done()).contains("there is nothing to do");
     assertThat(run("cluster --json").out()).contains("\"cordoned\":[3]");
-    assertThat(run("cluster fill 3 --throttle 10M --execute").out()).contains("0 -> 2", "done");
+    assertThat(run("cluster fill 3 --throttle 10M --execute").out())
+        .contains("0 -> 2", "10.0 MiB/s", "done");
     assertNoThrottle();
     running.remove(3).stopWithCluster();
     once("cluster replace 3 NEW");
