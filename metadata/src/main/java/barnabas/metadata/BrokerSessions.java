@@ -110,7 +110,7 @@ final class BrokerSessions implements LinkHandler {
     if (sender != null && sender.broker.epoch() == beat.brokerEpoch()) {
       sender.session.heard(beat);
       if (link != null && sender.probe != null) {
-        sender.probe.heard(link);
+        sender.probe.heard(link, sender.broker.state() == Broker.State.STOPPED);
       }
       sender.judge();
     }

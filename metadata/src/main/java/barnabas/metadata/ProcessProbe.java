@@ -65,8 +65,10 @@ final class ProcessProbe implements LinkHandler {
   }
 
   /// A heartbeat came over this link. One may have been under way when the process died.
-  void heard(Link link) {
-    if (refused && trusted && ++beatsSinceRefusal > 1) {
+  ///
+  /// @param stopping whether the broker shuts down, and so closes its listeners first
+  void heard(Link link, boolean stopping) {
+    if (refused && !stopping && trusted && ++beatsSinceRefusal > 1) {
       trusted = false;
       LOG.warn(
           "{} is alive but refuses connections from here; check its advertised.listeners", peer);
