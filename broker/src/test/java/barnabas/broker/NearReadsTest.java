@@ -124,6 +124,22 @@ class NearReadsTest {
   }
 
   @Test
+  void aConsumerThatIgnoresTheRefusalIsSentBackWithoutAnError() {
+    three.move(1, 2);
+    three.world.runFor(1_000);
+    Caller caller = three.nodes.caller(3);
+    FetchRequest request = from(1).withMaxWaitMs(60_000);
+
+    assertSentBack(OneNode.only(caller.call(request, 11, FetchResponse.class)));
+    PartitionData second = OneNode.only(caller.call(request, 11, FetchResponse.class));
+
+    assertThat(second.errorCode()).isZero();
+    assertThat(second.preferredReadReplica()).isEqualTo(1);
+    assertSentBack(OneNode.only(caller.call(request, 11, FetchResponse.class)));
+    assertSentBack(OneNode.only(caller.call(request, 12, FetchResponse.class)));
+  }
+
+  @Test
   void aFollowerThatLagsServesNobody() {
     three.nodes.stop(3);
     three.commit("b");

@@ -73,7 +73,8 @@ final class Fetch {
     this.watch = new FetchWatch(shard, this::moved);
     this.rack =
         parts.settings().followersServe() && !request.rackId().isEmpty()
-            ? FetchRack.of(parts.brokerId(), BrokerView.of(shard, context), request.rackId())
+            ? FetchRack.of(
+                parts.brokerId(), BrokerView.of(shard, context), request.rackId(), context)
             : null;
   }
 
@@ -292,12 +293,14 @@ final class Fetch {
     FetchAnswer answer = new FetchAnswer(bytesMax, request.isolationLevel());
     List<FetchSession.Entry> served = new ArrayList<>();
     boolean misdirected = false;
+    boolean refused = false;
     long bytes = 0;
     for (int slot = 0; slot < answers.length; slot++) {
       FetchSession.Entry entry = entries.get(slot);
       ReadAnswer chosen = answer.choose(answer(slot));
       answers[slot] = chosen;
       misdirected |= LeaderHints.helpWith(chosen.error());
+      refused |= chosen.preferredReplica() >= 0 && chosen.error() != ErrorCode.NONE;
       if (chosen.records().size() > 0) {
         served.add(entry);
         bytes += chosen.records().size();
@@ -310,6 +313,7 @@ final class Fetch {
     if (session != null) {
       session.served(served);
     }
+    context.session().fetchRefused(refused);
     context.reads(bytes);
     FetchResponse response = answer.response(session == null ? 0 : session.id());
     context.answer(misdirected ? new LeaderHints(shard, context).addTo(response) : response);

@@ -40,6 +40,7 @@ public final class Session implements ConnectionHandler {
   private boolean closing;
   private boolean ending;
   private boolean turnedAway;
+  private boolean fetchRefused;
 
   /// @param desk what all sessions of a listener on this loop have in common
   public Session(Desk desk) {
@@ -118,6 +119,16 @@ public final class Session implements ConnectionHandler {
   /// Whether that has happened since the client last got metadata.
   public boolean isTurnedAway() {
     return turnedAway;
+  }
+
+  /// Notes whether the answer to a fetch had an error beside a preferred replica.
+  public void fetchRefused(boolean was) {
+    fetchRefused = was;
+  }
+
+  /// Whether the last answer to a fetch had that.
+  public boolean wasFetchRefused() {
+    return fetchRefused;
   }
 
   /// What an API keeps with the connection, or null.
