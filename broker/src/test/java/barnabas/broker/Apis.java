@@ -5,7 +5,7 @@ import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
 import java.util.List;
 
-/// What a running node advertises.
+/// What a running node advertises to Barnabas's client.
 public final class Apis {
   private Apis() {}
 
@@ -13,7 +13,11 @@ public final class Apis {
   public static List<String> advertised() {
     Caller caller = new OneNode(new SimWorld(1)).caller();
     ApiVersionsResponse response =
-        caller.call(ApiVersionsRequest.DEFAULT, 2, ApiVersionsResponse.class);
+        caller.call(
+            ApiVersionsRequest.DEFAULT
+                .withClientSoftwareName("barnabas")
+                .withClientSoftwareVersion("1"),
+            ApiVersionsResponse.class);
     return response.apiKeys().stream()
         .map(key -> "%d: %d to %d".formatted(key.apiKey(), key.minVersion(), key.maxVersion()))
         .toList();

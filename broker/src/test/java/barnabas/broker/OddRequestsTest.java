@@ -84,6 +84,16 @@ class OddRequestsTest {
   }
 
   @Test
+  void otherClientsHearOnlyOfKafkasApis() {
+    var request =
+        ApiVersionsRequest.DEFAULT.withClientSoftwareName("test").withClientSoftwareVersion("1");
+
+    assertThat(caller.call(request, ApiVersionsResponse.class).apiKeys())
+        .isNotEmpty()
+        .allMatch(each -> each.apiKey() < 1700);
+  }
+
+  @Test
   void aCoordinatorIsFoundWithTheMessageNone() {
     FindCoordinatorRequest request = FindCoordinatorRequest.DEFAULT.withKey("g");
 

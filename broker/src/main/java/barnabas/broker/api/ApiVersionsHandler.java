@@ -30,6 +30,8 @@ import java.util.function.Supplier;
 final class ApiVersionsHandler implements Handler {
   private static final short SOFTWARE_NAME_SINCE = 3;
   private static final short LOWEST_OF_ZERO_SINCE = 4;
+  private static final String OWN_SOFTWARE_NAME = "barnabas";
+  private static final short OWN_KEYS_FROM = 1700;
 
   private final Configs configs;
   private final Supplier<ClusterImage> image;
@@ -58,7 +60,7 @@ final class ApiVersionsHandler implements Handler {
     }
     context.answer(
         ApiVersionsResponse.DEFAULT
-            .withApiKeys(served.stream().map(ApiVersionsHandler::range).toList())
+            .withApiKeys(advertisedTo(request.clientSoftwareName()))
             .withSupportedFeatures(supported(context.version()))
             .withFinalizedFeaturesEpoch(imageIndex.getAsLong())
             .withFinalizedFeatures(
@@ -70,6 +72,15 @@ final class ApiVersionsHandler implements Handler {
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
     return ApiVersionsResponse.DEFAULT.withErrorCode(error.code());
+  }
+
+  /// Only Barnabas's client hears of Barnabas's own APIs. Some proxies look each key up among
+  /// Kafka's, and close the connection at one that is not there.
+  private List<ApiVersionsResponse.ApiVersion> advertisedTo(String softwareName) {
+    return served.stream()
+        .filter(key -> key.id() < OWN_KEYS_FROM || softwareName.equals(OWN_SOFTWARE_NAME))
+        .map(ApiVersionsHandler::range)
+        .toList();
   }
 
   private List<SupportedFeatureKey> supported(short version) {

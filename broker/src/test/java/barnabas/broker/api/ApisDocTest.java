@@ -31,7 +31,8 @@ class ApisDocTest {
       # Supported APIs
 
       The APIs that ApiVersions advertises. The links lead to the handlers, whose first comment says
-      what each version changed. A test writes this page from these comments.
+      what each version changed. A test writes this page from these comments. Keys from 1700 on
+      are advertised only to a client whose software name is `barnabas`.
 
       | Key | API | Versions | Purpose |
       |---:|---|---|---|

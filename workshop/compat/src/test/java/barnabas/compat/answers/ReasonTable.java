@@ -24,8 +24,6 @@ final class ReasonTable {
         ApiVersions | * | apiKeys[8].minVersion or apiKeys[19].minVersion or apiKeys[32].minVersion | * | *
       Barnabas is at one level of metadata, and can't go below it.
         ApiVersions | * | supportedFeatures[metadata.version].minVersion | 7 | 33
-      Barnabas has APIs of its own for rolling restarts.
-        ApiVersions | * | apiKeys[1700] or apiKeys[1701] | absent | there
       Barnabas has a level of its own features.
         ApiVersions | * | *Features[barnabas.version] | absent | there
       This Apache Kafka names its voter without the directory.
