@@ -87,7 +87,7 @@ public final class RepairSite {
 
   private boolean hasChanged() {
     return state.facts().generation() != generation
-        || (!chosen.isEmpty() && !segments.hold(chosen));
+        || (!chosen.isEmpty() && !segments.hasInOrder(chosen));
   }
 
   /// Puts the new segments into the place of the chosen ones. Appends are refused meanwhile.

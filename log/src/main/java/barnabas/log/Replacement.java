@@ -58,7 +58,7 @@ public final class Replacement {
   }
 
   private void swap(Consumer<Result> ended, Consumer<IOException> failed) {
-    if (state.isClosed() || !state.takesAppends() || !segments.hold(old)) {
+    if (state.isClosed() || !state.takesAppends() || !segments.hasInOrder(old)) {
       segments.gate().swapped();
       ended.accept(Result.VOID);
       return;
@@ -77,7 +77,7 @@ public final class Replacement {
             swap::run,
             Outcome.of(
                 done -> {
-                  if (done && segments.hold(old)) {
+                  if (done && segments.hasInOrder(old)) {
                     segments.swap(old, copy).learn(times);
                     old.forEach(segments::close);
                   }

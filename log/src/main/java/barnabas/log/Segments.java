@@ -322,7 +322,7 @@ public final class Segments {
   }
 
   /// Whether all of these are segments of the log, one behind the other.
-  public boolean hold(List<Segment> neighbours) {
+  public boolean hasInOrder(List<Segment> neighbours) {
     int index = all.indexOf(neighbours.getFirst());
     int end = index + neighbours.size();
     return index >= 0 && end <= all.size() && all.subList(index, end).equals(neighbours);
