@@ -3,6 +3,8 @@ package barnabas.broker;
 import static barnabas.broker.TwoDisks.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
 import barnabas.metadata.Cordons;
 import barnabas.metadata.Features;
 import barnabas.metadata.TopicNames;
@@ -15,12 +17,15 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsPartition;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node on its own moves a log between its directories.
 final class DirectoryMovesTest {
@@ -209,6 +214,32 @@ final class DirectoryMovesTest {
     assertThat(produce(10)).isEqualTo(ErrorCode.NONE);
   }
 
+  @ParameterizedTest(name = "segment {0}")
+  @ValueSource(longs = {0, 1})
+  void aLogStaysIfAFileOfItsCopyIsLost(long baseOffset) throws IOException {
+    fill(2, 600_000, "segment.bytes", "1048576");
+    String home = disks.home();
+    disks.throttle(1_000_000);
+    String target = disks.beginMove();
+    world.runFor(800);
+
+    disks.disk(target).lose(segment(baseOffset).replace("/", ".future/"));
+    world.runFor(2_000);
+
+    assertThat(disks.values(0)).isEqualTo(written);
+    disks.awaitOnlyIn(home);
+  }
+
+  @Test
+  void aLogThatHasLostBytesCanStillLeaveItsDisk() throws IOException {
+    fill(2, 600_000, "segment.bytes", "1048576");
+    disks.disk(disks.home()).cut(segment(0), 1_000);
+
+    disks.awaitOnlyIn(disks.beginMove());
+
+    assertThat(disks.values(1)).isEqualTo(written.subList(1, 2));
+  }
+
   @Test
   void aPausedLogGoesOnIfTheOtherDiskHangs() {
     fill(3, 1_000);
@@ -269,6 +300,10 @@ final class DirectoryMovesTest {
     world.runFor(1_000);
     assertThat(disks.folders()).contains(target + "/0.future");
     return target;
+  }
+
+  private String segment(long baseOffset) {
+    return LogFiles.segment(new LogId(nodes.image().topic(TOPIC).id(), 0), baseOffset);
   }
 
   private void cutPower() {

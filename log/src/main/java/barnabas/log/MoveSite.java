@@ -8,6 +8,7 @@ import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.PurgedFile;
 import barnabas.log.file.RecoveryPoint;
+import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SyncBatch;
 import barnabas.log.file.WholeFile;
 import barnabas.log.producer.AbortedIndex;
@@ -22,7 +23,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -226,6 +229,21 @@ public final class MoveSite {
       WholeFile.write(folder, LogFiles.producers(log, end), producers);
       return truncation.run(folder);
     };
+  }
+
+  /// The segments that are shorter in the copy than in the log: their bytes there, by their paths.
+  public Map<String, Integer> shortIn(RecoveredLog copy) {
+    requireAlone();
+    Map<Long, Integer> copied = new TreeMap<>();
+    copy.segments().forEach(each -> copied.put(each.baseOffset(), each.size()));
+    Map<String, Integer> shorter = new TreeMap<>();
+    for (SegmentFacts own : segments.facts()) {
+      int bytes = copied.getOrDefault(own.baseOffset(), 0);
+      if (bytes < own.size() && own.nextOffset() > state.offsets().start()) {
+        shorter.put(LogFiles.segment(state.id(), own.baseOffset()), bytes);
+      }
+    }
+    return shorter;
   }
 
   /// Has the paused log use the copy, in the directory of `target`.

@@ -17,6 +17,7 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -173,7 +174,7 @@ public final class LogMove {
 
   private void copySmallFiles(List<String> paths) {
     if (paths.isEmpty()) {
-      dropDeletedSegments(() -> future.run(site.arrival(journalFloor)::run, then(this::decide)));
+      dropDeletedSegments(() -> future.run(site.arrival(journalFloor)::run, then(this::compare)));
       return;
     }
     int count = Math.min(paths.size(), SMALL_FILES_AT_ONCE);
@@ -197,6 +198,28 @@ public final class LogMove {
   private void dropDeletedSegments(Runnable next) {
     Set<Long> bases = site.bases();
     future.run(folder -> folder.keepOnly(bases), then(_ -> next.run()));
+  }
+
+  /// The copy was cut at the log's end, so that it ends there says nothing of what it holds.
+  private void compare(RecoveredLog copy) {
+    Map<String, Integer> shorter = site.shortIn(copy);
+    if (shorter.isEmpty()) {
+      decide(copy);
+    } else {
+      atSource(folder -> requireNoLonger(folder, shorter), then(_ -> decide(copy)));
+    }
+  }
+
+  /// A copy may lack what the log's own files have lost: a damaged log has to get off its disk too.
+  private static boolean requireNoLonger(Folder folder, Map<String, Integer> copiedBytes)
+      throws IOException {
+    for (Map.Entry<String, Integer> copied : copiedBytes.entrySet()) {
+      String path = copied.getKey();
+      if (folder.exists(path) && LogTasks.sizeOf(folder, path) > copied.getValue()) {
+        throw new IOException("the copy of " + path + " has only " + copied.getValue() + " bytes");
+      }
+    }
+    return true;
   }
 
   private void decide(RecoveredLog copy) {

@@ -31,7 +31,8 @@ public record FilePiece(String path, int position, ByteBuffer bytes, long change
     }
   }
 
-  /// Makes each piece the end of its file, and syncs the files but not their names.
+  /// Makes each piece the end of its file, and syncs the files but not their names. A file that
+  /// ends before its piece stays as it is.
   ///
   /// @return how many bytes they had
   public static long writeAll(Folder folder, List<FilePiece> pieces) throws IOException {
@@ -47,7 +48,12 @@ public record FilePiece(String path, int position, ByteBuffer bytes, long change
   }
 
   private void write(Folder folder, DiskFile file) throws IOException {
-    if (file.size() > position) {
+    long size = file.size();
+    if (size < position) {
+      // A hole would hide that bytes are missing.
+      return;
+    }
+    if (size > position) {
       file.resize(position);
     }
     if (bytes.hasRemaining()) {

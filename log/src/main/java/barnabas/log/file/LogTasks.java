@@ -207,6 +207,16 @@ public final class LogTasks {
     }
   }
 
+  /// The bytes of a file that exists.
+  public static long sizeOf(Folder folder, String path) throws IOException {
+    DiskFile file = folder.open(path);
+    try {
+      return file.size();
+    } finally {
+      file.close();
+    }
+  }
+
   /// Deletes a file, if it is there.
   public static void deleteIfThere(Folder folder, String path) throws IOException {
     if (folder.exists(path)) {

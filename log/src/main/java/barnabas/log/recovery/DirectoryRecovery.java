@@ -16,7 +16,6 @@ import barnabas.log.journal.JournalPlace;
 import barnabas.log.journal.JournalReplay;
 import barnabas.log.journal.JournalSettings;
 import barnabas.log.recovery.LogRecovery.Evidence;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -147,20 +146,11 @@ public final class DirectoryRecovery {
       if (LogFiles.segmentBase(file) != 0 && !file.endsWith(WholeFile.UNFINISHED)) {
         return false;
       }
-      if (LogFiles.segmentBase(file) == 0 && sizeOf(name + "/" + file) > 0) {
+      if (LogFiles.segmentBase(file) == 0 && LogTasks.sizeOf(folder, name + "/" + file) > 0) {
         return false;
       }
     }
     return true;
-  }
-
-  private long sizeOf(String path) throws IOException {
-    DiskFile file = folder.open(path);
-    try {
-      return file.size();
-    } finally {
-      file.close();
-    }
   }
 
   /// What a log's facts and the checkpoint say of it.

@@ -411,19 +411,11 @@ public final class LogRecovery {
   private int sizeOf(long base) throws IOException {
     Integer size = sizes.get(base);
     if (size == null) {
-      size = readSize(base);
+      long bytes = LogTasks.sizeOf(folder, LogFiles.segment(log, base));
+      size = (int) Math.min(bytes, Integer.MAX_VALUE);
       sizes.put(base, size);
     }
     return size;
-  }
-
-  private int readSize(long base) throws IOException {
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
-      return (int) Math.min(file.size(), Integer.MAX_VALUE);
-    } finally {
-      file.close();
-    }
   }
 
   /// They tell of records that were cut off. One that stayed would be taken for that of later
