@@ -154,9 +154,15 @@ final class Eligibility {
     altered = true;
   }
 
-  /// Adds an empty replica, at a position in the order of preference.
+  /// Adds an empty replica, at a position in the order of preference. During a move it comes last,
+  /// and stays whether the move ends or is cancelled.
   void add(int replica, int position) {
-    replicas.add(position, replica);
+    if (move == null) {
+      replicas.add(position, replica);
+    } else {
+      replicas.add(move.target().size(), replica);
+      move = move.keeping(replica);
+    }
     adding.add(replica);
   }
 

@@ -101,8 +101,8 @@ public final class InternalTopics {
         all);
   }
 
-  /// Gives a broker, unless it is cordoned, a replica of each internal partition that has too few
-  /// and does not move. It becomes the preferred leader of its share.
+  /// Gives a broker, unless it is cordoned, a replica of each internal partition that has too few,
+  /// both before and after its move if it has one. It becomes the preferred leader of its share.
   static void growOnto(int brokerId, Configs configs, Elections elections) {
     ClusterImage image = elections.after();
     if (Cordons.covers(image, Objects.requireNonNull(image.brokers().get(brokerId)))) {
@@ -115,7 +115,8 @@ public final class InternalTopics {
         PartitionId id = new PartitionId(topic.id(), index);
         PartitionState partition = Objects.requireNonNull(elections.partition(id));
         List<Integer> has = partition.replicas();
-        if (has.size() < wanted && !has.contains(brokerId) && partition.move() == null) {
+        int most = Math.max(partition.original().size(), partition.target().size());
+        if (most < wanted && !has.contains(brokerId)) {
           int position = index % (has.size() + 1);
           elections.change(id, replicas -> replicas.add(brokerId, position));
         }

@@ -3,6 +3,7 @@ package barnabas.metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /// A reassignment of a partition that is under way (KIP-455, ADR 17), and the rules by which it
 /// lets replicas go.
@@ -26,6 +27,11 @@ public record Move(List<Integer> original, List<Integer> target) {
   /// The brokers that lose their replica.
   public List<Integer> removing(PartitionState partition) {
     return without(partition.replicas(), target);
+  }
+
+  /// The same move, with one more replica that it leaves where it is.
+  Move keeping(int replica) {
+    return new Move(with(original, replica), with(target, replica));
   }
 
   /// The replicas that an earlier target added, as far as the partition can do without them.
@@ -70,6 +76,10 @@ public record Move(List<Integer> original, List<Integer> target) {
 
   private static int common(List<Integer> some, List<Integer> others) {
     return some.size() - without(some, others).size();
+  }
+
+  private static List<Integer> with(List<Integer> some, int last) {
+    return Stream.concat(some.stream(), Stream.of(last)).toList();
   }
 
   private static List<Integer> without(List<Integer> some, List<Integer> others) {

@@ -47,6 +47,21 @@ class CordonsTest {
   }
 
   @Test
+  void anInternalPartitionGrowsWhileItMoves() {
+    cordon(3);
+    PartitionId id = rulings.assigned(TopicNames.CONSUMER_OFFSETS, 1);
+    rulings.decide(Rulings.move(TopicNames.CONSUMER_OFFSETS, List.of(2)));
+
+    rulings.alter(ConfigResource.broker(3), Cordons.KEY, DELETE, null);
+
+    assertThat(rulings.image.partition(id).original()).containsExactly(1, 3);
+    assertThat(rulings.image.partition(id).replicas()).containsExactly(2, 3, 1);
+    assertThat(rulings.minIsr(TopicNames.CONSUMER_OFFSETS, 0)).isOne();
+    rulings.decide(rulings.alterIsr(id, 1, 2, 3));
+    assertAllOn(TopicNames.CONSUMER_OFFSETS, 2, 3);
+  }
+
+  @Test
   void aBrokerRegistersTheCordonOfItsConfiguration() {
     rulings.configs = new Configs(House.CATALOGUE, 4, new TreeMap<>(Map.of(Cordons.KEY, "*")));
 

@@ -108,9 +108,10 @@ final class Oversight {
 
   private void changed(TopicPartition name, PartitionState was, PartitionState is) {
     boolean internal = ClusterRoutes.isInternal(name.topic());
-    if (internal && !was.replicas().containsAll(is.replicas()) && is.move() == null) {
+    if (internal && !was.replicas().containsAll(is.original())) {
       // Internal topics grow by themselves.
-      moves.allow(name, is.replicas());
+      moves.allow(name, is.original());
+      moves.allow(name, is.target());
       moves.accepted(name, null);
     }
     if (is.move() != null && !isFinalized(insight.image())) {
