@@ -14,6 +14,7 @@ import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.ListPartitionReassignmentsRequest;
+import barnabas.wire.ListPartitionReassignmentsRequest.ListPartitionReassignmentsTopics;
 import barnabas.wire.ListPartitionReassignmentsResponse;
 import barnabas.wire.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import java.util.List;
@@ -45,6 +46,18 @@ class ReassignmentTest {
     assertThat(listed()).isEmpty();
     assertThat(three.<Boolean>look(1, Objects::isNull)).isTrue();
     assertThat(three.<Long>look(4, each -> each.log().endOffset())).isEqualTo(2);
+  }
+
+  @Test
+  void withoutAQuorumOnlyNamedPartitionsAreListed() {
+    List.of(1, 2, 3).forEach(nodes::kill);
+    var all = ListPartitionReassignmentsRequest.DEFAULT.withTimeoutMs(4_000);
+    var named =
+        all.withTopics(List.of(new ListPartitionReassignmentsTopics(TOPIC, List.of(0), List.of())));
+    var caller = nodes.caller(4);
+
+    assertThat(caller.call(named, ListPartitionReassignmentsResponse.class).errorCode()).isZero();
+    assertThat(caller.call(all, ListPartitionReassignmentsResponse.class).errorCode()).isNotZero();
   }
 
   @Test

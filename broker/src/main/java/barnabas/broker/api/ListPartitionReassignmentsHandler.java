@@ -26,8 +26,12 @@ import java.util.stream.IntStream;
 /// (KIP-455).
 ///
 /// Tools take a move that is not listed for finished, so the broker first catches up with the
-/// controller. A request without a timeout gets what the broker knows, also without a quorum.
+/// controller. A request without a timeout gets what the broker knows, also without a quorum. So
+/// does, after 3 s, one that names its partitions, as `kafka-topics --describe` sends it.
 final class ListPartitionReassignmentsHandler implements Handler {
+  /// Longer than a change of the controller takes.
+  private static final int NAMED_WAIT_MS_MAX = 3_000;
+
   private final ApiParts parts;
 
   ListPartitionReassignmentsHandler(ApiParts parts) {
@@ -44,11 +48,13 @@ final class ListPartitionReassignmentsHandler implements Handler {
       context.answer(moves(request));
       return;
     }
+    boolean named = request.topics() != null;
     parts.submit(
         context,
         new ReadIndex(),
-        request.timeoutMs(),
-        verdict -> context.answer(verdict.refused() ? response(verdict) : moves(request)));
+        named ? Math.min(request.timeoutMs(), NAMED_WAIT_MS_MAX) : request.timeoutMs(),
+        verdict ->
+            context.answer(verdict.refused() && !named ? response(verdict) : moves(request)));
   }
 
   @Override
