@@ -2,6 +2,7 @@ package barnabas.tools;
 
 import barnabas.client.ReassignmentAdmin.Reassignment;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,6 +34,13 @@ record Move(TopicPartition partition, List<Integer> from, List<Integer> to, long
   /// What they copy together.
   long bytes() {
     return replicaBytes * adding().size();
+  }
+
+  /// Whether that is still its target. An internal partition may grow onto new brokers meanwhile.
+  boolean leadsTo(List<Integer> target) {
+    boolean grows = TopicNames.internal(partition.topic());
+    return to.equals(
+        target.stream().filter(id -> !grows || from.contains(id) || to.contains(id)).toList());
   }
 
   boolean changesReplicationFactor() {

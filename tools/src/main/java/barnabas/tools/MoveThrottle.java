@@ -1,6 +1,7 @@
 package barnabas.tools;
 
 import barnabas.client.ConfigAdmin.Resource;
+import barnabas.tools.ClusterFacts.State;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
@@ -24,6 +25,7 @@ final class MoveThrottle {
   private static final List<String> RATES =
       List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
   private static final String ALL = "*";
+  private static final byte DYNAMIC_BROKER_CONFIG = 2;
 
   private final Administering admin;
   private final @Nullable Long rate;
@@ -40,6 +42,11 @@ final class MoveThrottle {
   MoveThrottle(Administering admin, ClusterFacts cluster, @Nullable Long rate) {
     this.admin = admin;
     this.rate = rate;
+    for (int id : cluster.brokers().keySet()) {
+      if (rate != null && cluster.state(id) == State.UP) {
+        requireNoHigherRate(id, rate);
+      }
+    }
     List<String> topics =
         cluster.partitions().stream().map(one -> one.name().topic()).distinct().toList();
     for (String key : List.of(LEADERS, FOLLOWERS)) {
@@ -129,6 +136,23 @@ final class MoveThrottle {
     }
     if (!changes.isEmpty()) {
       alter(Resource.topic(topic), changes);
+    }
+  }
+
+  /// `kafka-reassign-partitions` leaves rates on single brokers until it is run with `--verify`.
+  private void requireNoHigherRate(int brokerId, long wanted) {
+    DescribeConfigsResult own =
+        admin.ask((one, reply) -> one.configs().describe(Resource.broker(brokerId), reply));
+    for (var config : own.configs()) {
+      String value = config.value();
+      if (RATES.contains(config.name())
+          && config.configSource() == DYNAMIC_BROKER_CONFIG
+          && value != null
+          && Long.parseLong(value.strip()) > wanted) {
+        throw new ToolFailure(
+            "broker %d has %s=%s, which would override --throttle; run './barnabas configs delete --broker %d %s' first"
+                .formatted(brokerId, config.name(), value, brokerId, String.join(" ", RATES)));
+      }
     }
   }
 

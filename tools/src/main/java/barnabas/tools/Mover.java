@@ -75,10 +75,15 @@ final class Mover {
 
   private void follow(MoveQueue queue, MoveProgress progress) {
     DiskFacts disks = null;
+    Topology before = null;
     long measuredNanos = System.nanoTime();
     long pauseMs = PAUSE_MS_MIN;
     while (!interrupted) {
       Assignments now = look();
+      if (before != null) {
+        forgetRecreated(before, now.topology());
+      }
+      before = now.topology();
       requireUndisturbed(now);
       begun.keySet().retainAll(now.moves().keySet());
       if (now.moves().isEmpty() && queue.waiting().isEmpty()) {
@@ -105,11 +110,23 @@ final class Mover {
     return admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(true, reply));
   }
 
+  /// Moves end with their topic. Another of the same name is left to the next plan.
+  private void forgetRecreated(Topology before, Topology now) {
+    begun
+        .keySet()
+        .removeIf(
+            name -> {
+              Topology.Topic was = before.topic(name.topic());
+              Topology.Topic is = now.topic(name.topic());
+              return was != null && is != null && !was.id().equals(is.id());
+            });
+  }
+
   /// Whoever cancels moves does not want the next ones to begin.
   private void requireUndisturbed(Assignments now) {
     for (Move move : begun.values()) {
       List<Integer> target = now.target(move.partition());
-      if (!target.isEmpty() && !target.equals(move.to())) {
+      if (!target.isEmpty() && !move.leadsTo(target)) {
         throw new ToolFailure(
             "somebody else has cancelled or changed the move of " + move.partition());
       }
@@ -141,7 +158,7 @@ final class Mover {
     }
     try {
       Assignments now = look();
-      begun.values().removeIf(move -> !now.target(move.partition()).equals(move.to()));
+      begun.values().removeIf(move -> !move.leadsTo(now.target(move.partition())));
       cancel(admin, begun.keySet(), reason + " has stopped");
       if (!begun.keySet().containsAll(now.moves().keySet())) {
         return "; the throttle stays for the moves of other commands: see './barnabas cluster moves'";

@@ -17,6 +17,17 @@ import org.junit.jupiter.api.Test;
 class MovePaceTest {
 
   @Test
+  void onlyAnInternalPartitionMayGrowOnItsWay() {
+    var internal =
+        new Move(new TopicPartition("__consumer_offsets", 0), List.of(1, 2), List.of(2), 0);
+    var other = new Move(new TopicPartition("t", 0), List.of(1, 2), List.of(2), 0);
+
+    assertThat(internal.leadsTo(List.of(2, 3))).isTrue();
+    assertThat(internal.leadsTo(List.of(1, 2, 3))).as("cancelled").isFalse();
+    assertThat(other.leadsTo(List.of(2, 3))).isFalse();
+  }
+
+  @Test
   void aBrokerCopiesFewLargePartitionsAtATime() {
     var queue = new MoveQueue(moves(10, MoveQueue.LARGE_BYTES));
 

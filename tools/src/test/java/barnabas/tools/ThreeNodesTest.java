@@ -137,6 +137,25 @@ class ThreeNodesTest {
   }
 
   @Test
+  void aThrottledCommandRefusesAHigherRateAndOutlastsItsTopic() {
+    run("topics create lone --partitions 1 --replication-factor 1").done();
+    String lines = ("x".repeat(100_000) + "\n").repeat(40);
+    Ran.of(lines, "produce", "lone", "-b", nodes.bootstrapServers()).done();
+    String command = "cluster replicate --throttle 1K --execute";
+    run("configs set --broker 2 follower.replication.throttled.rate=2000").done();
+    assertThat(run(command).refused()).contains("configs delete --broker 2");
+    run("configs delete --broker 2 follower.replication.throttled.rate").done();
+    var moving = CompletableFuture.supplyAsync(() -> run(command));
+    once("Moving ");
+
+    run("topics delete lone").done();
+    run("topics create lone --partitions 1 --replication-factor 1").done();
+
+    assertThat(moving.join().done()).contains("done");
+    assertNoThrottle();
+  }
+
+  @Test
   void aCommandFinishesWhatAKilledOneHasLeft() {
     var first = new TopicPartition("flights", 0);
     run("configs set --topic flights follower.replication.throttled.replicas=0:2").done();
