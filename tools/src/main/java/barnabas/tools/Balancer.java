@@ -29,6 +29,11 @@ final class Balancer {
   /// An exchange may copy so many bytes for each byte that it evens out.
   private static final int COPIED_PER_EVENED_MAX = 3;
 
+  /// Counts that differ by less are even.
+  private static final long UNEVEN_GAP = 2;
+
+  private static final long ANY_GAP = Long.MIN_VALUE;
+
   private final LayoutDraft draft;
   private final Group whole;
   private final List<Integer> brokerIds;
@@ -40,7 +45,7 @@ final class Balancer {
     this.brokerIds = brokerIds;
   }
 
-  /// Ends the search early. Each step looks at every partition.
+  /// Ends the search early.
   void stopAfter(int steps) {
     stepsLeft = steps;
   }
@@ -49,12 +54,16 @@ final class Balancer {
   void evenReplicas(Permit permit) {
     boolean changed = true;
     while (changed) {
-      changed = level(whole, Share::replicas, pair -> separate(pair, permit));
+      changed =
+          whole.partitions().stream().anyMatch(Balancer::sharesRack)
+              && level(whole, Share::replicas, ANY_GAP, pair -> separate(pair, permit));
       for (Group topic : draft.topics()) {
-        changed |= level(topic, Share::replicas, pair -> shiftReplica(topic, pair, permit));
+        changed |=
+            level(topic, Share::replicas, UNEVEN_GAP, pair -> shiftReplica(topic, pair, permit));
       }
-      changed |= level(whole, Share::replicas, pair -> shiftReplica(whole, pair, permit));
-      changed |= level(whole, Share::bytes, pair -> exchange(pair, permit));
+      changed |=
+          level(whole, Share::replicas, UNEVEN_GAP, pair -> shiftReplica(whole, pair, permit));
+      changed |= level(whole, Share::bytes, TOLERATED_BYTES, pair -> exchange(pair, permit));
     }
   }
 
@@ -64,24 +73,32 @@ final class Balancer {
     while (changed) {
       changed = false;
       for (Group topic : draft.topics()) {
-        changed |= level(topic, Share::leaders, pair -> shiftLeader(topic, pair, which));
+        changed |=
+            level(topic, Share::leaders, UNEVEN_GAP, pair -> shiftLeader(topic, pair, which));
       }
-      changed |= level(whole, Share::leaders, pair -> shiftLeader(whole, pair, which));
+      changed |= level(whole, Share::leaders, UNEVEN_GAP, pair -> shiftLeader(whole, pair, which));
     }
   }
 
   /// Repeats a step, from the broker that has most to the one that has least, until it has failed
-  /// for each pair.
+  /// for each pair that differs by `gapMin` or more.
   ///
   /// @return whether any step succeeded
-  private boolean level(Group group, ToLongFunction<Share> measure, Predicate<Pair> step) {
+  private boolean level(
+      Group group, ToLongFunction<Share> measure, long gapMin, Predicate<Pair> step) {
+    var loads = brokerIds.stream().map(group::of).mapToLong(measure).summaryStatistics();
+    if (loads.getMax() - loads.getMin() < gapMin) {
+      return false;
+    }
     Comparator<Integer> byLoad =
         Comparator.<Integer>comparingLong(id -> measure.applyAsLong(group.of(id)))
             .thenComparingLong(id -> measure.applyAsLong(whole.of(id)))
             .thenComparingLong(id -> whole.of(id).bytes());
+    Predicate<Pair> uneven = pair -> pair.gap(group, measure) >= gapMin;
     Set<Pair> failed = new HashSet<>();
     boolean changed = false;
-    while (stepsLeft > 0 && stepOnce(brokerIds.stream().sorted(byLoad).toList(), step, failed)) {
+    while (stepsLeft > 0
+        && stepOnce(brokerIds.stream().sorted(byLoad).toList(), uneven, step, failed)) {
       stepsLeft--;
       changed = true;
     }
@@ -89,10 +106,13 @@ final class Balancer {
   }
 
   private static boolean stepOnce(
-      List<Integer> leastFirst, Predicate<Pair> step, Set<Pair> failed) {
+      List<Integer> leastFirst, Predicate<Pair> uneven, Predicate<Pair> step, Set<Pair> failed) {
     for (int to : leastFirst) {
       for (int from : leastFirst.reversed()) {
         var pair = new Pair(from, to);
+        if (!uneven.test(pair)) {
+          break;
+        }
         if (from != to && !failed.contains(pair) && step.test(pair)) {
           return true;
         }
@@ -105,8 +125,10 @@ final class Balancer {
   /// Takes a replica out of a rack that has too many of its partition.
   private boolean separate(Pair pair, Permit permit) {
     Optional<Placement> found =
-        whole.partitions().stream()
-            .filter(one -> mayShift(one, pair, permit) && rackGain(one, pair) > 0)
+        whole
+            .index()
+            .candidates(pair.from, pair.to)
+            .filter(one -> rackGain(one, pair) > 0 && mayShift(one, pair, permit))
             .findFirst();
     found.ifPresent(one -> one.shift(pair.from, pair.to));
     return found.isPresent();
@@ -115,29 +137,23 @@ final class Balancer {
   /// Shifts a replica of the size with which replicas and bytes become even at the same time.
   private static boolean shiftReplica(Group group, Pair pair, Permit permit) {
     long gap = pair.gap(group, Share::replicas);
-    if (gap < 2) {
-      return false;
-    }
     long idealBytes = Math.max(0, pair.gap(group, Share::bytes) / gap);
-    Placement best = null;
-    long bestDistance = Long.MAX_VALUE;
-    for (Placement one : group.partitions()) {
-      long distance = Math.abs(one.bytes() - idealBytes);
-      if (distance < bestDistance && mayShift(one, pair, permit) && keepsTopicEven(one, pair)) {
-        best = one;
-        bestDistance = distance;
-      }
-    }
-    if (best != null) {
-      best.shift(pair.from, pair.to);
-    }
-    return best != null;
+    Optional<Placement> found =
+        group
+            .index()
+            .nearest(
+                pair.from,
+                pair.to,
+                idealBytes,
+                one -> keepsTopicEven(one, pair) && mayShift(one, pair, permit));
+    found.ifPresent(one -> one.shift(pair.from, pair.to));
+    return found.isPresent();
   }
 
   /// Exchanges a large replica for a small one.
   private boolean exchange(Pair pair, Permit permit) {
     long gap = pair.gap(whole, Share::bytes);
-    if (gap <= Math.max(TOLERATED_BYTES, whole.of(pair.from).bytes() / 100 * TOLERATED_PERCENT)) {
+    if (gap <= whole.of(pair.from).bytes() / 100 * TOLERATED_PERCENT) {
       return false;
     }
     Optional<Exchange> best =
@@ -154,7 +170,7 @@ final class Balancer {
     Pair back = pair.reversed();
     Map<Group, Placement> smallestOfTopic = new HashMap<>();
     Placement smallest = null;
-    for (Placement one : whole.partitions()) {
+    for (Placement one : whole.index().candidates(back.from, back.to).toList()) {
       if (mayShift(one, back, permit)) {
         smallestOfTopic.merge(one.topic(), one, Balancer::smaller);
         smallest = keepsTopicEven(one, back) ? smaller(smallest, one) : smallest;
@@ -162,7 +178,7 @@ final class Balancer {
     }
     boolean spare = pair.gap(whole, Share::replicas) > 0;
     List<Exchange> exchanges = new ArrayList<>();
-    for (Placement one : whole.partitions()) {
+    for (Placement one : whole.index().candidates(pair.from, pair.to).toList()) {
       if (mayShift(one, pair, permit)) {
         if (keepsTopicEven(one, pair) && (spare || smallest != null)) {
           exchanges.add(new Exchange(pair, one, spare ? null : smallest));
@@ -176,9 +192,6 @@ final class Balancer {
   }
 
   private static boolean shiftLeader(Group group, Pair pair, Predicate<Placement> which) {
-    if (pair.gap(group, Share::leaders) < 2) {
-      return false;
-    }
     Optional<Placement> found =
         group.partitions().stream()
             .filter(one -> one.replicas().getFirst() == pair.from && one.isOn(pair.to))
@@ -189,15 +202,17 @@ final class Balancer {
   }
 
   private static boolean mayShift(Placement one, Pair pair, Permit permit) {
-    return !one.isOn(pair.to)
-        && one.isOn(pair.from)
-        && permit.allows(one, pair.from, pair.to)
+    return permit.allows(one, pair.from, pair.to)
         && one.fitsOn(pair.to)
         && rackGain(one, pair) >= 0;
   }
 
   private static boolean keepsTopicEven(Placement one, Pair pair) {
     return pair.gap(one.topic(), Share::replicas) > 0;
+  }
+
+  private static boolean sharesRack(Placement one) {
+    return one.replicas().stream().anyMatch(id -> one.inRackOf(id, List.of(id)) > 0);
   }
 
   /// With how many fewer of its partition a replica shares its rack after a shift.

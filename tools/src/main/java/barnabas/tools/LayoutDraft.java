@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A [Layout] that is being changed, with each broker's share of each topic and of the whole. Owned
 /// by one [Planner].
@@ -81,6 +82,7 @@ final class LayoutDraft {
   static final class Group {
     private final List<Placement> partitions = new ArrayList<>();
     private final Map<Integer, Share> shares = new HashMap<>();
+    private @Nullable ReplicaIndex index;
 
     List<Placement> partitions() {
       return partitions;
@@ -88,6 +90,20 @@ final class LayoutDraft {
 
     Share of(int brokerId) {
       return shares.getOrDefault(brokerId, Share.NONE);
+    }
+
+    /// Made at its first use: most topics are even, and need none.
+    ReplicaIndex index() {
+      if (index == null) {
+        index = new ReplicaIndex(partitions);
+      }
+      return index;
+    }
+
+    private void note(Placement one, boolean present) {
+      if (index != null) {
+        index.note(one, present);
+      }
     }
   }
 
@@ -183,6 +199,8 @@ final class LayoutDraft {
     }
 
     private void count(int sign) {
+      topic.note(this, sign > 0);
+      whole.note(this, sign > 0);
       for (int id : replicas) {
         var share = new Share(sign, id == replicas.getFirst() ? sign : 0, sign * bytes());
         topic.shares.merge(id, share, Share::plus);

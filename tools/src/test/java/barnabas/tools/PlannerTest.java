@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
@@ -125,6 +126,17 @@ class PlannerTest {
     assertThat(spread(plan, Share::replicas)).isZero();
     assertThat(spread(plan, Share::leaders)).isZero();
     assertThat(spread(plan, Share::bytes)).isLessThan(plan.bytes() / 8);
+  }
+
+  @Test
+  void aShiftLooksAtFewPartitions() {
+    var draft = new LayoutDraft(new Layout(brokers(4, 0), onThree("t", 2_000, i -> GIB + i)));
+    var looks = new AtomicInteger();
+
+    new Balancer(draft, List.of(1, 2, 3, 4)).evenReplicas((_, _, _) -> looks.incrementAndGet() > 0);
+
+    assertThat(draft.whole().of(4).replicas()).isEqualTo(1_500);
+    assertThat(looks).hasValueLessThan(3_000);
   }
 
   @Test
