@@ -29,7 +29,7 @@ final class MoveProgress implements AutoCloseable {
 
   /// @param down the brokers that moves wait for
   void tell(int movesLeft, long bytesLeft, Collection<Integer> down) {
-    var now = new Sample(nanos.getAsLong(), bytesLeft);
+    var now = new Sample(nanos.getAsLong(), movesLeft, bytesLeft);
     totalBytes = Math.max(totalBytes, bytesLeft);
     window.addLast(now);
     Sample then = window.getFirst();
@@ -58,12 +58,13 @@ final class MoveProgress implements AutoCloseable {
 
   private static String outlook(Sample then, Sample now) {
     if (now.bytesLeft >= then.bytesLeft) {
-      return now.nanos - then.nanos < WINDOW_NANOS ? "" : "; not catching up";
+      boolean stuck = now.nanos - then.nanos >= WINDOW_NANOS && now.movesLeft >= then.movesLeft;
+      return stuck ? "; not catching up" : "";
     }
     double rate = (then.bytesLeft - now.bytesLeft) * 1e9 / (now.nanos - then.nanos);
     return ", %s/s, %s left"
         .formatted(Sizes.words((long) rate), Durations.words(now.bytesLeft / rate));
   }
 
-  private record Sample(long nanos, long bytesLeft) {}
+  private record Sample(long nanos, int movesLeft, long bytesLeft) {}
 }

@@ -68,6 +68,16 @@ class MovePaceTest {
         .endsWith(
             "10.0 MiB of 40.0 MiB, 2 partitions to go; not catching up",
             "10.0 MiB of 40.0 MiB, 2 partitions to go; waiting for the nodes [4]");
+
+    told.reset();
+    for (int movesLeft = 100; movesLeft > 0; movesLeft--, seconds[0]++) {
+      progress.tell(movesLeft, 0, List.of());
+    }
+
+    assertThat(told.toString(StandardCharsets.UTF_8))
+        .as("empty partitions that move")
+        .contains("to go")
+        .doesNotContain("not catching up");
   }
 
   @Test
