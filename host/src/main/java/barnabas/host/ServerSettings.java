@@ -86,7 +86,7 @@ public record ServerSettings(
     Network.Address metrics = MetricsSetting.parse(given, warnings);
     ConnectionLimits limits = connectionLimits(given, OpenFiles.limit(), warnings);
     List<Path> directories = DataFolders.of(settings, catalogue, warnings);
-    checkCordons(given.get(Cordons.KEY), directories);
+    fixed.computeIfPresent(Cordons.KEY, (_, value) -> cordons(value, directories, warnings));
     return new ServerSettings(
         fixed,
         nodeId,
@@ -178,15 +178,14 @@ public record ServerSettings(
     review.warnings().forEach((key, line) -> warnings.add(given.about(key, line)));
   }
 
-  private static void checkCordons(@Nullable String value, List<Path> directories)
-      throws StartRefused {
-    String fault =
-        value == null
-            ? null
-            : Cordons.fault(value, directories.stream().map(Path::toString).toList());
-    if (fault != null) {
-      throw StartRefused.of(Cordons.KEY, fault);
+  /// A value that names no log directories is ignored, since earlier releases started with it.
+  private static String cordons(String value, List<Path> directories, List<String> warnings) {
+    String fault = Cordons.fault(value, directories.stream().map(Path::toString).toList());
+    if (fault == null) {
+      return value;
     }
+    warnings.add(fault + "; it is ignored");
+    return "";
   }
 
   private static int nodeId(SortedMap<String, String> given, ConfigCatalogue catalogue)

@@ -270,4 +270,12 @@ class ServerSettingsTest {
     assertThat(refusal("max.connections.per.ip.overrides=127.0.0.1"))
         .contains("host:count", "127.0.0.1");
   }
+
+  @Test
+  void aCordonThatNamesNoLogDirectoryIsIgnoredWithAWarning() throws StartRefused {
+    ServerSettings settings = settings("log.dirs=data", "cordoned.log.dirs=data");
+
+    assertThat(settings.fixed()).containsEntry("cordoned.log.dirs", "");
+    assertThat(settings.warnings()).anyMatch(line -> line.contains("'data' is not among"));
+  }
 }
