@@ -25,7 +25,10 @@ import org.apache.kafka.common.config.ConfigResource;
 record MoveRow(double gigabytes, long throttleBytesPerSecond) implements ClusterRow {
   private static final String TOPIC = "moved";
   private static final int PARTITIONS_EACH = 8;
-  private static final int RECORDS_PER_SECOND = 5_000;
+
+  /// Four nodes on two cores have time to spare at this rate. Saturation would hide the move.
+  private static final int RECORDS_PER_SECOND = 500;
+
   private static final int KEYS = 256;
 
   /// The row is measured once and begins cold, so it takes so many times as long as others do.
