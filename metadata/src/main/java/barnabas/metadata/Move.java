@@ -20,7 +20,7 @@ public record Move(List<Integer> original, List<Integer> target) {
   }
 
   /// The brokers that gain a replica, whether it is in sync by now or not.
-  public List<Integer> adding() {
+  public List<Integer> newcomers() {
     return without(target, original);
   }
 
@@ -47,7 +47,7 @@ public record Move(List<Integer> original, List<Integer> target) {
   ///
   /// @param minIsr by the number of replicas
   boolean isDone(PartitionState partition, IntUnaryOperator minIsr) {
-    boolean sameBrokers = adding().isEmpty() && removing(partition).isEmpty();
+    boolean sameBrokers = newcomers().isEmpty() && removing(partition).isEmpty();
     return sameBrokers
         || (hasCaughtUp(partition) && keepsEnough(partition, minIsr.applyAsInt(target.size())));
   }
@@ -64,7 +64,7 @@ public record Move(List<Integer> original, List<Integer> target) {
   }
 
   private boolean hasCaughtUp(PartitionState partition) {
-    return partition.isr().containsAll(adding());
+    return partition.isr().containsAll(newcomers());
   }
 
   /// The target takes writes, and has no fewer complete replicas than the original unless it is

@@ -33,7 +33,7 @@ public record UnregisterBroker(int brokerId) implements Command<Verdict> {
           id,
           replicas -> {
             replicas.doubtLog(brokerId);
-            if (move != null && move.adding().contains(brokerId)) {
+            if (move != null && move.newcomers().contains(brokerId)) {
               replicas.moveTo(move.original());
             }
           });

@@ -96,7 +96,11 @@ final class ListPartitionReassignmentsHandler implements Handler {
       if (move != null) {
         moves.add(
             new OngoingPartitionReassignment(
-                index, partition.replicas(), move.adding(), move.removing(partition), List.of()));
+                index,
+                partition.replicas(),
+                move.newcomers(),
+                move.removing(partition),
+                List.of()));
       }
     }
     return new OngoingTopicReassignment(topic.name(), moves, List.of());
