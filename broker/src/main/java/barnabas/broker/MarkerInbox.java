@@ -24,6 +24,11 @@ final class MarkerInbox {
 
   /// See [Partition#appendMarker].
   void mark(Destination destination, Marker marker, Consumer<ErrorCode> answer) {
+    if (shard.isApplying()) {
+      // The change that has elected the sender may elect this partition next.
+      shard.loop().atTurnEnd(() -> mark(destination, marker, answer));
+      return;
+    }
     PartitionId id = destination.partition();
     Partition partition = shard.partitions().find(id.topicId(), id.index());
     if (partition == null) {

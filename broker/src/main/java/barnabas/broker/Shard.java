@@ -55,6 +55,7 @@ public final class Shard {
   private ClusterImage image = ClusterImage.EMPTY;
   private long imageIndex = -1;
   private BrokerSettings settings;
+  private boolean applying;
 
   Shard(
       int number,
@@ -255,6 +256,11 @@ public final class Shard {
     followers.add(task);
   }
 
+  /// Whether some partitions have yet to take the roles that [#image] gives them.
+  boolean isApplying() {
+    return applying;
+  }
+
   /// Follows the cluster's metadata by one change.
   void apply(ClusterDelta delta) {
     image = delta.after();
@@ -263,7 +269,9 @@ public final class Shard {
     if (!delta.changedConfigs().isEmpty()) {
       settings = BrokerSettings.of(configs, image);
     }
+    applying = true;
     partitions.apply(delta);
+    applying = false;
     for (Consumer<ClusterDelta> follower : followers) {
       follower.accept(delta);
     }

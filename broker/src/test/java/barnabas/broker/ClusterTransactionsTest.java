@@ -23,6 +23,7 @@ import barnabas.wire.WriteTxnMarkersResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,30 @@ class ClusterTransactionsTest {
     assertThat(markTwice(producer, partition, epoch)).containsOnly(ErrorCode.FENCED_LEADER_EPOCH);
 
     assertThat(stableOffsets()).containsOnly(0L);
+  }
+
+  @Test
+  void aMarkerSentInsideAChangeFindsThePartitionsOfThatChange() {
+    Shard shard = nodes.node(1).shards().getFirst();
+    var inbox = new MarkerInbox(shard);
+    var marker = new Marker(7, (short) 0, true, 0, false, 100);
+    List<ErrorCode> answers = new ArrayList<>();
+    Consumer<Partition> markAllLedHere =
+        arrived -> {
+          for (int index = 0; index < 12; index++) {
+            var id = new PartitionId(arrived.id().topicId(), index);
+            if (shard.owner(id.topicId(), index) == shard
+                && shard.image().partition(id).leader() == 1) {
+              inbox.mark(new Destination(id, 1, 0), marker, answers::add);
+            }
+          }
+        };
+    shard.loop().post(() -> shard.partitions().onArrival(markAllLedHere));
+
+    nodes.createTopic("later", 12);
+    nodes.world.runFor(500);
+
+    assertThat(answers).containsOnly(ErrorCode.NONE);
   }
 
   @Test
