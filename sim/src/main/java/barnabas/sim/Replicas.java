@@ -137,6 +137,11 @@ final class Replicas {
 
     @Override
     public void leads() {
+      PartitionState newest = image.get().partition(id);
+      CommittedIsSynced commit = commits.get(id);
+      if (newest != null && commit != null && partition.isLeading()) {
+        commit.established(newest, partition.leadership().leaderEpoch(), partition.highWatermark());
+      }
       committed(partition.highWatermark());
     }
 

@@ -48,4 +48,18 @@ public final class CommittedIsSynced {
               .formatted(name, end, lastEpoch, nodeId, syncedOffset, epoch, state));
     }
   }
+
+  /// Requires that a leader has caught up with its predecessors' commits when it lets coordinators
+  /// load. One that is deposed by then, or follows an unclean election, need not.
+  public void established(PartitionState newest, int leaderEpoch, long highWatermark) {
+    if (leaderEpoch == newest.leaderEpoch()
+        && newest.uncleanEpoch() < 0
+        && newest.replicas().size() > 1
+        && highWatermark < end()) {
+      throw new Violation(
+          "coordinators load all that is committed",
+          "%s is committed before %d, but its leader of epoch %d begins at %d"
+              .formatted(name, end(), leaderEpoch, highWatermark));
+    }
+  }
 }
