@@ -28,6 +28,7 @@ class PartitionEventsTest {
     Uuid topic = node.createTopic("state", 1);
     Shard owner = node.owner(topic, 0);
     Partition partition = owner.partitions().find(topic, 0);
+    assertThat(node.world.runUntil(() -> partition.log() != null, 10_000)).isTrue();
     PartitionEvents<String> events =
         new PartitionEvents<>(owner.loop(), partition, owner.logs(), new Words());
 
