@@ -59,6 +59,11 @@ final class SimTest {
   }
 
   @Test
+  void aCoordinatorDoesNotSpinWhenATransactionTimesOutOnAFullDisk() {
+    assertThat(Run.play(StoryDraw.draw(2888724725L), Build.SOUND, 0).held()).isTrue();
+  }
+
+  @Test
   void theSameSeedGivesTheSameTrace() {
     for (long seed : oneOfEachKind(100)) {
       Verdict first = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);

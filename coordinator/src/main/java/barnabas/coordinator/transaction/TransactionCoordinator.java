@@ -53,6 +53,10 @@ public final class TransactionCoordinator implements Coordinator {
 
   private long timedOut;
 
+  /// Whether the last abort has not been committed. A full disk undoes it and has the state loaded
+  /// again, so the next must not follow at once.
+  private boolean abortUnconfirmed;
+
   /// What all coordinators of a loop share.
   public record Shared(
       TransactionSettings settings,
@@ -383,7 +387,8 @@ public final class TransactionCoordinator implements Coordinator {
         && known.state() == TransactionState.ONGOING
         && !timeouts.containsKey(id)) {
       long leftMs = known.startMs() + known.timeoutMs() - loop.wallMs();
-      abortAfter(Math.clamp(leftMs, 0, known.timeoutMs()), id, known);
+      long delayMs = Math.clamp(leftMs, 0, known.timeoutMs());
+      abortAfter(abortUnconfirmed ? Math.max(delayMs, ABORT_AGAIN_MS) : delayMs, id, known);
     }
   }
 
@@ -393,12 +398,14 @@ public final class TransactionCoordinator implements Coordinator {
 
   private void timeOut(String id, Transaction begun) {
     abortAfter(ABORT_AGAIN_MS, id, begun);
+    abortUnconfirmed = true;
     submitWithSpareId(
         id,
         isExhausted(id),
         spareId -> new TimeOut(id, begun, spareId, loop.wallMs()),
         answer -> {
           if (answer.error() == ErrorCode.NONE) {
+            abortUnconfirmed = false;
             timedOut++;
             LOG.warn(
                 "{}: the transaction of {} is aborted: it was open for longer than its"
