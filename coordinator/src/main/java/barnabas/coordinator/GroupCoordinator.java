@@ -210,6 +210,8 @@ public final class GroupCoordinator implements Coordinator {
     }
     if (stored.unassigned()) {
       rebalances.armSync(group);
+    } else if (stored.leader() == null) {
+      rebalances.begin(group, "it has gone back to the classic protocol");
     }
   }
 

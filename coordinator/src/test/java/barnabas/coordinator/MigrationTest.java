@@ -105,6 +105,19 @@ class MigrationTest {
   }
 
   @Test
+  void theRebalanceAfterADowngradeSurvivesARestart() {
+    JoinGroupResponse old = classicGroup("consumer", null);
+    beat("n", 0, null);
+    beat("n", -1, null);
+
+    log.crash(0);
+    start(ConsumerGroupSettings.Migration.BIDIRECTIONAL);
+
+    assertThat(heartbeat(old.memberId(), old.generationId() + 1)).isEqualTo(REBALANCE_IN_PROGRESS);
+    assertThat(join(old.memberId(), "consumer", null).leader()).isEqualTo(old.memberId());
+  }
+
+  @Test
   void aStaticMemberMayComeBackWithTheOtherProtocol() {
     JoinGroupResponse old = classicGroup("consumer", "i");
 

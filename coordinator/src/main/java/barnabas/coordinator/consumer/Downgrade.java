@@ -44,7 +44,8 @@ public final class Downgrade {
         && group.members().values().stream().allMatch(ConsumerGroupMember::isClassic);
   }
 
-  /// Makes a group a classic one in the generation of its epoch.
+  /// Makes a group a classic one in the generation of its epoch. It is stored without a leader, so
+  /// that the next coordinator knows of the rebalance that is due.
   ///
   /// @param remaining the group without those who go
   <A> Decision<GroupEvent, GroupChange<A>> decide(
@@ -78,7 +79,7 @@ public final class Downgrade {
         ClassicMembers.CONSUMER,
         generation,
         protocol,
-        leader.id,
+        null,
         context.loop().wallMs(),
         false,
         members);

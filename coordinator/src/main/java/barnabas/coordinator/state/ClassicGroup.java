@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param protocolType what kind of members these are, such as `consumer`
 /// @param protocol what all members speak; null without members
-/// @param leader the member that assigns; null without members
+/// @param leader the member that assigns; null without members, and from a downgrade until its
+///   rebalance
 /// @param stateSinceMs the wall clock when it came to this state, −1 if unknown
 /// @param unassigned whether the leader has yet to assign
 public record ClassicGroup(
