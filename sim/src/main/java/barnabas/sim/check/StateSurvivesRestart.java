@@ -52,8 +52,12 @@ public final class StateSurvivesRestart implements Checker {
 
   private void checkPartition(
       String how, TopicPartition name, Inventory.Content was, Inventory.Content is) {
-    boolean mayBeginLater = topics.of(name.topic()).startMax(name.partition()) == Long.MAX_VALUE;
-    boolean mayBeginEarlier = mayBeginLater && topics.replicated();
+    long startMax = topics.of(name.topic()).startMax(name.partition());
+    // Retention, and a DeleteRecords that a fail-over cut short, leave replicas with different
+    // starts.
+    boolean mayBeginEarlier = topics.replicated() && startMax == Long.MAX_VALUE;
+    boolean mayBeginLater =
+        startMax == Long.MAX_VALUE || (topics.replicated() && is.start() <= startMax);
     if ((is.start() < was.start() && !mayBeginEarlier)
         || (is.start() > was.start() && !mayBeginLater)) {
       throw differs(how, "start of " + name, was.start(), is.start());
