@@ -19,6 +19,7 @@ public final class ClassPathCheck {
   private static final List<String> NOT_FOR_OTHERS =
       List.of(
           "barnabas/prelink/",
+          "barnabas/host/Exec.class",
           "barnabas/host/Main.class",
           "barnabas/host/Server.class",
           "barnabas/host/logging/",
