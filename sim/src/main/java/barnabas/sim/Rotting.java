@@ -128,7 +128,8 @@ final class Rotting {
     broker.end(broker.machine()::kill, 100);
     Rot rot = rots(broker).getFirst();
     List<String> files = rot.files(Rot.METADATA);
-    if (broker.runs() || files.isEmpty()) {
+    // Beyond one log and one snapshot, some are superseded, and no start reads them.
+    if (broker.runs() || files.isEmpty() || files.size() > 2) {
       return;
     }
     String path = files.get(world.chance().nextInt(files.size()));
