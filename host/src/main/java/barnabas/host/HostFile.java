@@ -31,7 +31,6 @@ final class HostFile implements LeasedFile, SendableFile {
   private final HostDisk disk;
   private final String path;
   private final FileChannel channel;
-
   private final Warmth warmth;
   private final AtomicInteger leases = new AtomicInteger(1);
   private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>(0);
@@ -61,7 +60,6 @@ final class HostFile implements LeasedFile, SendableFile {
     this.disk = disk;
     this.path = path;
     this.channel = channel;
-
     this.warmth = warmth;
   }
 
@@ -97,7 +95,7 @@ final class HostFile implements LeasedFile, SendableFile {
   public void write(long position, ByteBuffer source) throws IOException {
     int size = source.remaining();
     try {
-      writeAll(channel, position, source);
+      writeAll(position, source);
     } finally {
       changed();
     }
@@ -116,18 +114,17 @@ final class HostFile implements LeasedFile, SendableFile {
     }
     warmth.cut(position);
     try (direct) {
-      long at =
-          writeAll(channel, position, take(source, Math.floorMod(-position, Folder.BLOCK_BYTES)));
+      long at = writeAll(position, take(source, Math.floorMod(-position, Folder.BLOCK_BYTES)));
       while (source.remaining() >= Folder.BLOCK_BYTES) {
         int size = Math.min(source.remaining(), aligned.capacity());
         aligned.clear().put(take(source, size - size % Folder.BLOCK_BYTES)).flip();
         at += direct.write(aligned, at);
         if (aligned.hasRemaining()) {
           // The disk is full. An ordinary write says so, wherever the short one ended.
-          at = writeAll(channel, at, aligned);
+          at = writeAll(at, aligned);
         }
       }
-      writeAll(channel, at, source);
+      writeAll(at, source);
     } finally {
       changed();
     }
@@ -140,11 +137,10 @@ final class HostFile implements LeasedFile, SendableFile {
   }
 
   /// @return the position behind the bytes
-  private static long writeAll(FileChannel target, long position, ByteBuffer source)
-      throws IOException {
+  private long writeAll(long position, ByteBuffer source) throws IOException {
     long at = position;
     while (source.hasRemaining()) {
-      at += target.write(source, at);
+      at += channel.write(source, at);
     }
     return at;
   }
