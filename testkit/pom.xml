@@ -83,6 +83,10 @@
                     <exclude>barnabas/host/Exec.class</exclude>
                     <exclude>barnabas/host/Server.class</exclude>
                     <exclude>barnabas/host/HugePages.class</exclude>
+                    <exclude>barnabas/host/CLibrary.class</exclude>
+                    <exclude>barnabas/host/HeldFile.class</exclude>
+                    <exclude>barnabas/host/GradualDeletion*.class</exclude>
+                    <exclude>barnabas/host/NativeFileMeans*.class</exclude>
                     <exclude>barnabas/host/logging/**</exclude>
                     <exclude>barnabas/host/metrics/**</exclude>
                     <exclude>**/module-info.class</exclude>

@@ -1,5 +1,7 @@
 package barnabas.host;
 
+import static barnabas.host.CLibrary.call;
+import static barnabas.host.CLibrary.link;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
@@ -7,7 +9,6 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.List;
@@ -26,11 +27,7 @@ final class Exec {
   /// @throws IOException if this system can't do it
   Exec() throws IOException {
     execve = link("execve", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
-    fcntl =
-        link(
-            "fcntl",
-            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
-            Linker.Option.firstVariadicArg(2));
+    fcntl = CLibrary.fcntl();
     descriptors();
   }
 
@@ -78,24 +75,5 @@ final class Exec {
       array.setAtIndex(ADDRESS, i, arena.allocateFrom(texts.get(i)));
     }
     return array;
-  }
-
-  @SuppressWarnings("restricted") // The launcher allows native access.
-  private static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options)
-      throws IOException {
-    try {
-      Linker linker = Linker.nativeLinker();
-      return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-    } catch (RuntimeException | LinkageError e) {
-      throw new IOException(name + " can't be called: " + e, e);
-    }
-  }
-
-  private static void call(MethodHandle function, Object... arguments) throws IOException {
-    try {
-      function.invokeWithArguments(arguments);
-    } catch (Throwable e) {
-      throw new IOException("a call of the C library failed: " + e, e);
-    }
   }
 }

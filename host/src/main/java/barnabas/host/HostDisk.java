@@ -3,7 +3,6 @@ package barnabas.host;
 import barnabas.sockets.HostLoop;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
-import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.Closeable;
@@ -23,7 +22,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,12 +75,11 @@ public final class HostDisk implements Disk {
   /// Whether the last task of [#runSoon] took longer than [#SLOW_NANOS].
   private volatile boolean slow;
 
-  private HostDisk(
-      Path directory, Closeable lock, HostLoop journal, IntFunction<ByteBuffer> contiguous) {
+  private HostDisk(Path directory, Closeable lock, HostLoop journal, FileMeans means) {
     this.directory = directory;
     this.lock = lock;
     this.journal = journal;
-    this.folder = new HostFolder(this, directory, contiguous);
+    this.folder = new HostFolder(this, directory, means);
     this.clock = new Warmth.Clock(PageCache.trustedBytes());
     this.group = new ThreadGroup("disk " + directory.getFileName());
     ThreadFactory factory = named(group);
@@ -122,17 +119,14 @@ public final class HostDisk implements Disk {
   /// @param journal the directory's journal loop, which may block, or which all else runs on too
   /// @throws IOException with one line for the user
   public static HostDisk open(Path directory, HostLoop journal) throws IOException {
-    return open(directory, journal, Folder::alignedBuffer);
+    return open(directory, journal, FileMeans.PORTABLE);
   }
 
-  /// @param contiguous makes a [Folder#contiguousBuffer], which takes more than the testkit's Java
-  ///   21
-  static HostDisk open(Path directory, HostLoop journal, IntFunction<ByteBuffer> contiguous)
-      throws IOException {
+  static HostDisk open(Path directory, HostLoop journal, FileMeans means) throws IOException {
     Path absolute = directory.toAbsolutePath().normalize();
     DataDirectory.prepare(absolute);
     Closeable lock = DirectoryLock.take(absolute);
-    return new HostDisk(absolute, lock, journal, contiguous);
+    return new HostDisk(absolute, lock, journal, means);
   }
 
   /// Ends the threads once what they were given is done, and gives up the lock.

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +49,12 @@ final class HostFolder implements Folder {
 
   private final HostDisk disk;
   private final Path root;
-  private final IntFunction<ByteBuffer> contiguous;
+  private final FileMeans means;
 
   private volatile boolean directIo;
 
-  HostFolder(HostDisk disk, Path root, IntFunction<ByteBuffer> contiguous) {
-    this.contiguous = contiguous;
+  HostFolder(HostDisk disk, Path root, FileMeans means) {
+    this.means = means;
     this.disk = disk;
     this.root = root;
   }
@@ -97,7 +96,7 @@ final class HostFolder implements Folder {
 
   @Override
   public ByteBuffer contiguousBuffer(int bytes) {
-    return contiguous.apply(bytes);
+    return means.contiguousBuffer(bytes);
   }
 
   @Override
@@ -126,12 +125,16 @@ final class HostFolder implements Folder {
 
   @Override
   public void delete(String path) throws IOException {
-    Files.delete(resolve(path));
+    means.delete(resolve(path));
   }
 
   @Override
   public void sync(String path) throws IOException {
-    try (FileChannel folder = FileChannel.open(resolve(path), StandardOpenOption.READ)) {
+    syncFolder(resolve(path));
+  }
+
+  static void syncFolder(Path path) throws IOException {
+    try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
       folder.force(true);
     }
   }

@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import barnabas.world.Folder;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
@@ -34,9 +33,9 @@ final class HugePages {
     try {
       // Not by an Arena, which touches the memory before the kernel has the advice.
       MethodHandle allocate =
-          function("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG));
+          CLibrary.link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG));
       MethodHandle advise =
-          function("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+          CLibrary.link("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
       var memory = (MemorySegment) allocate.invokeExact(PAGE_BYTES, size);
       if (memory.address() == 0) {
         return Folder.alignedBuffer(bytes);
@@ -49,11 +48,5 @@ final class HugePages {
       LOG.info("the journal is written without huge pages: {}", unlinked.toString());
       return Folder.alignedBuffer(bytes);
     }
-  }
-
-  @SuppressWarnings("restricted")
-  private static MethodHandle function(String name, FunctionDescriptor type) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().find(name).orElseThrow(), type);
   }
 }

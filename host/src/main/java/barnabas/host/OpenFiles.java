@@ -53,6 +53,15 @@ final class OpenFiles {
 
   /// How many of so many may be segments of logs: the other half, but for what else is open.
   static int forLogs(int limit) {
-    return limit / 2 - Math.min(limit / 8, FOR_OTHERS_MAX);
+    return limit / 2 - forOthers(limit);
+  }
+
+  /// How many of what else is open may be deleted files that wait to be freed.
+  static int forDeletions(int limit) {
+    return forOthers(limit) / 4;
+  }
+
+  private static int forOthers(int limit) {
+    return Math.min(limit / 8, FOR_OTHERS_MAX);
   }
 }

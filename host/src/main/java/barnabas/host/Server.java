@@ -327,7 +327,7 @@ public final class Server {
   private void openDirectory(Path directory) throws StartRefused {
     HostLoop journalLoop = journalLoop();
     try {
-      HostDisk disk = HostDisk.open(directory, journalLoop, HugePages::buffer);
+      HostDisk disk = HostDisk.open(directory, journalLoop, new NativeFileMeans());
       disks.add(disk);
       directories.add(new World.Directory(disk, journalLoop));
     } catch (IOException e) {
