@@ -9,8 +9,13 @@ letter=ü
 
 common_flags=(-XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+# The optimizing compiler waits for ten times as many calls as usual. Else one pass over 10,000 partitions sets it off,
+# and it takes half of the CPU just while clients wait for a fail-over.
+compiler_flags=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+  -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+# A small young generation leaves the heap to the partitions.
 # The C library keeps what the JVM's compiler has freed, unless it is told to trim.
-broker_flags=("${common_flags[@]}" -Xms48m -Xmx128m -XX:MaxDirectMemorySize=512m
+broker_flags=("${common_flags[@]}" "${compiler_flags[@]}" -Xms48m -Xmx128m -XX:MaxNewSize=20m -XX:MaxDirectMemorySize=512m
   -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=60000 -Djdk.nio.maxCachedBufferSize=262144)
 
 # Jars in the order of their bytes, whatever the locale: the start-up cache is good for one order only.
@@ -65,6 +70,7 @@ add_options() {
     case $flag in
       -XX:+UseSerialGC | -XX:AOT*) [[ $all =~ $collector ]] && continue ;;
       -Xmx*) [[ ${all/"$fitting"/} =~ $heap ]] && continue ;;
+      -XX:MaxNewSize=*) [[ $all =~ $collector|$heap|-Xmn|New(Size|Ratio) ]] && continue ;;
       -Xms*) [[ $all =~ $small_or_begun ]] && continue ;;
     esac
     kept+=("$flag")
