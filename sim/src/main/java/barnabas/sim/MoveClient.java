@@ -16,7 +16,9 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ final class MoveClient extends Client {
   private final MovesAsAsked checker;
 
   private final ArrayDeque<Move> waiting = new ArrayDeque<>();
+  private final Set<TopicPartition> reassigned = new LinkedHashSet<>();
 
   MoveClient(Stage stage, MovesAsAsked checker) {
     super(stage, "operator", 0);
@@ -44,8 +47,14 @@ final class MoveClient extends Client {
     return waiting.isEmpty();
   }
 
+  /// Whether it has ever asked to reassign the partition.
+  boolean hasReassigned(TopicPartition name) {
+    return reassigned.contains(name);
+  }
+
   /// @param target null to cancel
   void reassign(TopicPartition name, @Nullable List<Integer> target) {
+    reassigned.add(name);
     waiting.add(new Move(name, target));
     if (waiting.size() == 1) {
       next();

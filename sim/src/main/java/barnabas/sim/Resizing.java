@@ -49,7 +49,9 @@ final class Resizing {
     if (client.idle()) {
       lacking.forEach(
           (name, state) -> {
-            if (!ClusterRoutes.isInternal(name.topic())) {
+            // An internal partition grows when a broker joins, but keeps what the operator assigns
+            // later.
+            if (!ClusterRoutes.isInternal(name.topic()) || client.hasReassigned(name)) {
               client.reassign(name, candidates(state).limit(wanted).toList());
             }
           });
