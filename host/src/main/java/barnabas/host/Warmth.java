@@ -2,6 +2,7 @@ package barnabas.host;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// A guess which parts of a file are in the page cache: those that this process wrote or read
 /// lately.
@@ -19,6 +20,12 @@ final class Warmth {
 
   private final Clock clock;
   private volatile long[] touchedAt = NONE;
+
+  /// What was last appended to a cold part, as after the file is opened again. Followers read just
+  /// these bytes next.
+  private volatile @Nullable Tail tail;
+
+  private record Tail(long from, long to, long beganAt) {}
 
   /// The bytes that went through the page cache for one directory.
   static final class Clock {
@@ -38,9 +45,20 @@ final class Warmth {
   void written(long position, int size) {
     if (size > 0) {
       int first = part(position);
-      boolean whole = position % PART_BYTES == 0 || isWarm(position, 1);
+      boolean whole = position % PART_BYTES == 0 || partsAreWarm(position, 1);
+      if (!whole) {
+        extendTail(position, size);
+      }
       mark(whole ? first : first + 1, part(position + size - 1), size);
     }
+  }
+
+  private void extendTail(long position, int size) {
+    Tail last = tail;
+    tail =
+        last != null && last.to == position && isRecent(last.beganAt)
+            ? new Tail(last.from, position + size, last.beganAt)
+            : new Tail(position, position + size, clock.bytes.get());
   }
 
   /// Says that these bytes were read: they warm the parts that they cover.
@@ -56,6 +74,7 @@ final class Warmth {
 
   /// Forgets what was known from `position` on.
   void cut(long position) {
+    tail = null;
     long[] marks = touchedAt;
     for (int i = part(position); i < marks.length; i++) {
       marks[i] = 0;
@@ -63,14 +82,27 @@ final class Warmth {
   }
 
   boolean isWarm(long position, int size) {
+    Tail last = tail;
+    return partsAreWarm(position, size)
+        || (last != null
+            && position >= last.from
+            && position + size <= last.to
+            && isRecent(last.beganAt));
+  }
+
+  private boolean isRecent(long mark) {
+    return mark != 0 && mark >= clock.bytes.get() - clock.warmBytes;
+  }
+
+  private boolean partsAreWarm(long position, int size) {
     long[] marks = touchedAt;
     int last = part(position + size - 1);
     if (last >= marks.length) {
       return false;
     }
-    long since = clock.bytes.get() - clock.warmBytes;
+
     for (int i = part(position); i <= last; i++) {
-      if (marks[i] == 0 || marks[i] < since) {
+      if (!isRecent(marks[i])) {
         return false;
       }
     }

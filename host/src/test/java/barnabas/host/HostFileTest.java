@@ -158,4 +158,15 @@ class HostFileTest {
       throw new UnsupportedOperationException();
     }
   }
+
+  @Test
+  void whatIsAppendedToAColdPartIsWarmByItself() {
+    var reopened = new Warmth(new Warmth.Clock(1 << 20));
+    reopened.written(500, 100);
+    reopened.written(600, 100);
+    assertThat(reopened.isWarm(500, 200)).isTrue();
+    assertThat(reopened.isWarm(499, 200)).isFalse();
+    reopened.cut(600);
+    assertThat(reopened.isWarm(600, 100)).isFalse();
+  }
 }
