@@ -12,6 +12,7 @@
   <artifactId>application</artifactId>
   <description>Producer, consumer and admin for applications</description>
   <properties>
+    <forkCount>2</forkCount>
     <artifact.jar>${artifact.folder}/application.jar</artifact.jar>
     <prelink.phase>pre-integration-test</prelink.phase>
     <artifact.phase>verify</artifact.phase>

@@ -11,6 +11,10 @@
   </parent>
   <artifactId>host</artifactId>
   <description>The broker's process: files, configuration, metrics, logging, main</description>
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>

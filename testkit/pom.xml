@@ -12,6 +12,7 @@
   <artifactId>testkit</artifactId>
   <description>A broker inside a unit test</description>
   <properties>
+    <forkCount>2</forkCount>
     <prelink.phase>package</prelink.phase>
     <artifact.phase>verify</artifact.phase>
     <artifact.install.phase>install</artifact.install.phase>
