@@ -14,13 +14,14 @@ import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A connection that is being made, to whichever address of a host accepts first. Owned by its
 /// loop.
 ///
-/// The next address is tried when one has failed or is slow (RFC 8305). If all fail, the handler
-/// hears the first reason.
+/// The next address is tried when one has failed or is slow (RFC 8305). If all fail, the first
+/// reason is told.
 final class Connecting {
   /// Linux would try for two minutes, while a node that dials a silent host adds socket to socket.
   static final long TIMEOUT_MS = 10_000;
@@ -30,23 +31,35 @@ final class Connecting {
   private final HostLoop loop;
   private final Iterator<InetAddress> untried;
   private final int port;
-  private final ConnectionHandler handler;
+  private final Consumer<NewSocket> connected;
+  private final Consumer<String> failed;
   private final List<SocketChannel> pending = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private Loop.@Nullable Timer timer;
 
-  private Connecting(HostLoop loop, List<InetAddress> hosts, int port, ConnectionHandler handler) {
+  private Connecting(
+      HostLoop loop,
+      List<InetAddress> hosts,
+      int port,
+      Consumer<NewSocket> connected,
+      Consumer<String> failed) {
     this.loop = loop;
     this.untried = hosts.iterator();
     this.port = port;
-    this.handler = handler;
+    this.connected = connected;
+    this.failed = failed;
   }
 
   /// Callable anywhere.
   ///
   /// @param hosts at least one
-  static void begin(HostLoop loop, List<InetAddress> hosts, int port, ConnectionHandler handler) {
-    loop.post(new Connecting(loop, hosts, port, handler)::tryNext);
+  static void begin(
+      HostLoop loop,
+      List<InetAddress> hosts,
+      int port,
+      Consumer<NewSocket> connected,
+      Consumer<String> failed) {
+    loop.post(new Connecting(loop, hosts, port, connected, failed)::tryNext);
   }
 
   private void tryNext() {
@@ -93,7 +106,7 @@ final class Connecting {
     pending.remove(channel);
     end();
     var remote = new Network.Address(address.getAddress().getHostAddress(), port);
-    new HostConnection(loop, channel, remote, handler, () -> {}).begin();
+    connected.accept(new NewSocket(loop, channel, remote, () -> {}));
   }
 
   /// A socket that dials a free port of its own machine may be given just that port, and then
@@ -123,7 +136,7 @@ final class Connecting {
 
   private void giveUp(String reason) {
     end();
-    handler.closed(reason);
+    failed.accept(reason);
   }
 
   private void end() {

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A TCP connection. Owned by its loop.
 ///
 /// Bytes are read straight into the handler's buffer. What is sent in a turn gathers in the queue
-/// and leaves at the turn's end. The channel is used for reading here and for writing in
-/// [SendQueue]; TLS would put its channel in the place of both.
+/// and leaves at the turn's end. Both pass its [Transport].
 final class HostConnection implements Connection, Waiting.Ready, Runnable {
 
   /// How much one connection may bring into a turn before others have theirs.
@@ -27,6 +26,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
 
   private final HostLoop loop;
   private final SocketChannel channel;
+  private final Transport transport;
   private final Network.Address remote;
   private final ConnectionHandler handler;
   private final Runnable whenGone;
@@ -34,6 +34,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
   private Network.Address local = new Network.Address("", 0);
   private @Nullable SelectionKey key;
   private boolean flushDue;
+  private boolean readDue;
   private boolean sending;
   private boolean resting;
   private long restMs = REST_MS_MIN;
@@ -43,15 +44,17 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
   HostConnection(
       HostLoop loop,
       SocketChannel channel,
+      Transport transport,
       Network.Address remote,
       ConnectionHandler handler,
       Runnable whenGone) {
     this.loop = loop;
     this.channel = channel;
+    this.transport = transport;
     this.remote = remote;
     this.handler = handler;
     this.whenGone = whenGone;
-    this.queue = new SendQueue(loop, channel, this::coldRangeRead);
+    this.queue = new SendQueue(loop, transport, this::coldRangeRead);
   }
 
   /// Takes the connected socket under the loop's watch.
@@ -61,6 +64,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       var address = (InetSocketAddress) channel.getLocalAddress();
       local = new Network.Address(address.getAddress().getHostAddress(), address.getPort());
       handler.opened(this);
+      readUnreadSoon();
     } catch (IOException e) {
       close(words(e));
     }
@@ -77,12 +81,21 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
   }
 
   @Override
+  public @Nullable String peerSubject() {
+    return transport.peerSubject();
+  }
+
+  @Override
   public void send(List<? extends Payload> payloads) {
     if (closed) {
       payloads.forEach(Payload::release);
       return;
     }
     queue.add(payloads);
+    flushSoon();
+  }
+
+  private void flushSoon() {
     if (!flushDue && !sending) {
       flushDue = true;
       loop.atTurnEnd(this);
@@ -104,6 +117,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
   public void resumeReading() {
     readingPaused = false;
     watch();
+    readUnreadSoon();
   }
 
   @Override
@@ -112,6 +126,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       return;
     }
     closed = true;
+    transport.end();
     release(channel);
     queue.drop();
     whenGone.run();
@@ -131,15 +146,18 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     if (closed) {
       return;
     }
-    try {
-      if (ready.isWritable()) {
-        sendMore();
-      }
-      if (!closed && ready.isReadable()) {
-        read();
-      }
-    } catch (IOException e) {
-      close(words(e));
+    if (ready.isWritable()) {
+      sendMore();
+    }
+    if (!closed && ready.isReadable()) {
+      receive();
+    }
+  }
+
+  @Override
+  public void loopEnds() {
+    if (!closed) {
+      transport.end();
     }
   }
 
@@ -147,6 +165,30 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
   @Override
   public void run() {
     flush();
+  }
+
+  private void receive() {
+    try {
+      read();
+    } catch (IOException e) {
+      close(words(e));
+    }
+    readUnreadSoon();
+    if (transport.unsentBytes() > 0) {
+      // The transport may have an answer of its own to what it has read.
+      flushSoon();
+    }
+  }
+
+  private void readUnreadSoon() {
+    if (transport.hasUnread() && !readDue && !readingPaused && !closed) {
+      readDue = true;
+      loop.post(
+          () -> {
+            readDue = false;
+            receive();
+          });
+    }
   }
 
   private void read() throws IOException {
@@ -157,7 +199,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       if (room == 0) {
         throw new IllegalStateException(handler + " gave a buffer without room");
       }
-      int count = channel.read(target);
+      int count = transport.read(target);
       if (count < 0) {
         close("end of stream");
         return;

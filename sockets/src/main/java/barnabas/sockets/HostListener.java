@@ -30,6 +30,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
   private final Network.Address address;
   private final List<HostLoop> loops;
   private final Network.Acceptor acceptor;
+  private final Opening opening;
   private final ConnectionCount count;
   private final ConnectionCount reserve;
   private final int sendBufferBytes;
@@ -46,6 +47,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
       String host,
       List<HostLoop> loops,
       Network.Acceptor acceptor,
+      Opening opening,
       ConnectionCount count,
       ConnectionCount reserve,
       int sendBufferBytes,
@@ -56,6 +58,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
         new Network.Address(host, ((InetSocketAddress) channel.getLocalAddress()).getPort());
     this.loops = loops;
     this.acceptor = acceptor;
+    this.opening = opening;
     this.count = count;
     this.reserve = reserve;
     this.sendBufferBytes = sendBufferBytes;
@@ -159,8 +162,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
       SocketChannel socket, Network.Address remote, Network.Acceptor taker, Runnable whenGone) {
     HostLoop loop = loops.get(nextLoop);
     nextLoop = (nextLoop + 1) % loops.size();
-    Runnable begin =
-        () -> new HostConnection(loop, socket, remote, taker.accepted(loop), whenGone).begin();
+    Runnable begin = () -> opening.begin(new NewSocket(loop, socket, remote, whenGone), taker);
     if (loop.current()) {
       // A loop that ends with this turn closes only the sockets that it watches.
       begin.run();

@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// TCP. Shared by all loops; has no state of its own but the count of connections.
@@ -59,9 +60,21 @@ public final class HostNetwork implements Network {
   @Override
   public void listen(
       Loop owner, Address address, List<Loop> loops, Acceptor acceptor, Outcome<Listener> outcome) {
+    Opening plain = (socket, taker) -> socket.openPlain(taker.accepted(socket.loop()));
+    listen(owner, address, loops, acceptor, plain, outcome);
+  }
+
+  /// Listens, and leaves it to `opening` to make connections of the sockets.
+  public void listen(
+      Loop owner,
+      Address address,
+      List<Loop> loops,
+      Acceptor acceptor,
+      Opening opening,
+      Outcome<Listener> outcome) {
     HostListener listener;
     try {
-      listener = bind(address, loops, acceptor);
+      listener = bind(address, loops, acceptor, opening);
     } catch (IOException e) {
       owner.post(() -> outcome.failed(e));
       return;
@@ -92,7 +105,7 @@ public final class HostNetwork implements Network {
     return new IOException("cannot listen at " + address + ": " + cause.getMessage(), cause);
   }
 
-  private HostListener bind(Address address, List<Loop> loops, Acceptor acceptor)
+  private HostListener bind(Address address, List<Loop> loops, Acceptor acceptor, Opening opening)
       throws IOException {
     var channel = ServerSocketChannel.open();
     try {
@@ -103,6 +116,7 @@ public final class HostNetwork implements Network {
           address.host(),
           hostLoops(loops),
           acceptor,
+          opening,
           count,
           reserve,
           sendBufferBytes,
@@ -119,10 +133,16 @@ public final class HostNetwork implements Network {
 
   @Override
   public void connect(Loop loop, Address address, ConnectionHandler handler) {
+    connect(loop, address, socket -> socket.openPlain(handler), handler::closed);
+  }
+
+  /// Connects a socket. Either `connected` gets it or `failed` the reason, on `loop`.
+  public void connect(
+      Loop loop, Address address, Consumer<NewSocket> connected, Consumer<String> failed) {
     var hostLoop = (HostLoop) loop;
     InetAddress literal = literal(address.host());
     if (literal != null) {
-      Connecting.begin(hostLoop, List.of(literal), address.port(), handler);
+      Connecting.begin(hostLoop, List.of(literal), address.port(), connected, failed);
       return;
     }
     // Looking up a name may block for seconds.
@@ -134,10 +154,10 @@ public final class HostNetwork implements Network {
               try {
                 found = InetAddress.getAllByName(address.host());
               } catch (UnknownHostException _) {
-                loop.post(() -> handler.closed("unknown host " + address.host()));
+                loop.post(() -> failed.accept("unknown host " + address.host()));
                 return;
               }
-              Connecting.begin(hostLoop, List.of(found), address.port(), handler);
+              Connecting.begin(hostLoop, List.of(found), address.port(), connected, failed);
             });
   }
 

@@ -5,7 +5,7 @@ import barnabas.world.FileSlice;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.WritableByteChannel;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// is one system call; large memory is written from where it is; large file slices leave by
 /// `sendfile`. A slice that is probably not in the page cache is read in by its directory's threads
 /// first, piece by piece, and the queue waits for that. Slices of files in the heap are copied like
-/// memory.
+/// memory, and so are all slices if the transport encrypts.
 final class SendQueue {
 
   /// Direct memory from here on is not copied.
@@ -37,7 +37,7 @@ final class SendQueue {
   private static final int PARTS_MAX = 16;
 
   private final HostLoop loop;
-  private final SocketChannel channel;
+  private final Transport transport;
   private final Reading reading;
   private final ArrayDeque<Payload> payloads = new ArrayDeque<>();
   private final @Nullable ByteBuffer[] parts = new @Nullable ByteBuffer[PARTS_MAX];
@@ -62,9 +62,9 @@ final class SendQueue {
     void ended(@Nullable IOException failure);
   }
 
-  SendQueue(HostLoop loop, SocketChannel channel, Reading reading) {
+  SendQueue(HostLoop loop, Transport transport, Reading reading) {
     this.loop = loop;
-    this.channel = channel;
+    this.transport = transport;
     this.reading = reading;
   }
 
@@ -83,7 +83,7 @@ final class SendQueue {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + transport.unsentBytes();
   }
 
   boolean waitsForSocket() {
@@ -104,7 +104,8 @@ final class SendQueue {
     if (state == State.READING) {
       return state;
     }
-    state = State.EMPTY;
+    transport.flush();
+    state = transport.unsentBytes() > 0 ? State.SOCKET_FULL : State.EMPTY;
     long budget = SEND_BYTES_PER_TURN;
     while (!payloads.isEmpty() && state == State.EMPTY) {
       budget -= sendSome();
@@ -120,10 +121,10 @@ final class SendQueue {
     if (partCount == 0) {
       return sendAlone((FileSlice) payloads.getFirst());
     }
-    long sent = partCount == 1 ? channel.write(parts[0]) : channel.write(parts, 0, partCount);
+    long sent = transport.write(parts, partCount);
     Arrays.fill(parts, 0, partCount, null);
     consume(sent);
-    if (sent < offered) {
+    if (sent < offered || transport.unsentBytes() > 0) {
       state = State.SOCKET_FULL;
     }
     return sent;
@@ -179,12 +180,13 @@ final class SendQueue {
   }
 
   /// Whether a slice can't be gathered with what is before and behind it.
-  private static boolean leavesAlone(FileSlice slice, int skip, ByteBuffer scratch) {
+  private boolean leavesAlone(FileSlice slice, int skip, ByteBuffer scratch) {
     int size = slice.size() - skip;
+    int fitting = Math.min(size, scratch.remaining());
+    boolean bySendfile =
+        transport.fileTarget() != null && (size >= SENDFILE_BYTES || size > fitting);
     return slice.file() instanceof SendableFile file
-        && (size >= SENDFILE_BYTES
-            || size > scratch.remaining()
-            || !file.isWarm(slice.position() + skip, size));
+        && (bySendfile || fitting == 0 || !file.isWarm(slice.position() + skip, fitting));
   }
 
   private static int copy(FileSlice slice, int skip, ByteBuffer scratch) throws IOException {
@@ -202,9 +204,10 @@ final class SendQueue {
     SendableFile file = (SendableFile) slice.file();
     long position = slice.position() + sentOfFirst;
     int size = slice.size() - sentOfFirst;
-    if (!file.isWarm(position, size)) {
+    WritableByteChannel channel = transport.fileTarget();
+    if (channel == null || !file.isWarm(position, size)) {
       size = Math.min(size, READ_IN_BYTES);
-      if (!file.isWarm(position, size)) {
+      if (channel == null || !file.isWarm(position, size)) {
         readIn(file, position, size);
         return 0;
       }

@@ -116,6 +116,9 @@ sealed interface Waiting {
         // First, so that a late wake-up finds a closed pipe and not a broken one.
         wakes.close();
         for (SelectionKey key : selector.keys()) {
+          if (key.attachment() instanceof Ready handler) {
+            handler.loopEnds();
+          }
           key.channel().close();
         }
         selector.close();
@@ -160,5 +163,8 @@ sealed interface Waiting {
   interface Ready {
     /// Called on the loop.
     void ready(SelectionKey key) throws IOException;
+
+    /// The socket is about to be closed with its loop.
+    default void loopEnds() {}
   }
 }

@@ -121,7 +121,13 @@ class ConnectingTest {
   }
 
   private void dial(String... hosts) {
-    Connecting.begin(loop, Stream.of(hosts).map(HostNetwork::literal).toList(), port, new Hearer());
+    var hearer = new Hearer();
+    Connecting.begin(
+        loop,
+        Stream.of(hosts).map(HostNetwork::literal).toList(),
+        port,
+        socket -> socket.openPlain(hearer),
+        hearer::closed);
   }
 
   /// The address that was reached, or why none was.

@@ -2,6 +2,7 @@ package barnabas.world;
 
 import barnabas.wire.Payload;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One end of a byte stream. Owned by its loop; every method is called there.
 public interface Connection {
@@ -11,6 +12,12 @@ public interface Connection {
 
   /// This end.
   Network.Address local();
+
+  /// The subject of the certificate by which the other end has proved itself, as RFC 2253 writes
+  /// it. Null without TLS, or if it has shown none.
+  default @Nullable String peerSubject() {
+    return null;
+  }
 
   /// Queues payloads behind what is queued already. What was gathered in a turn leaves at its end
   /// in as few system calls as possible. Each payload is released when its last byte has left or

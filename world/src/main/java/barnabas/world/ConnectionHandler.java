@@ -7,6 +7,14 @@ public interface ConnectionHandler {
   /// The reason for [#closed] when the host answered that nothing listens at the port.
   String REFUSED = "connection refused";
 
+  /// How the reason for [#closed] begins if one end has refused the other's certificate or
+  /// protocol. With TLS 1.3 a client hears only after [#opened] that its certificate was refused.
+  String TLS_FAILED = "TLS failed: ";
+
+  /// The reason for [#closed] when a server hung up on the first message of TLS. Listeners without
+  /// TLS do that, but also those that are full or stopping.
+  String TLS_UNANSWERED = "closed without an answer to the TLS handshake; does it speak TLS?";
+
   /// The connection stands. Called once, first.
   void opened(Connection connection);
 

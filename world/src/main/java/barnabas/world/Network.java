@@ -28,8 +28,11 @@ public interface Network {
 
   /// Makes the handler for an accepted connection.
   interface Acceptor {
-    /// Called on `loop`, which the new connection belongs to.
+    /// Called on `loop`, which the new connection belongs to. With TLS, after the handshake.
     ConnectionHandler accepted(Loop loop);
+
+    /// Called on `loop` in place of [#accepted], if a TLS handshake was begun and has failed.
+    default void handshakeFailed(Loop loop, Address remote, String reason) {}
 
     /// Who gets connections beyond the limits for clients, and keeps only those of other nodes.
     /// Null if they are closed at once. Callable anywhere.

@@ -1,0 +1,38 @@
+package barnabas.sockets;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import org.jspecify.annotations.Nullable;
+
+/// How a connection's bytes pass its socket: as they are, or encrypted. Owned by the connection's
+/// loop. Nothing blocks.
+public interface Transport {
+
+  /// Reads what has arrived. Leaves room in `target` only if the selector or [#hasUnread] will tell
+  /// of what else there is.
+  ///
+  /// @return the number of bytes, or -1 at the end of the stream
+  int read(ByteBuffer target) throws IOException;
+
+  /// Whether [#read] has something that has left the socket, so that no selector tells of it.
+  boolean hasUnread();
+
+  /// Takes bytes from the first `count` parts, and gives their number.
+  long write(ByteBuffer[] parts, int count) throws IOException;
+
+  /// Bytes that wait here because the socket was full.
+  int unsentBytes();
+
+  /// Sends what the socket takes of the unsent bytes.
+  void flush() throws IOException;
+
+  /// The socket, if files may be sent to it as they are.
+  @Nullable WritableByteChannel fileTarget();
+
+  /// See [barnabas.world.Connection#peerSubject].
+  @Nullable String peerSubject();
+
+  /// Gives up what it holds. The socket is closed next.
+  void end();
+}
