@@ -34,6 +34,7 @@
     <module>client</module>
     <module>sim</module>
     <module>sockets</module>
+    <module>security</module>
     <module>application</module>
     <module>host</module>
     <module>testkit</module>
@@ -98,6 +99,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>

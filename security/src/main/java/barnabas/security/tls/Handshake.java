@@ -1,0 +1,157 @@
+package barnabas.security.tls;
+
+import barnabas.security.tls.Negotiation.Step;
+import barnabas.sockets.NewSocket;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/// A handshake as its loop sees it: waiting for the peer, for a place, and for the threads that
+/// compute. Owned by the socket's loop.
+///
+/// Time is counted in ticks that have run. The peer is blamed only for those in which it was waited
+/// for.
+final class Handshake implements Places.Applicant {
+  private static final long TICK_MS = 1_000;
+  private static final int PEER_TICKS_MAX = 10;
+  private static final int PEER_TICKS_IN_A_CROWD_MAX = 3;
+  private static final int TICKS_MAX = 30;
+
+  /// A socket that is closed while the peer still writes is reset, and the peer may then never read
+  /// the alert that tells it why. So the socket stays for a moment.
+  private static final long LINGER_MS = 1_000;
+
+  private final NewSocket socket;
+  private final Lane lane;
+  private final End end;
+  private Loop.@Nullable Timer timer;
+
+  /// Null unless the peer is waited for.
+  private @Nullable Runnable whenPeerIsReady;
+
+  private int ticks;
+  private int peerTicks;
+  private boolean over;
+
+  Handshake(NewSocket socket, Lane lane, End end) {
+    this.socket = socket;
+    this.lane = lane;
+    this.end = end;
+  }
+
+  /// @param operation of a [SelectionKey]: a client begins by writing, a server by reading
+  void begin(int operation) {
+    timer = socket.loop().after(TICK_MS, this::tick);
+    awaitPeer(operation, () -> lane.places().ask(this));
+  }
+
+  @Override
+  public String host() {
+    return socket.remote().host();
+  }
+
+  @Override
+  public void admitted() {
+    compute(() -> new Negotiation(socket, end.newEngine()).advance());
+  }
+
+  private void compute(Supplier<Step> work) {
+    lane.threads()
+        .execute(
+            () -> {
+              Step step = work.get();
+              socket.loop().post(() -> computed(step));
+            });
+  }
+
+  private void computed(Step step) {
+    if (over) {
+      return;
+    }
+    switch (step) {
+      case Step.Waits waits ->
+          awaitPeer(waits.operation(), () -> compute(waits.negotiation()::advance));
+      case Step.Done done -> {
+        finish();
+        end.done(done.transport());
+      }
+      case Step.Refused refused -> {
+        finish();
+        linger(refused.reason());
+        end.refused(refused.reason());
+      }
+      case Step.HungUp hungUp ->
+          abort(
+              hungUp.heard()
+                  ? "the peer hung up during the TLS handshake"
+                  : ConnectionHandler.TLS_UNANSWERED);
+    }
+  }
+
+  private void awaitPeer(int operation, Runnable next) {
+    whenPeerIsReady = next;
+    socket.whenReady(operation, this::peerIsReady);
+  }
+
+  private void peerIsReady() {
+    Runnable next = Objects.requireNonNull(whenPeerIsReady);
+    whenPeerIsReady = null;
+    next.run();
+  }
+
+  private void tick() {
+    ticks++;
+    if (whenPeerIsReady != null) {
+      peerTicks++;
+    }
+    if (peerTicks
+        >= (lane.places().isInTheWay(this) ? PEER_TICKS_IN_A_CROWD_MAX : PEER_TICKS_MAX)) {
+      abort("the peer did not finish the TLS handshake in " + peerTicks + " s");
+    } else if (ticks >= TICKS_MAX) {
+      abort("too many TLS handshakes at once");
+    } else {
+      timer = socket.loop().after(TICK_MS, this::tick);
+    }
+  }
+
+  private void abort(String reason) {
+    finish();
+    socket.close(reason);
+    end.aborted(reason);
+  }
+
+  private void linger(String reason) {
+    try {
+      socket.channel().shutdownOutput();
+      socket.loop().after(LINGER_MS, () -> socket.close(reason));
+    } catch (IOException _) {
+      socket.close(reason);
+    }
+  }
+
+  private void finish() {
+    assert !over;
+    over = true;
+    whenPeerIsReady = null;
+    Objects.requireNonNull(timer).cancel();
+    lane.places().leave(this);
+  }
+
+  /// The server's or the client's end. It hears one outcome, on the loop.
+  interface End {
+    /// Called off the loop; may block.
+    SSLEngine newEngine();
+
+    void done(TlsTransport transport);
+
+    /// One end does not accept the other.
+    void refused(String reason);
+
+    /// The peer or the time has gone. Another try may succeed.
+    void aborted(String reason);
+  }
+}

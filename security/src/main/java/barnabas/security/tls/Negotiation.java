@@ -1,0 +1,141 @@
+package barnabas.security.tls;
+
+import barnabas.sockets.NewSocket;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+
+/// The costly part of a handshake: the engine, with the reading and writing for it. Owned by the
+/// thread that runs its next step, which is never a loop.
+final class Negotiation {
+  /// All that a peer may send in a handshake. The engine keeps it until the end.
+  private static final int RECEIVED_BYTES_MAX = 64 << 10;
+
+  private final NewSocket socket;
+  private final SSLEngine engine;
+  private final RecordWriter writer;
+  private ByteBuffer unread = Buffers.NOTHING;
+  private int receivedBytes;
+  private boolean begun;
+
+  Negotiation(NewSocket socket, SSLEngine engine) {
+    this.socket = socket;
+    this.engine = engine;
+    this.writer = new RecordWriter(engine, socket.channel());
+  }
+
+  /// Goes on as far as that is possible without waiting for the peer.
+  Step advance() {
+    ByteBuffer records = Buffers.ofThread().incoming().clear();
+    Buffers.move(unread, records);
+    try {
+      if (!begun) {
+        begun = true;
+        engine.beginHandshake();
+      }
+      int awaited = exchange(records.flip());
+      unread = Buffers.keep(records);
+      return awaited == 0 ? new Step.Done(transport()) : new Step.Waits(this, awaited);
+    } catch (SSLException | RuntimeException e) {
+      // The engine passes on whatever its parsers throw at a malformed message.
+      writer.end();
+      return new Step.Refused(Reasons.of(e));
+    } catch (IOException _) {
+      return new Step.HungUp(receivedBytes > 0);
+    }
+  }
+
+  /// @return the operation that the socket has to get ready for, or 0 at the end
+  private int exchange(ByteBuffer records) throws IOException {
+    while (true) {
+      HandshakeStatus status = engine.getHandshakeStatus();
+      if (status == HandshakeStatus.NEED_TASK) {
+        engine.getDelegatedTask().run();
+      } else if (status == HandshakeStatus.NEED_WRAP) {
+        writer.queueOwnMessages();
+        requireOpen();
+      } else if (status == HandshakeStatus.NEED_UNWRAP && Records.beginWhole(records)) {
+        consume(records);
+      } else {
+        requireOpen();
+        writer.flush();
+        if (writer.unsentBytes() > 0) {
+          return SelectionKey.OP_WRITE;
+        }
+        if (status == HandshakeStatus.NOT_HANDSHAKING) {
+          return 0;
+        }
+        if (!receive(records)) {
+          return SelectionKey.OP_READ;
+        }
+      }
+    }
+  }
+
+  private void consume(ByteBuffer records) throws IOException {
+    SSLEngineResult result = engine.unwrap(records, Buffers.ofThread().decrypted().clear());
+    requireOpen();
+    if (result.bytesConsumed() == 0 || result.bytesProduced() > 0) {
+      throw new SSLException("the peer sent a record that has no place in a handshake");
+    }
+  }
+
+  /// A closed engine is "not handshaking" too, which must not pass for success.
+  private void requireOpen() throws IOException {
+    if (engine.isInboundDone() || engine.isOutboundDone()) {
+      // If one of its tasks has failed, this throws the reason.
+      engine.unwrap(Buffers.NOTHING, Buffers.NOTHING);
+      throw new EOFException();
+    }
+  }
+
+  private boolean receive(ByteBuffer records) throws IOException {
+    if (receivedBytes >= RECEIVED_BYTES_MAX) {
+      throw new SSLException("the handshake is larger than " + RECEIVED_BYTES_MAX + " bytes");
+    }
+    int count = socket.channel().read(records.compact().limit(Records.BYTES_MAX));
+    records.flip();
+    if (count < 0) {
+      throw new EOFException();
+    }
+    receivedBytes += count;
+    return count > 0;
+  }
+
+  private TlsTransport transport() throws SSLException {
+    var reader = new RecordReader(engine, socket.channel(), writer, unread);
+    return new TlsTransport(socket, reader, writer, peerSubject());
+  }
+
+  private @Nullable String peerSubject() throws SSLException {
+    try {
+      return engine.getSession().getPeerPrincipal().getName();
+    } catch (SSLPeerUnverifiedException e) {
+      if (engine.getUseClientMode() || engine.getNeedClientAuth()) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /// How far a handshake has come.
+  sealed interface Step {
+    /// It goes on when the socket is ready for that operation of a [SelectionKey].
+    record Waits(Negotiation negotiation, int operation) implements Step {}
+
+    record Done(TlsTransport transport) implements Step {}
+
+    /// By either end.
+    record Refused(String reason) implements Step {}
+
+    /// @param heard whether the peer had sent anything
+    record HungUp(boolean heard) implements Step {}
+  }
+}

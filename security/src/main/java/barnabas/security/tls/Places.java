@@ -1,0 +1,61 @@
+package barnabas.security.tls;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+
+/// Bounds the handshakes that are under way. Shared by all loops.
+///
+/// The others wait without an engine, and their bytes stay in the socket. Hosts take turns, so that
+/// a crowd from one of them does not keep the others waiting.
+final class Places {
+  private final int count;
+  private final Set<Applicant> admitted = new LinkedHashSet<>();
+  private final SequencedMap<String, SequencedSet<Applicant>> waiting = new LinkedHashMap<>();
+
+  Places(int count) {
+    this.count = count;
+  }
+
+  synchronized void ask(Applicant applicant) {
+    waiting.computeIfAbsent(applicant.host(), _ -> new LinkedHashSet<>()).add(applicant);
+    admitNext();
+  }
+
+  /// Gives up the place or the wait, whichever the applicant has.
+  synchronized void leave(Applicant applicant) {
+    admitted.remove(applicant);
+    Set<Applicant> line = waiting.get(applicant.host());
+    if (line != null && line.remove(applicant) && line.isEmpty()) {
+      waiting.remove(applicant.host());
+    }
+    admitNext();
+  }
+
+  /// Whether it has a place while others wait for one.
+  synchronized boolean isInTheWay(Applicant applicant) {
+    return !waiting.isEmpty() && admitted.contains(applicant);
+  }
+
+  private void admitNext() {
+    if (admitted.size() == count || waiting.isEmpty()) {
+      return;
+    }
+    SequencedSet<Applicant> line = waiting.pollFirstEntry().getValue();
+    Applicant next = line.removeFirst();
+    if (!line.isEmpty()) {
+      waiting.put(next.host(), line);
+    }
+    admitted.add(next);
+    next.admitted();
+  }
+
+  /// Its methods are called on any thread.
+  interface Applicant {
+    String host();
+
+    void admitted();
+  }
+}

@@ -1,0 +1,150 @@
+package barnabas.security.tls;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The key, the trusted certificates and the settings of a listener or a client. Usable on any
+/// thread.
+///
+/// It follows its files: a handshake reads them first, unless that was done within the last second.
+/// Connections that are open keep what they began with.
+public final class TlsContext {
+  private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
+  private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
+
+  private final String name;
+  private final TlsSettings settings;
+  private final InstantSource clock;
+  private final WatchedStore keys;
+  private final WatchedStore trusted;
+  private volatile Engines engines;
+  private Instant readAt;
+  private Instant warnedAt = Instant.EPOCH;
+  private List<String> warned = List.of();
+
+  TlsContext(String name, TlsSettings settings, InstantSource clock) {
+    this.name = name;
+    this.settings = settings;
+    this.clock = clock;
+    this.readAt = clock.instant();
+    this.keys =
+        new WatchedStore(
+            name,
+            settings.sources(TlsSettings.KEYSTORE, TlsSettings.KEY, TlsSettings.CHAIN),
+            contents -> Store.ofKeys(contents, settings));
+    this.trusted =
+        new WatchedStore(
+            name,
+            settings.sources(TlsSettings.TRUSTSTORE, TlsSettings.TRUSTED),
+            contents -> Store.ofTrusted(contents, settings));
+    this.engines = new Engines(settings, keys.store(), trusted.store());
+    warnOfExpiry(readAt);
+  }
+
+  /// For a listener, and for connections that its node makes with the same certificate.
+  ///
+  /// @param name for logs and metrics
+  /// @param ssl Kafka's keys without a listener's prefix; others are ignored
+  /// @throws IllegalArgumentException with the key and what is wrong with it
+  public static TlsContext forServer(String name, Map<String, String> ssl) {
+    var settings = new TlsSettings(ssl);
+    if (!settings.has(TlsSettings.KEYSTORE) && !settings.has(TlsSettings.KEY)) {
+      throw TlsSettings.refusal(
+          TlsSettings.KEYSTORE, "a listener with TLS needs a key and a certificate");
+    }
+    var context = new TlsContext(name, settings, InstantSource.system());
+    if (settings.asksForClientCertificate() && context.trusted.store().entries() == null) {
+      LOG.warn(
+          "{}: accepts client certificates of every public authority, because {} is not set",
+          name,
+          TlsSettings.TRUSTSTORE);
+    }
+    return context;
+  }
+
+  /// As [#forServer], but it needs no key.
+  public static TlsContext forClient(String name, Map<String, String> ssl) {
+    return new TlsContext(name, new TlsSettings(ssl), InstantSource.system());
+  }
+
+  /// Whether a listener turns away clients without a certificate.
+  public boolean requiresClientCertificate() {
+    return settings.requiresClientCertificate();
+  }
+
+  /// The subject of this end's certificate (RFC 2253), if it has one. Does not block.
+  public @Nullable String subject() {
+    return engines.chain().stream().findFirst().map(Validity::subject).orElse(null);
+  }
+
+  /// When the first certificate of this end's chain expires, if it has any. Does not block.
+  public @Nullable Instant expires() {
+    return engines.chain().stream().map(Validity::end).min(Comparator.naturalOrder()).orElse(null);
+  }
+
+  /// For the JDK's HTTP server and client. It follows the files too.
+  public SSLContext sslContext() {
+    return new FollowingContext(() -> refreshed().context());
+  }
+
+  /// Versions, cipher suites and client authentication for a server that uses [#sslContext].
+  public SSLParameters serverParameters() {
+    return engines.serverParameters();
+  }
+
+  String name() {
+    return name;
+  }
+
+  /// The engines for what the files contain. Blocks.
+  synchronized Engines refreshed() {
+    Instant now = clock.instant();
+    if (hasPassed(READ_INTERVAL, readAt, now)) {
+      readAt = now;
+      keys.refresh(
+          next -> engines = new Engines(settings, requireValid(next, now), trusted.store()));
+      trusted.refresh(next -> engines = new Engines(settings, keys.store(), next));
+      warnOfExpiry(now);
+    }
+    return engines;
+  }
+
+  private static Store requireValid(Store keys, Instant now) {
+    Optional<String> fault = Validity.fault(keys.certificates().getFirst(), now);
+    if (fault.isPresent()) {
+      throw new IllegalArgumentException("the new certificate: " + fault.get());
+    }
+    return keys;
+  }
+
+  private void warnOfExpiry(Instant now) {
+    List<String> warnings =
+        Stream.of(keys, trusted)
+            .flatMap(watched -> Validity.warnings(watched.store().certificates(), now).stream())
+            .distinct()
+            .toList();
+    if (!warnings.isEmpty()
+        && (!warnings.equals(warned) || hasPassed(WARNING_INTERVAL, warnedAt, now))) {
+      warnedAt = now;
+      LOG.warn("{}: certificates to renew: {}", name, String.join("; ", warnings));
+    }
+    warned = warnings;
+  }
+
+  /// Also true if the clock was set back by that much.
+  private static boolean hasPassed(Duration interval, Instant since, Instant now) {
+    return Duration.between(since, now).abs().compareTo(interval) >= 0;
+  }
+}

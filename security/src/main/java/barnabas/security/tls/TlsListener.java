@@ -1,0 +1,104 @@
+package barnabas.security.tls;
+
+import barnabas.sockets.NewSocket;
+import barnabas.sockets.Opening;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import barnabas.world.Network;
+import java.nio.channels.SelectionKey;
+import javax.net.ssl.SSLEngine;
+
+/// The server's end of a listener's handshakes. Shared by its loops.
+final class TlsListener implements Opening {
+  /// Broken files and expiring certificates are told also while nobody connects.
+  private static final long REFRESH_MS = 60_000;
+
+  private final TlsContext context;
+  private final Lane lane;
+  private final Warnings warnings = new Warnings();
+  private final Meter.Counter handshakes;
+  private final Meter.Counter failures;
+  private volatile boolean closed;
+
+  TlsListener(TlsContext context, Meter meter) {
+    this.context = context;
+    this.lane = Lane.named(context.name());
+    this.handshakes = meter.counter("tls_handshakes", "listener", context.name());
+    this.failures = meter.counter("tls_handshake_failures", "listener", context.name());
+  }
+
+  @Override
+  public void begin(NewSocket socket, Network.Acceptor acceptor) {
+    new Handshake(socket, lane, new ServerEnd(socket, acceptor)).begin(SelectionKey.OP_READ);
+  }
+
+  /// Called on `owner` once the port is open; gives the listener that its user sees.
+  Network.Listener listening(Loop owner, Network.Listener port) {
+    refreshLater(owner);
+    return new Network.Listener() {
+      @Override
+      public Network.Address address() {
+        return port.address();
+      }
+
+      @Override
+      public void close() {
+        closed = true;
+        port.close();
+      }
+    };
+  }
+
+  private void refreshLater(Loop owner) {
+    if (!closed) {
+      owner.after(REFRESH_MS, () -> lane.threads().execute(() -> refresh(owner)));
+    }
+  }
+
+  private void refresh(Loop owner) {
+    context.refreshed();
+    owner.post(() -> refreshLater(owner));
+  }
+
+  private final class ServerEnd implements Handshake.End {
+    private final NewSocket socket;
+    private final Network.Acceptor acceptor;
+
+    ServerEnd(NewSocket socket, Network.Acceptor acceptor) {
+      this.socket = socket;
+      this.acceptor = acceptor;
+    }
+
+    @Override
+    public SSLEngine newEngine() {
+      return context.refreshed().server();
+    }
+
+    @Override
+    public void done(TlsTransport transport) {
+      if (closed) {
+        socket.close("the listener is closed");
+        return;
+      }
+      handshakes.add(1);
+      transport.open(acceptor.accepted(socket.loop()));
+    }
+
+    @Override
+    public void refused(String reason) {
+      failures.add(1);
+      warnings.tell(
+          socket.remote() + " on " + context.name() + ": " + ConnectionHandler.TLS_FAILED + reason);
+      acceptor.handshakeFailed(socket.loop(), socket.remote(), reason);
+    }
+
+    @Override
+    public void aborted(String reason) {
+      // Whoever leaves without a byte has only checked that the port is open.
+      if (!reason.equals(ConnectionHandler.TLS_UNANSWERED)) {
+        refused(reason);
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package barnabas.security.tls;
+
+import barnabas.sockets.HostNetwork;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import barnabas.world.Network;
+import barnabas.world.Outcome;
+import java.nio.channels.SelectionKey;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+
+/// TLS over TCP, for one listener or client. Shared by all loops.
+///
+/// Handlers hear `opened` after the handshake, and see only what was decrypted.
+public final class TlsNetwork implements Network {
+  private final HostNetwork tcp;
+  private final TlsContext context;
+  private final Meter meter;
+  private final Lane dialling;
+
+  /// @param tcp counts the connections against its limits, also during their handshakes
+  public TlsNetwork(HostNetwork tcp, TlsContext context, Meter meter) {
+    this.tcp = tcp;
+    this.context = context;
+    this.meter = meter;
+    this.dialling = Lane.named(context.name() + " dialling");
+  }
+
+  @Override
+  public void listen(
+      Loop owner, Address address, List<Loop> loops, Acceptor acceptor, Outcome<Listener> outcome) {
+    var tls = new TlsListener(context, meter);
+    Outcome<Listener> bound =
+        Outcome.of(port -> outcome.done(tls.listening(owner, port)), outcome::failed);
+    tcp.listen(owner, address, loops, acceptor, tls, bound);
+  }
+
+  @Override
+  public void connect(Loop loop, Address address, ConnectionHandler handler) {
+    var end = new ClientEnd(context, address, handler);
+    tcp.connect(
+        loop,
+        address,
+        socket -> new Handshake(socket, dialling, end).begin(SelectionKey.OP_WRITE),
+        handler::closed);
+  }
+
+  private record ClientEnd(TlsContext context, Address server, ConnectionHandler handler)
+      implements Handshake.End {
+    @Override
+    public SSLEngine newEngine() {
+      return context.refreshed().client(server);
+    }
+
+    @Override
+    public void done(TlsTransport transport) {
+      transport.open(handler);
+    }
+
+    @Override
+    public void refused(String reason) {
+      handler.closed(ConnectionHandler.TLS_FAILED + reason);
+    }
+
+    @Override
+    public void aborted(String reason) {
+      handler.closed(reason);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package barnabas.security.tls;
+
+import barnabas.sockets.NewSocket;
+import barnabas.sockets.Transport;
+import barnabas.world.ConnectionHandler;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// TLS after the handshake. Owned by the connection's loop.
+final class TlsTransport implements Transport, Leftovers.Holder {
+  private static final Warnings EVICTIONS = new Warnings();
+  private static final String EVICTED =
+      "stalled within a TLS record while memory for those ran out; a larger heap allows more";
+
+  private final NewSocket socket;
+  private final RecordReader reader;
+  private final RecordWriter writer;
+  private final @Nullable String peerSubject;
+  private boolean holding;
+  private boolean dataHeard;
+
+  TlsTransport(
+      NewSocket socket, RecordReader reader, RecordWriter writer, @Nullable String peerSubject) {
+    this.socket = socket;
+    this.reader = reader;
+    this.writer = writer;
+    this.peerSubject = peerSubject;
+  }
+
+  @Override
+  public int read(ByteBuffer target) throws IOException {
+    try {
+      int count = reader.read(target);
+      dataHeard |= count > 0;
+      noteLeftovers();
+      return count;
+    } catch (SSLException e) {
+      // Before any data, this is the server's verdict on the handshake of TLS 1.3.
+      throw new IOException(
+          (dataHeard ? "TLS: " : ConnectionHandler.TLS_FAILED) + Reasons.of(e), e);
+    }
+  }
+
+  @Override
+  public boolean hasUnread() {
+    return reader.hasUnread();
+  }
+
+  @Override
+  public long write(ByteBuffer[] parts, int count) throws IOException {
+    long taken = writer.write(parts, count, Leftovers.OF_PROCESS.areScarce());
+    noteLeftovers();
+    return taken;
+  }
+
+  @Override
+  public int unsentBytes() {
+    return writer.unsentBytes();
+  }
+
+  @Override
+  public void flush() throws IOException {
+    writer.flush();
+    noteLeftovers();
+  }
+
+  @Override
+  public @Nullable WritableByteChannel fileTarget() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String peerSubject() {
+    return peerSubject;
+  }
+
+  @Override
+  public void end() {
+    reader.end();
+    writer.end();
+    noteLeftovers();
+  }
+
+  @Override
+  public void evict() {
+    socket.loop().post(this::closeEvicted);
+  }
+
+  /// Hands the connection to its handler.
+  void open(ConnectionHandler handler) {
+    noteLeftovers();
+    socket.open(this, handler);
+  }
+
+  private void closeEvicted() {
+    EVICTIONS.tell(socket.remote() + " is closed: " + EVICTED);
+    socket.close(EVICTED);
+  }
+
+  private void noteLeftovers() {
+    int bytes = reader.heldBytes() + writer.heldBytes();
+    if (holding || bytes > 0) {
+      holding = bytes > 0;
+      Leftovers.OF_PROCESS.note(this, bytes);
+    }
+  }
+}

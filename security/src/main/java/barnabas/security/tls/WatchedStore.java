@@ -1,0 +1,67 @@
+package barnabas.security.tls;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A store that follows its files. Owned by whoever holds its [TlsContext]'s lock.
+///
+/// Contents are compared, not times or names. So it makes no difference whether a file is
+/// overwritten, moved into place, or reached through a symbolic link that was swapped.
+final class WatchedStore {
+  private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
+
+  private final String name;
+  private final List<Source> sources;
+  private final Function<List<Source.Content>, Store> parser;
+  private List<Source.Content> contents;
+  private Store store;
+  private @Nullable String toldFault;
+
+  /// @throws IllegalArgumentException if the sources cannot be used
+  WatchedStore(String name, List<Source> sources, Function<List<Source.Content>, Store> parser) {
+    this.name = name;
+    this.sources = sources;
+    this.parser = parser;
+    this.contents = read();
+    this.store = parser.apply(contents);
+  }
+
+  Store store() {
+    return store;
+  }
+
+  /// Reads the files, and takes them if they have changed and are sound.
+  ///
+  /// @param taker gets the new store, and may refuse it by an [IllegalArgumentException]
+  void refresh(Consumer<Store> taker) {
+    try {
+      List<Source.Content> found = read();
+      if (!found.equals(contents)) {
+        Store next = parser.apply(found);
+        taker.accept(next);
+        contents = found;
+        store = next;
+        LOG.info(
+            "{}: {} has changed; new connections use {}",
+            name,
+            sources.getLast(),
+            Validity.describe(next.certificates()));
+      }
+      toldFault = null;
+    } catch (IllegalArgumentException e) {
+      if (!Objects.equals(e.getMessage(), toldFault)) {
+        toldFault = e.getMessage();
+        LOG.warn("{}: keeps the certificates that it has, because of {}", name, toldFault);
+      }
+    }
+  }
+
+  private List<Source.Content> read() {
+    return sources.stream().map(Source::read).toList();
+  }
+}
