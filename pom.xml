@@ -25,6 +25,7 @@
     <module>world</module>
     <module>sim/ports</module>
     <module>log</module>
+    <module>auth</module>
     <module>link</module>
     <module>quorum</module>
     <module>metadata</module>
@@ -90,6 +91,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sim-ports</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId><version>${project.version}</version></dependency>

@@ -1,0 +1,42 @@
+package barnabas.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The credential that a login is checked against. An unknown user gets a decoy, so that neither
+/// the answers nor their time tell which users exist.
+///
+/// @param exists false for a decoy
+record Account(ScramCredential credential, boolean exists) {
+
+  static Account of(ScramUsers users, String user, Scram scram) {
+    // Made for everybody, so that it takes everybody's time.
+    ScramCredential decoy = decoy(users, user, scram);
+    ScramCredential real = users.find(user, scram);
+    return new Account(real == null ? decoy : real, real != null);
+  }
+
+  /// Why a client's key is not this user's, for the operator; null if it is.
+  @Nullable String fault(byte[] clientKey) {
+    boolean accepted = credential.accepts(clientKey);
+    if (!exists) {
+      return "no such user for " + credential.scram().mechanism();
+    }
+    return accepted ? null : "wrong password";
+  }
+
+  private static ScramCredential decoy(ScramUsers users, String user, Scram scram) {
+    byte[] key = users.decoyKey().reveal().getBytes(UTF_8);
+    byte[] noise = Scram.SHA_512.hmac(key, scram.mechanism() + "," + user);
+    ScramCredential sample = users.sample(scram);
+    byte[] salt =
+        sample == null || ScramText.isDigits(sample.salt())
+            ? ScramText.digits(noise).getBytes(UTF_8)
+            : Arrays.copyOf(noise, Math.min(noise.length, sample.salt().length));
+    int iterations = sample == null ? Scram.ITERATIONS_DEFAULT : sample.iterations();
+    byte[] noKey = new byte[scram.keyBytes()];
+    return new ScramCredential(scram, salt, iterations, noKey, noKey);
+  }
+}

@@ -1,0 +1,131 @@
+package barnabas.auth;
+
+import barnabas.auth.AuditEvent.Kind;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// The audit log of one loop: logins, refusals and administration. Owned by that loop.
+///
+/// Anybody can make it write, so each kind of event has a budget of lines for an interval. One
+/// source gets a tenth of it, so that its flood does not hide what others do. The metrics count all
+/// events.
+public final class Audit {
+  static final long INTERVAL_MS = 10_000;
+  static final int SOURCES_MIN = 10;
+
+  private final Loop loop;
+  private final Meter meter;
+  private final Consumer<AuditEvent> log;
+  private final Map<Kind, Interval> intervals = new EnumMap<>(Kind.class);
+
+  public Audit(Loop loop, Meter meter) {
+    this(loop, meter, event -> LoggerFactory.getLogger(event.kind().logger()).info("{}", event));
+  }
+
+  /// @param log where the events go
+  public Audit(Loop loop, Meter meter, Consumer<AuditEvent> log) {
+    this.loop = loop;
+    this.meter = meter;
+    this.log = log;
+  }
+
+  /// Somebody has proven who they are.
+  ///
+  /// @param mechanism of SASL, or `SSL` for a certificate
+  public void loggedIn(Who who, String mechanism) {
+    meter.counter("logins", "listener", who.listener()).add(1);
+    tell(Kind.LOGIN, who, "mechanism", mechanism);
+  }
+
+  /// @param who with the principal that was claimed; empty if it did not come to that
+  public void loginFailed(Who who, String mechanism, String reason) {
+    meter.counter("login_failures", "listener", who.listener()).add(1);
+    tell(Kind.LOGIN_FAILED, who, "mechanism", mechanism, "reason", reason);
+  }
+
+  /// Somebody lacks the right for an operation on a resource.
+  public void refused(Who who, String api, String operation, String resource, String reason) {
+    meter.counter("authorization_refusals", "api", api).add(1);
+    tell(
+        Kind.REFUSED,
+        who,
+        "api",
+        api,
+        "operation",
+        operation,
+        "resource",
+        resource,
+        "reason",
+        reason);
+  }
+
+  /// Somebody with the right has asked for a change of the cluster.
+  ///
+  /// @param action what and with which outcome, without secrets
+  public void administered(Who who, String api, String action) {
+    tell(Kind.ADMIN, who, "api", api, "action", action);
+  }
+
+  private void tell(Kind kind, Who who, String... details) {
+    loop.requireCurrent();
+    // A name that is only claimed costs nothing, and so buys no share of its own.
+    String source = kind == Kind.LOGIN_FAILED ? who.host() : who.host() + " " + who.principal();
+    if (intervals.computeIfAbsent(kind, this::begin).admits(source)) {
+      log.accept(AuditEvent.of(kind, who, details));
+    }
+  }
+
+  private Interval begin(Kind kind) {
+    var interval = new Interval(kind);
+    loop.after(INTERVAL_MS, () -> end(interval));
+    return interval;
+  }
+
+  private void end(Interval interval) {
+    intervals.remove(interval.kind);
+    if (interval.omitted > 0) {
+      meter.counter("audit_lines_omitted").add(interval.omitted);
+      log.accept(AuditEvent.omitted(interval.kind, interval.omitted));
+    }
+  }
+
+  /// Whom an event is about.
+  ///
+  /// @param principal such as `User:alice`
+  /// @param address of the peer, as `host:port`
+  public record Who(String principal, String address, String listener, @Nullable String clientId) {
+    private String host() {
+      int colon = address.lastIndexOf(':');
+      return colon < 0 ? address : address.substring(0, colon);
+    }
+  }
+
+  /// What was written of one kind since its interval began.
+  private static final class Interval {
+    private final Kind kind;
+    private final Map<String, Integer> linesBySource = new HashMap<>();
+    private int lines;
+    private long omitted;
+
+    Interval(Kind kind) {
+      this.kind = kind;
+    }
+
+    boolean admits(String source) {
+      int own = linesBySource.getOrDefault(source, 0);
+      if (lines == kind.linesMax() || own == kind.linesMax() / SOURCES_MIN) {
+        omitted++;
+        return false;
+      }
+      lines++;
+      linesBySource.put(source, own + 1);
+      return true;
+    }
+  }
+}

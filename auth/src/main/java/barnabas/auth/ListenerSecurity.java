@@ -1,0 +1,47 @@
+package barnabas.auth;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How a listener learns who is at the other end.
+///
+/// @param offers its SASL mechanisms; none exactly if the protocol has no SASL
+/// @param principalRules for certificates, which give the principal if the protocol is SSL
+public record ListenerSecurity(
+    SecurityProtocol protocol, List<Offer> offers, PrincipalRules principalRules, Limits limits) {
+
+  public static final ListenerSecurity PLAINTEXT =
+      new ListenerSecurity(
+          SecurityProtocol.PLAINTEXT, List.of(), PrincipalRules.DEFAULT, Limits.DEFAULT);
+
+  public ListenerSecurity {
+    offers = List.copyOf(offers);
+    if (protocol.hasSasl() == offers.isEmpty()) {
+      throw new IllegalArgumentException(protocol + " with " + offers.size() + " SASL mechanisms");
+    }
+  }
+
+  /// The mechanism of that name, null if the listener doesn't have it.
+  public @Nullable Offer offer(String mechanism) {
+    int index = mechanismNames().indexOf(mechanism);
+    return index < 0 ? null : offers.get(index);
+  }
+
+  public List<String> mechanismNames() {
+    return offers.stream().map(offer -> offer.mechanism().name()).toList();
+  }
+
+  /// A mechanism on a listener.
+  ///
+  /// @param reauthMs `connections.max.reauth.ms`: how long a login counts, 0 for no limit
+  public record Offer(ServerMechanism mechanism, long reauthMs) {}
+
+  /// What a connection may take before its login.
+  ///
+  /// @param frameBytesMax `sasl.server.max.receive.size`
+  /// @param timeoutMs from the connection's beginning to the end of its login
+  /// @param failureDelayMs `connection.failed.authentication.delay.ms`
+  public record Limits(int frameBytesMax, long timeoutMs, long failureDelayMs) {
+    public static final Limits DEFAULT = new Limits(64 << 10, 10_000, 100);
+  }
+}

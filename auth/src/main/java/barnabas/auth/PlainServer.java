@@ -1,0 +1,79 @@
+package barnabas.auth;
+
+import barnabas.auth.ServerExchange.Accepted;
+import barnabas.auth.ServerExchange.Refused;
+import barnabas.auth.ServerExchange.Step;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The server's end of PLAIN (RFC 4616).
+///
+/// @param passwords by user, from the JAAS line; if there are none, the SCRAM users are taken
+public record PlainServer(Map<String, Secret> passwords) implements ServerMechanism {
+  public static final String NAME = "PLAIN";
+
+  private static final String INVALID = "Authentication failed: Invalid username or password";
+
+  /// No token can have this as its password.
+  private static final Secret DECOY = Secret.of("\0");
+
+  public PlainServer {
+    passwords = Map.copyOf(passwords);
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public ServerExchange begin(Context context) {
+    return (token, then) -> evaluate(context, token, then);
+  }
+
+  private void evaluate(Context context, byte[] token, Consumer<Step> then) {
+    String text = Bytes.text(token);
+    String[] parts = text == null ? new String[0] : text.split("\0", 4);
+    if (parts.length != 3 || parts[1].isEmpty() || parts[2].isEmpty()) {
+      then.accept(new Refused("", "a PLAIN message without a user and a password", INVALID));
+      return;
+    }
+    String actsAs = parts[0];
+    String user = parts[1];
+    Secret password = Secret.of(parts[2]);
+    if (!actsAs.isEmpty() && !actsAs.equals(user)) {
+      then.accept(Refused.actingAsAnother(user));
+    } else if (passwords.isEmpty()) {
+      ScramUsers users = context.users();
+      context.check(() -> verdict(user, faultByScram(users, user, password)), then);
+    } else {
+      then.accept(verdict(user, faultBySettings(user, password)));
+    }
+  }
+
+  private @Nullable String faultBySettings(String user, Secret password) {
+    if (password.equals(passwords.getOrDefault(user, DECOY))) {
+      return null;
+    }
+    return passwords.containsKey(user) ? "wrong password" : "no such user in the JAAS settings";
+  }
+
+  /// Checks the user's strongest credential.
+  private static @Nullable String faultByScram(ScramUsers users, String user, Secret password) {
+    boolean strong =
+        users.find(user, Scram.SHA_512) != null
+            || (users.find(user, Scram.SHA_256) == null && users.sample(Scram.SHA_512) != null);
+    Scram scram = strong ? Scram.SHA_512 : Scram.SHA_256;
+    Account account = Account.of(users, user, scram);
+    ScramCredential credential = account.credential();
+    byte[] salted = scram.saltedPassword(password, credential.salt(), credential.iterations());
+    return account.fault(scram.clientKey(salted));
+  }
+
+  private static Step verdict(String user, @Nullable String fault) {
+    return fault == null
+        ? new Accepted(Principal.user(user), new byte[0], Accepted.NEVER)
+        : new Refused(user, fault, INVALID);
+  }
+}

@@ -1,0 +1,37 @@
+package barnabas.auth;
+
+import java.security.MessageDigest;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// What a server keeps of a password (RFC 5802). It is not enough to log in with, but passwords can
+/// be tried against it, so it is as secret as they are. Nobody changes its arrays.
+@SuppressWarnings("ArrayRecordComponent")
+public record ScramCredential(
+    Scram scram, byte[] salt, int iterations, byte[] storedKey, byte[] serverKey) {
+
+  /// Whether this is the client's key that it was made with.
+  boolean accepts(byte[] clientKey) {
+    return MessageDigest.isEqual(scram.hash(clientKey), storedKey);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ScramCredential that
+        && scram == that.scram
+        && iterations == that.iterations
+        && Arrays.equals(salt, that.salt)
+        && MessageDigest.isEqual(storedKey, that.storedKey)
+        && MessageDigest.isEqual(serverKey, that.serverKey);
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(salt);
+  }
+
+  @Override
+  public String toString() {
+    return scram.mechanism() + " with " + iterations + " iterations";
+  }
+}

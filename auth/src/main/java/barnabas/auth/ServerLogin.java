@@ -1,0 +1,102 @@
+package barnabas.auth;
+
+import barnabas.auth.ServerExchange.Challenge;
+import barnabas.auth.ServerExchange.Refused;
+import barnabas.auth.ServerExchange.Step;
+import barnabas.world.Loop;
+import barnabas.world.Randomness;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One login at a server, with what holds for every mechanism: tokens are few and small, and come
+/// one at a time. Owned by the connection's loop.
+///
+/// Its user bounds the time. It notes a refusal at once, so that hanging up hides nothing, and lets
+/// [ListenerSecurity.Limits#failureDelayMs] pass before the client hears of it.
+public final class ServerLogin {
+  static final int TOKENS_MAX = 8;
+
+  private final Logins logins;
+  private final ListenerSecurity.Limits limits;
+  private final String host;
+  private final ServerExchange exchange;
+  private Logins.@Nullable Check pending;
+  private int tokens;
+  private boolean expectsToken = true;
+  private boolean closed;
+
+  ServerLogin(
+      Logins logins, ServerMechanism mechanism, ListenerSecurity.Limits limits, String host) {
+    this.logins = logins;
+    this.limits = limits;
+    this.host = host;
+    this.exchange = mechanism.begin(new MechanismContext());
+  }
+
+  /// Judges the client's next token.
+  ///
+  /// @param then called on the loop, possibly before this returns; not once the login is closed
+  public void evaluate(byte[] token, Consumer<Step> then) {
+    String fault = fault(token);
+    if (fault != null) {
+      close();
+      then.accept(new Refused("", fault));
+      return;
+    }
+    tokens++;
+    expectsToken = false;
+    exchange.evaluate(
+        token,
+        step -> {
+          if (!closed) {
+            expectsToken = step instanceof Challenge;
+            then.accept(step);
+          }
+        });
+  }
+
+  /// Nobody waits for the outcome any more.
+  public void close() {
+    closed = true;
+    expectsToken = false;
+    if (pending != null) {
+      logins.withdraw(pending);
+    }
+  }
+
+  private @Nullable String fault(byte[] token) {
+    if (!expectsToken) {
+      return "a token out of turn";
+    }
+    if (token.length > limits.frameBytesMax()) {
+      return "a token of " + token.length + " bytes, more than sasl.server.max.receive.size";
+    }
+    return tokens == TOKENS_MAX ? "more than " + TOKENS_MAX + " tokens" : null;
+  }
+
+  private final class MechanismContext implements ServerMechanism.Context {
+    @Override
+    public Loop loop() {
+      return logins.loop();
+    }
+
+    @Override
+    public Randomness randomness() {
+      return logins.randomness();
+    }
+
+    @Override
+    public ScramUsers users() {
+      return logins.users();
+    }
+
+    @Override
+    public void check(Supplier<Step> check, Consumer<Step> then) {
+      if (!closed) {
+        pending = new Logins.Check(host, check, then);
+        logins.add(pending);
+      }
+    }
+  }
+}

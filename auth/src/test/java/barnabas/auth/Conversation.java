@@ -1,0 +1,75 @@
+package barnabas.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimWorld;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Both ends of logins on a simulated machine.
+final class Conversation {
+  final SimWorld world = new SimWorld(1);
+  final SimNode machine = world.node("a");
+  final Loop loop = machine.loop("loop");
+  ScramUsers users = ScramUsers.none();
+  final Logins logins = new Logins(loop, machine.work(), machine.randomness(), () -> users);
+
+  ServerLogin server(ServerMechanism mechanism) {
+    return await(
+        done -> done.accept(logins.begin(mechanism, ListenerSecurity.Limits.DEFAULT, "h")));
+  }
+
+  ClientExchange client(ClientMechanism mechanism) {
+    return mechanism.begin(
+        new ClientMechanism.Context(loop, machine.work(), machine.randomness(), "a"));
+  }
+
+  ServerExchange.Step tell(ServerLogin server, String token) {
+    return await(done -> server.evaluate(token.getBytes(UTF_8), done));
+  }
+
+  ClientExchange.Step tell(ClientExchange client, String token) {
+    return await(done -> client.evaluate(token.getBytes(UTF_8), done));
+  }
+
+  String ask(ServerLogin server, String token) {
+    return new String(((ServerExchange.Challenge) tell(server, token)).token(), UTF_8);
+  }
+
+  String ask(ClientExchange client, String token) {
+    return new String(((ClientExchange.Send) tell(client, token)).token(), UTF_8);
+  }
+
+  /// The principal of a whole login, or why it is refused.
+  String logIn(ClientMechanism from, ServerMechanism to) {
+    ClientExchange client = client(from);
+    ServerLogin server = server(to);
+    ServerExchange.Step step = tell(server, ask(client, ""));
+    while (step instanceof ServerExchange.Challenge challenge) {
+      step = tell(server, ask(client, new String(challenge.token(), UTF_8)));
+    }
+    if (step instanceof ServerExchange.Accepted accepted) {
+      assertThat(tell(client, new String(accepted.token(), UTF_8)))
+          .isInstanceOf(ClientExchange.Done.class);
+    }
+    return words(step);
+  }
+
+  static String words(ServerExchange.Step step) {
+    return step instanceof ServerExchange.Accepted accepted
+        ? accepted.principal().toString()
+        : ((ServerExchange.Refused) step).reason();
+  }
+
+  private <T> T await(Consumer<Consumer<T>> question) {
+    List<T> answers = new ArrayList<>();
+    loop.post(() -> question.accept(answers::add));
+    world.runFor(100);
+    assertThat(answers).hasSize(1);
+    return answers.getFirst();
+  }
+}
