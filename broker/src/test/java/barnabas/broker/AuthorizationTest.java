@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.Interception;
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.Requests;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.metadata.acl.IpAddress;
 import static barnabas.wire.ErrorCode.INVALID_REQUEST;
 import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.metadata.acl.Acls;
 import barnabas.wire.UnknownTag;
 import barnabas.wire.Uuid;
 import java.util.List;
@@ -35,6 +36,7 @@ public record ClusterImage(
     PSortedMap<ConfigResource, PSortedMap<String, String>> configs,
     PSortedMap<String, Short> features,
     PSortedMap<QuotaEntity, PSortedMap<String, Double>> quotas,
+    Acls acls,
     int partitionCount,
     LeaderTally leaders,
     long nextBrokerEpoch,
@@ -52,6 +54,7 @@ public record ClusterImage(
           TreePMap.empty(),
           TreePMap.empty(),
           TreePMap.empty(),
+          Acls.EMPTY,
           0,
           LeaderTally.EMPTY,
           1,

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.metadata.PartitionSet;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +24,14 @@ public final class Features {
   public static final String TRANSACTION_VERSION = "transaction.version";
 
   /// What Barnabas may store, and what its nodes may say to each other. Level 1: brokers are
-  /// fenced. Level 2: replicas move. It is never lowered.
+  /// fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. It is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
 
   /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
   public static final short MOVES_LEVEL = 2;
+
+  /// The level of [#BARNABAS_VERSION] from which the metadata has ACLs and SCRAM users.
+  public static final short SECURITY_LEVEL = 3;
 
   /// A key of [Configs#fixed] for tests: the highest level of [#BARNABAS_VERSION] that the node
   /// admits to know, so that it plays an earlier release.
@@ -39,7 +43,7 @@ public final class Features {
           new Feature(METADATA_VERSION, (short) 33, (short) 33),
           new Feature(GROUP_VERSION, (short) 0, (short) 1),
           new Feature(TRANSACTION_VERSION, (short) 0, (short) 2),
-          new Feature(BARNABAS_VERSION, (short) 0, MOVES_LEVEL));
+          new Feature(BARNABAS_VERSION, (short) 0, SECURITY_LEVEL));
 
   private Features() {}
 
@@ -150,6 +154,9 @@ public final class Features {
   private static int levelNeeded(Event event) {
     if (event instanceof PartitionSet set && !set.target().isEmpty()) {
       return MOVES_LEVEL;
+    }
+    if (event instanceof AclSet) {
+      return SECURITY_LEVEL;
     }
     return event instanceof BrokerStateSet ? 1 : 0;
   }

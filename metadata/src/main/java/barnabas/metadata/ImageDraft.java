@@ -1,5 +1,8 @@
 package barnabas.metadata;
 
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.Acls;
+import barnabas.metadata.PartitionSet;
 import barnabas.wire.Uuid;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,6 +25,7 @@ final class ImageDraft {
   private PSortedMap<ConfigResource, PSortedMap<String, String>> configs;
   private PSortedMap<String, Short> features;
   private PSortedMap<QuotaEntity, PSortedMap<String, Double>> quotas;
+  private Acls acls;
   private int partitionCount;
   private LeaderTally leaders;
   private long nextBrokerEpoch;
@@ -40,6 +44,7 @@ final class ImageDraft {
     configs = from.configs();
     features = from.features();
     quotas = from.quotas();
+    acls = from.acls();
     partitionCount = from.partitionCount();
     leaders = from.leaders();
     nextBrokerEpoch = from.nextBrokerEpoch();
@@ -58,6 +63,7 @@ final class ImageDraft {
         configs,
         features,
         quotas,
+        acls,
         partitionCount,
         leaders,
         nextBrokerEpoch,
@@ -98,6 +104,8 @@ final class ImageDraft {
       setQuota(set);
     } else if (event instanceof BrokerStateSet set) {
       setState(set);
+    } else if (event instanceof AclSet set) {
+      setAcl(set);
     } else {
       throw new AssertionError("nobody applies " + event);
     }
@@ -234,6 +242,19 @@ final class ImageDraft {
     PSortedMap<String, Double> after =
         event.removed() ? before.minus(event.key()) : before.plus(event.key(), event.value());
     quotas = after.isEmpty() ? quotas.minus(entity) : quotas.plus(entity, after);
+  }
+
+  private void setAcl(AclSet event) {
+    Acl acl =
+        Acl.of(
+            event.resourceType(),
+            event.resourceName(),
+            event.patternType(),
+            event.principal(),
+            event.host(),
+            event.operation(),
+            event.permission());
+    acls = event.removed() ? acls.minus(acl) : acls.plus(acl);
   }
 
   private void closeTopic() {

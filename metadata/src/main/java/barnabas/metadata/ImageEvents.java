@@ -1,5 +1,7 @@
 package barnabas.metadata;
 
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.PartitionSet;
 import barnabas.wire.Uuid;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +21,7 @@ record ImageEvents(ClusterImage image, long index) {
     // Joined by `concat`, since the iterator of a `flatMap` makes all of an inner stream at once.
     Stream<Stream<Event>> first = Stream.of(cluster(), features(), brokers());
     Stream<Stream<Event>> topics = image.topics().values().stream().map(ImageEvents::topic);
-    Stream<Stream<Event>> last = Stream.of(configs(), quotas(), counters());
+    Stream<Stream<Event>> last = Stream.of(configs(), quotas(), acls(), counters());
     return Stream.concat(Stream.concat(first, topics), last)
         .flatMap(events -> events)
         .map(new UnknownTags(image.unknownTags())::restore)
@@ -67,6 +69,10 @@ record ImageEvents(ClusterImage image, long index) {
             entry ->
                 entry.getValue().entrySet().stream()
                     .map(quota -> quota(entry.getKey(), quota.getKey(), quota.getValue(), false)));
+  }
+
+  private Stream<Event> acls() {
+    return image.acls().all().stream().map(acl -> acl(acl, false));
   }
 
   private Stream<Event> counters() {
@@ -142,6 +148,19 @@ record ImageEvents(ClusterImage image, long index) {
 
   private static @Nullable String named(@Nullable String name) {
     return QuotaEntity.DEFAULT.equals(name) ? null : name;
+  }
+
+  static Event acl(Acl acl, boolean removed) {
+    return new AclSet(
+        acl.pattern().type().code(),
+        acl.pattern().name(),
+        acl.pattern().patternType().code(),
+        acl.principal(),
+        acl.host(),
+        acl.operation().code(),
+        acl.permission().code(),
+        removed,
+        List.of());
   }
 
   static ConfigSet config(ConfigResource resource, String key, @Nullable String value) {

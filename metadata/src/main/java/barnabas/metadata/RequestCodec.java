@@ -34,7 +34,9 @@ final class RequestCodec {
           QuorumRequest.AddVoter.class,
           QuorumRequest.RemoveVoter.class,
           MovePartitions.class,
-          ReturnLeaders.class);
+          ReturnLeaders.class,
+          CreateAcls.class,
+          DeleteAcls.class);
 
   private RequestCodec() {}
 

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.metadata.PartitionSet;
 import barnabas.wire.UnknownTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -98,6 +99,10 @@ final class UnknownTags {
       return visitQuota(e, visitor);
     } else if (event instanceof BrokerStateSet e) {
       return e.withUnknownTags(visitor.tags(e.unknownTags(), "broker", e.brokerId(), "state"));
+    } else if (event instanceof AclSet e) {
+      AclSet bare = e.withRemoved(false).withUnknownTags(List.of());
+      return e.withUnknownTags(
+          visitor.tags(e.removed() ? List.of() : e.unknownTags(), "acl", bare));
     }
     return event;
   }

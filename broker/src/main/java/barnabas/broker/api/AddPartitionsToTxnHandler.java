@@ -2,9 +2,9 @@ package barnabas.broker.api;
 
 import barnabas.broker.Answers;
 import barnabas.broker.Shard;
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.Verification;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.ALTER_CONFIGS;
+import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.AlterQuotas;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.Verdict;

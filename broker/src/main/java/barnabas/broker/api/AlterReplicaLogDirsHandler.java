@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.ALTER;
+import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Features;
 import barnabas.metadata.Topic;

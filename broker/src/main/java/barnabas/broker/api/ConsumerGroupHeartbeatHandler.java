@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DESCRIBE;
-import static barnabas.broker.session.Operation.READ;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.metadata.Features;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
+import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ConfigEntry;
 import barnabas.metadata.CreateTopics;
 import barnabas.wire.CreateTopicsRequest;

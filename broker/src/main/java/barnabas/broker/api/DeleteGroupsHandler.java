@@ -1,6 +1,6 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DELETE;
+import static barnabas.metadata.acl.Operation.DELETE;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.DeleteGroupsRequest;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DELETE;
+import static barnabas.metadata.acl.Operation.DELETE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicSettings;
 import barnabas.replica.DeletedRecords;

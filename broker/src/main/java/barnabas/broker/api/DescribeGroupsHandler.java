@@ -1,6 +1,6 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.DescribeGroupsRequest;

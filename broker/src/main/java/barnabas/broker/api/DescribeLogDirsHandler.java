@@ -1,11 +1,11 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.DirectoryMoves;
 import barnabas.broker.Shard;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Topic;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
 import barnabas.broker.NodeProcess;
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeNodeRequest;
 import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.ErrorCode;

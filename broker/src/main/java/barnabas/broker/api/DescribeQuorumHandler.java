@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.TopicNames;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
 import barnabas.broker.TopicCoordinators;
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.PartitionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;

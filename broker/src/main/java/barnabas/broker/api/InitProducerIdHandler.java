@@ -1,8 +1,8 @@
 package barnabas.broker.api;
 
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.ProducerAnswer;
 import barnabas.wire.ErrorCode;

@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.CreateTopics;
 import barnabas.metadata.PartitionState;

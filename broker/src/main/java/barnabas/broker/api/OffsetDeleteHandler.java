@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.DELETE;
-import static barnabas.broker.session.Operation.READ;
+import static barnabas.metadata.acl.Operation.DELETE;
+import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetDeleteRequest;

@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.CLUSTER_ACTION;
-import static barnabas.broker.session.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
 import barnabas.replica.EpochEndAnswer;
 import barnabas.wire.ErrorCode;

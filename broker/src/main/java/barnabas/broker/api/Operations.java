@@ -1,20 +1,20 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.ALTER;
-import static barnabas.broker.session.Operation.ALTER_CONFIGS;
-import static barnabas.broker.session.Operation.CLUSTER_ACTION;
-import static barnabas.broker.session.Operation.CREATE;
-import static barnabas.broker.session.Operation.DELETE;
-import static barnabas.broker.session.Operation.DESCRIBE;
-import static barnabas.broker.session.Operation.DESCRIBE_CONFIGS;
-import static barnabas.broker.session.Operation.IDEMPOTENT_WRITE;
-import static barnabas.broker.session.Operation.READ;
-import static barnabas.broker.session.Operation.WRITE;
+import static barnabas.metadata.acl.Operation.ALTER;
+import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
+import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
+import static barnabas.metadata.acl.Operation.CREATE;
+import static barnabas.metadata.acl.Operation.DELETE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
+import static barnabas.metadata.acl.Operation.IDEMPOTENT_WRITE;
+import static barnabas.metadata.acl.Operation.READ;
+import static barnabas.metadata.acl.Operation.WRITE;
 
 import barnabas.broker.Shard;
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ConfigResource;
 import java.util.List;
 

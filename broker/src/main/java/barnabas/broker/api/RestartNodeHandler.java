@@ -2,9 +2,9 @@ package barnabas.broker.api;
 
 import barnabas.broker.NodeProcess;
 import barnabas.broker.NodeProcess.Successor;
-import barnabas.broker.session.Operation;
+import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Features;
 import barnabas.wire.ErrorCode;

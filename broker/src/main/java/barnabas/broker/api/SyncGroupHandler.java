@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.broker.session.Operation.READ;
+import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.broker.session.Resource;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;

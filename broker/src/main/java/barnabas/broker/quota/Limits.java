@@ -2,7 +2,7 @@ package barnabas.broker.quota;
 
 import static barnabas.metadata.QuotaEntity.DEFAULT;
 
-import barnabas.metadata.IpAddress;
+import barnabas.metadata.acl.IpAddress;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.QuotaKey;
 import java.util.EnumSet;

@@ -1,5 +1,7 @@
 package barnabas.broker.session;
 
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.broker.measure.ApiCounts;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;

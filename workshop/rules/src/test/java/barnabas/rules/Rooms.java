@@ -28,6 +28,7 @@ final class Rooms {
           "barnabas.link",
           "barnabas.quorum.raft",
           "barnabas.quorum",
+          "barnabas.metadata.acl",
           "barnabas.metadata",
           "barnabas.replica",
           "barnabas.coordinator.engine",

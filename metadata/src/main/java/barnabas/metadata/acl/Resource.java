@@ -1,45 +1,41 @@
-package barnabas.broker.session;
+package barnabas.metadata.acl;
 
 import barnabas.wire.ErrorCode;
 
 /// Something that a client needs a right for. It need not exist.
-public record Resource(Type type, String name) {
-  public static final Resource CLUSTER = new Resource(Type.CLUSTER, "kafka-cluster");
+public record Resource(ResourceType type, String name) {
+  public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
-  /// Stands for at least one topic, whichever it is (KIP-679).
-  public static final Resource ANY_TOPIC = new Resource(Type.ANY_TOPIC, "");
+  
 
   /// What is said beside the error of [#denied], where an answer has a place for words.
   public static final String DENIED = "Authorization failed.";
 
   public static Resource topic(String name) {
-    return new Resource(Type.TOPIC, name);
+    return new Resource(ResourceType.TOPIC, name);
   }
 
   public static Resource group(String id) {
-    return new Resource(Type.GROUP, id);
+    return new Resource(ResourceType.GROUP, id);
   }
 
   public static Resource transactionalId(String id) {
-    return new Resource(Type.TRANSACTIONAL_ID, id);
+    return new Resource(ResourceType.TRANSACTIONAL_ID, id);
   }
 
   /// The error for a client that lacks a right for it.
   public ErrorCode denied() {
     return switch (type) {
       case CLUSTER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-      case TOPIC, ANY_TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      case DELEGATION_TOKEN, USER -> ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
       case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
       case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     };
   }
 
-  /// The kinds of resources.
-  public enum Type {
-    CLUSTER,
-    TOPIC,
-    ANY_TOPIC,
-    GROUP,
-    TRANSACTIONAL_ID
+  @Override
+  public String toString() {
+    return type + ":" + name;
   }
 }

@@ -1,4 +1,4 @@
-package barnabas.metadata;
+package barnabas.metadata.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

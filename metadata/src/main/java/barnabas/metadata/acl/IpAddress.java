@@ -1,4 +1,4 @@
-package barnabas.metadata;
+package barnabas.metadata.acl;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// IP addresses in words, each of which can be written in many ways. Nothing is looked up.
 public final class IpAddress {
   private static final int GROUPS = 8;
+  private static final int BITS = 128;
 
   private IpAddress() {}
 
@@ -14,17 +15,67 @@ public final class IpAddress {
   /// any zeros in front); null if it is none. What says which link it belongs to (`%eth0`) is left
   /// out, and an IPv4 address inside an IPv6 one (`::ffff:10.0.0.1`) is that IPv4 address.
   public static @Nullable String canonical(String text) {
-    int percent = text.indexOf('%');
-    String address = percent < 0 ? text : text.substring(0, percent);
-    if (address.indexOf(':') < 0) {
-      int[] pair = percent < 0 ? four(address) : null;
-      return pair == null ? null : dotted(pair[0], pair[1]);
-    }
-    int[] groups = eight(address);
+    int[] groups = parse(text);
     if (groups == null) {
       return null;
     }
     return isMapped(groups) ? dotted(groups[6], groups[7]) : hexadecimal(groups);
+  }
+
+  /// Whether it is an address, alone or with the length of a prefix (RFC 4632).
+  static boolean isSubnet(String text) {
+    return isIn(withoutLength(text), text);
+  }
+
+  /// Whether an address lies in a subnet of its own family. False if either is malformed.
+  static boolean isIn(String address, String subnet) {
+    int[] groups = parse(address);
+    int[] network = parse(withoutLength(subnet));
+    int bits = fixedBits(subnet);
+    if (groups == null || network == null || bits > BITS || isMapped(groups) != isMapped(network)) {
+      return false;
+    }
+    for (int i = 0; bits > 0; i++, bits -= Short.SIZE) {
+      if ((groups[i] ^ network[i]) >> Math.max(0, Short.SIZE - bits) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static String withoutLength(String subnet) {
+    int slash = subnet.indexOf('/');
+    return slash < 0 ? subnet : subnet.substring(0, slash);
+  }
+
+  /// The leading bits that the IPv6 forms of a subnet's addresses share; too many if it is malformed.
+  private static int fixedBits(String subnet) {
+    int slash = subnet.indexOf('/');
+    if (slash < 0) {
+      return BITS;
+    }
+    String length = subnet.substring(slash + 1);
+    int implied = subnet.contains(":") ? 0 : BITS - Integer.SIZE;
+    return isNumber(length, 3, 10) ? implied + Integer.parseInt(length) : Integer.MAX_VALUE;
+  }
+
+  /// The eight groups of an address, with an IPv4 one mapped into IPv6.
+  private static int @Nullable [] parse(String text) {
+    if (text.indexOf(':') < 0) {
+      int[] pair = four(text);
+      return pair == null ? null : new int[] {0, 0, 0, 0, 0, 0xFFFF, pair[0], pair[1]};
+    }
+    int percent = text.indexOf('%');
+    return eight(percent < 0 ? text : text.substring(0, percent));
+  }
+
+  private static boolean isNumber(String text, int digitsMax, int radix) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 'f' || Character.digit(text.charAt(i), radix) < 0) {
+        return false;
+      }
+    }
+    return !text.isEmpty() && text.length() <= digitsMax;
   }
 
   private static boolean isMapped(int[] groups) {
@@ -56,7 +107,7 @@ public final class IpAddress {
     }
     int[] pair = new int[2];
     for (int i = 0; i < 4; i++) {
-      if (!parts[i].matches("[0-9]{1,3}") || Integer.parseInt(parts[i]) > 255) {
+      if (!isNumber(parts[i], 3, 10) || Integer.parseInt(parts[i]) > 255) {
         return null;
       }
       pair[i / 2] = pair[i / 2] << 8 | Integer.parseInt(parts[i]);
@@ -97,7 +148,7 @@ public final class IpAddress {
       if (pair != null) {
         groups.add(pair[0]);
         groups.add(pair[1]);
-      } else if (parts[i].matches("[0-9a-fA-F]{1,4}")) {
+      } else if (isNumber(parts[i], 4, 16)) {
         groups.add(Integer.parseInt(parts[i], 16));
       } else {
         return null;

@@ -1,0 +1,70 @@
+package barnabas.metadata;
+
+import barnabas.metadata.acl.Acl;
+import java.util.ArrayList;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+/// Adds ACLs (KIP-140). Those that are valid take effect together; one that exists stays as it is.
+///
+/// It is not repeatable: a late copy would bring back an ACL that was deleted meanwhile.
+public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
+  /// The most ACLs that one request creates or deletes.
+  public static final int CHANGES_MAX = 10_000;
+
+  /// The most ACLs of a cluster.
+  static final int ACLS_MAX = 200_000;
+
+  public CreateAcls {
+    acls = List.copyOf(acls);
+  }
+
+  /// What became of each ACL, in the order of the request.
+  public record Answer(List<Verdict> acls) {}
+
+  @Override
+  public Answer refused(Verdict refusal) {
+    return new Answer(acls.stream().map(_ -> refusal).toList());
+  }
+
+  @Override
+  public Decision<Answer> decide(Situation situation) {
+    Verdict refusal =
+        acls.size() > CHANGES_MAX
+            ? Verdict.TOO_LARGE
+            : Features.check(situation.image(), Features.SECURITY_LEVEL, "Creating ACLs");
+    if (refusal.refused()) {
+      return Decision.nothing(refused(refusal));
+    }
+    SortedSet<Acl> existing = situation.image().acls().all();
+    SortedSet<Acl> added = new TreeSet<>();
+    List<Verdict> verdicts = new ArrayList<>();
+    for (Acl acl : acls) {
+      String fault = acl.fault();
+      verdicts.add(fault == null ? Verdict.NONE : new Verdict(ErrorCode.INVALID_REQUEST, fault));
+      if (fault == null && !existing.contains(acl)) {
+        added.add(acl);
+      }
+    }
+    if (existing.size() + added.size() > ACLS_MAX) {
+      return Decision.nothing(refused(Verdict.of(ErrorCode.POLICY_VIOLATION, "A cluster has at most %d ACLs.", ACLS_MAX)));
+    }
+    return new Decision<>(
+        added.stream().map(acl -> ImageEvents.acl(acl, false)).toList(),
+        new Answer(List.copyOf(verdicts)),
+        notes(added));
+  }
+
+  private static List<Note> notes(SortedSet<Acl> added) {
+    if (added.isEmpty()) {
+      return List.of();
+    }
+    String created = "ACLs created, as a client asked: " + added.size();
+    long useless = added.stream().filter(acl -> !acl.hasUsableHost()).count();
+    return List.of(
+        useless == 0
+            ? Note.info(created)
+            : Note.warning(created + "; without effect, since the host is no IP address: " + useless));
+  }
+}

@@ -1,0 +1,37 @@
+package barnabas.metadata.acl;
+
+import org.jspecify.annotations.Nullable;
+/// Whether somebody may do something, and why.
+///
+/// @param acl the one that decided, if one did
+public record Access(Reason reason, @Nullable Acl acl) {
+
+  public boolean allowed() {
+    return isExplicit() || reason == Reason.NO_ACL_FOUND;
+  }
+
+  /// Whether it is allowed, and not merely because the resource has no ACLs.
+  public boolean isExplicit() {
+    return reason == Reason.SUPER_USER || reason == Reason.ALLOWED_BY_ACL;
+  }
+
+  /// The reason in words, for operators. Clients are not told it.
+  public String explanation() {
+    return switch (reason) {
+      case SUPER_USER -> "the principal is in super.users";
+      case DENIED_BY_ACL -> "an ACL denies it: " + acl;
+      case ALLOWED_BY_ACL -> "an ACL allows it: " + acl;
+      case NO_ACL_FOUND -> "the resource has no ACL, and allow.everyone.if.no.acl.found is true";
+      case NOT_ALLOWED -> "no ACL allows it";
+    };
+  }
+
+  /// The rules, of which the first that applies decides.
+  public enum Reason {
+    SUPER_USER,
+    DENIED_BY_ACL,
+    ALLOWED_BY_ACL,
+    NO_ACL_FOUND,
+    NOT_ALLOWED
+  }
+}

@@ -1,0 +1,99 @@
+package barnabas.metadata.acl;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.TreeSet;
+import barnabas.metadata.acl.Access.Reason;
+
+/// How a node decides on ACLs.
+///
+/// @param superUsers principals that may do everything, such as `User:admin`
+/// @param allowsWithoutAcls whether everybody may use a resource for which nobody has an ACL
+public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
+  /// ACLs are enforced if this key has a value.
+  public static final String AUTHORIZER_KEY = "authorizer.class.name";
+
+  public static final String SUPER_USERS_KEY = "super.users";
+  public static final String ALLOW_EVERYONE_KEY = "allow.everyone.if.no.acl.found";
+
+  public AccessPolicy {
+    superUsers = Collections.unmodifiableSortedSet(new TreeSet<>(superUsers));
+  }
+
+  /// The policy of a node with these settings, or null if it has no authorizer.
+  public static @Nullable AccessPolicy of(Map<String, String> settings) {
+    if (settings.getOrDefault(AUTHORIZER_KEY, "").isBlank()) {
+      return null;
+    }
+    Set<String> superUsers = new TreeSet<>();
+    // Not commas, which the subjects of certificates contain.
+    for (String principal : settings.getOrDefault(SUPER_USERS_KEY, "").split(";", -1)) {
+      if (!principal.isBlank()) {
+        superUsers.add(principal.strip());
+      }
+    }
+    return new AccessPolicy(superUsers, Boolean.parseBoolean(settings.getOrDefault(ALLOW_EVERYONE_KEY, "").strip()));
+  }
+
+  /// Whether a principal may do this.
+  ///
+  /// @param principal such as `User:alice`
+  /// @param host the IP address that it comes from
+  public Access decide(Acls acls, String principal, String host, Operation operation, Resource resource) {
+    if (superUsers.contains(principal)) {
+      return new Access(Reason.SUPER_USER, null);
+    }
+    List<Acl> applying = applying(acls, principal, host, operation, resource);
+    Acl denial = denial(applying);
+    if (denial != null) {
+      return new Access(Reason.DENIED_BY_ACL, denial);
+    }
+    if (!applying.isEmpty()) {
+      return new Access(Reason.ALLOWED_BY_ACL, applying.getFirst());
+    }
+    return new Access(allowsWithoutAcls && !acls.cover(resource) ? Reason.NO_ACL_FOUND : Reason.NOT_ALLOWED, null);
+  }
+
+  /// Whether a principal may do this with at least one resource of a type, which need not exist
+  /// (KIP-679).
+  public Access decideForAny(Acls acls, String principal, String host, Operation operation, ResourceType type) {
+    // Only the wildcard covers the empty name.
+    Access toAll = decide(acls, principal, host, operation, new Resource(type, ""));
+    if (toAll.reason() != Reason.NOT_ALLOWED) {
+      return toAll;
+    }
+    for (String named : List.of(principal, Acl.EVERYONE)) {
+      for (Acl acl : acls.naming(named).sorted()) {
+        ResourcePattern pattern = acl.pattern();
+        if (pattern.type() == type && !acl.denies() && acl.appliesTo(operation, host)) {
+          List<Acl> wider = applying(acls, principal, host, operation, new Resource(type, pattern.name()));
+          wider.removeIf(other -> !other.pattern().includes(pattern));
+          if (denial(wider) == null) {
+            return new Access(Reason.ALLOWED_BY_ACL, acl);
+          }
+        }
+      }
+    }
+    return toAll;
+  }
+
+  private static List<Acl> applying(Acls acls, String principal, String host, Operation operation, Resource resource) {
+    List<Acl> applying = new ArrayList<>(acls.naming(principal).covering(resource));
+    applying.addAll(acls.naming(Acl.EVERYONE).covering(resource));
+    applying.removeIf(acl -> !acl.appliesTo(operation, host));
+    return applying;
+  }
+
+  private static @Nullable Acl denial(List<Acl> acls) {
+    for (Acl acl : acls) {
+      if (acl.denies()) {
+        return acl;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,83 @@
+package barnabas.metadata.acl;
+
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import java.util.SortedSet;
+import org.pcollections.TreePMap;
+/// All ACLs of a cluster. Immutable and persistent. They are indexed by principal too, so a
+/// decision does not look at the ACLs of others.
+public final class Acls {
+  public static final Acls EMPTY = new Acls(AclIndex.EMPTY, TreePMap.empty());
+
+  private final AclIndex all;
+  private final PSortedMap<String, AclIndex> byPrincipal;
+
+  private Acls(AclIndex all, PSortedMap<String, AclIndex> byPrincipal) {
+    this.all = all;
+    this.byPrincipal = byPrincipal;
+  }
+
+  public static Acls of(Collection<Acl> acls) {
+    Acls made = EMPTY;
+    for (Acl acl : acls) {
+      made = made.plus(acl);
+    }
+    return made;
+  }
+
+  public Acls plus(Acl acl) {
+    return new Acls(all.plus(acl), byPrincipal.plus(acl.principal(), naming(acl.principal()).plus(acl)));
+  }
+
+  public Acls minus(Acl acl) {
+    AclIndex left = naming(acl.principal()).minus(acl);
+    return new Acls(
+        all.minus(acl),
+        left.sorted().isEmpty() ? byPrincipal.minus(acl.principal()) : byPrincipal.plus(acl.principal(), left));
+  }
+
+  /// All of them, ordered by pattern and then by principal.
+  public SortedSet<Acl> all() {
+    return all.sorted();
+  }
+
+  /// Those that a filter selects. The ACLs of one pattern are neighbours.
+  public List<Acl> matching(AclFilter filter) {
+    return candidates(filter).stream().filter(filter::matches).toList();
+  }
+
+  /// Those that have to be looked at to find what a filter selects.
+  public Collection<Acl> candidates(AclFilter filter) {
+    AclIndex index = filter.principal() == null ? all : naming(filter.principal());
+    return filter.type() == null || filter.name() == null
+        ? index.sorted()
+        : index.covering(new Resource(filter.type(), filter.name()));
+  }
+
+  /// Whether any principal has an ACL for the resource.
+  boolean cover(Resource resource) {
+    return !all.patterns(resource).isEmpty();
+  }
+
+  AclIndex naming(String principal) {
+    return byPrincipal.getOrDefault(principal, AclIndex.EMPTY);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Acls acls && all.equals(acls.all);
+  }
+
+  /// Leaves out the enums, whose hashes differ between runs.
+  @Override
+  public int hashCode() {
+    return 31 * byPrincipal.keySet().hashCode() + all().size();
+  }
+
+  @Override
+  public String toString() {
+    return all().size() + " ACLs";
+  }
+}
