@@ -41,6 +41,7 @@ public final class Metadata {
   private @Nullable Registration registration;
   private @Nullable HeartbeatSender heartbeats;
   private boolean stopped;
+  private boolean caughtUp;
 
   /// Begins nothing yet; [#start] does.
   ///
@@ -101,6 +102,11 @@ public final class Metadata {
     requests.submit(command, timeoutMs, answer);
   }
 
+  /// Whether the image has been [#upToDate] since the node started. Before that it may be of any age.
+  public boolean hasCaughtUp() {
+    return caughtUp;
+  }
+
   /// Runs a task once the image has a cluster id and all that is committed by now, however long
   /// that takes; never if the node stops first.
   public void upToDate(Runnable then) {
@@ -109,7 +115,8 @@ public final class Metadata {
         READ_TIMEOUT_MS,
         verdict -> {
           if (!verdict.refused()) {
-            then.run();
+ caughtUp = true;
+ then.run();
           } else if (!stopped) {
             links.loop().after(READ_PAUSE_MS, () -> upToDate(then));
           }

@@ -29,6 +29,11 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     if (settings.getOrDefault(AUTHORIZER_KEY, "").isBlank()) {
       return null;
     }
+    return new AccessPolicy(superUsers(settings), Boolean.parseBoolean(settings.getOrDefault(ALLOW_EVERYONE_KEY, "").strip()));
+  }
+
+  /// The principals in `super.users`.
+  public static Set<String> superUsers(Map<String, String> settings) {
     Set<String> superUsers = new TreeSet<>();
     // Not commas, which the subjects of certificates contain.
     for (String principal : settings.getOrDefault(SUPER_USERS_KEY, "").split(";", -1)) {
@@ -36,7 +41,7 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
         superUsers.add(principal.strip());
       }
     }
-    return new AccessPolicy(superUsers, Boolean.parseBoolean(settings.getOrDefault(ALLOW_EVERYONE_KEY, "").strip()));
+    return superUsers;
   }
 
   /// Whether a principal may do this.
