@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.Interception;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.Requests;
+import barnabas.metadata.acl.Operation;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ConsumerGroupDescribeRequest;

@@ -1,9 +1,9 @@
 package barnabas.metadata;
 
-import barnabas.metadata.acl.IpAddress;
 import static barnabas.wire.ErrorCode.INVALID_REQUEST;
 import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
 
+import barnabas.metadata.acl.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

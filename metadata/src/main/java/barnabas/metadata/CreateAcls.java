@@ -1,11 +1,12 @@
 package barnabas.metadata;
 
 import barnabas.metadata.acl.Acl;
-import java.util.ArrayList;
 import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+
 /// Adds ACLs (KIP-140). Those that are valid take effect together; one that exists stays as it is.
 ///
 /// It is not repeatable: a late copy would bring back an ACL that was deleted meanwhile.
@@ -48,7 +49,9 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
       }
     }
     if (existing.size() + added.size() > ACLS_MAX) {
-      return Decision.nothing(refused(Verdict.of(ErrorCode.POLICY_VIOLATION, "A cluster has at most %d ACLs.", ACLS_MAX)));
+      return Decision.nothing(
+          refused(
+              Verdict.of(ErrorCode.POLICY_VIOLATION, "A cluster has at most %d ACLs.", ACLS_MAX)));
     }
     return new Decision<>(
         added.stream().map(acl -> ImageEvents.acl(acl, false)).toList(),
@@ -65,6 +68,7 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
     return List.of(
         useless == 0
             ? Note.info(created)
-            : Note.warning(created + "; without effect, since the host is no IP address: " + useless));
+            : Note.warning(
+                created + "; without effect, since the host is no IP address: " + useless));
   }
 }

@@ -3,11 +3,12 @@ package barnabas.metadata;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.AclFilter;
 import barnabas.metadata.acl.Acls;
+import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
-import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// Removes the ACLs that any of the filters selects, all at once or none (KIP-140).
 public record DeleteAcls(List<AclFilter> filters) implements Command<DeleteAcls.Answer> {
   /// The most comparisons of an ACL with a filter: the quorum's loop must stay quick.
@@ -29,13 +30,25 @@ public record DeleteAcls(List<AclFilter> filters) implements Command<DeleteAcls.
   public Decision<Answer> decide(Situation situation) {
     List<List<Acl>> deleted = select(situation.image().acls());
     if (deleted == null) {
-      return Decision.nothing(refused(Verdict.of(ErrorCode.INVALID_REQUEST, "The filters are too many or too wide. A request deletes at most %d ACLs.", CreateAcls.CHANGES_MAX)));
+      return Decision.nothing(
+          refused(
+              Verdict.of(
+                  ErrorCode.INVALID_REQUEST,
+                  "The filters are too many or too wide. A request deletes at most %d ACLs.",
+                  CreateAcls.CHANGES_MAX)));
     }
-    List<Event> events = deleted.stream().flatMap(List::stream).distinct().map(acl -> ImageEvents.acl(acl, true)).toList();
+    List<Event> events =
+        deleted.stream()
+            .flatMap(List::stream)
+            .distinct()
+            .map(acl -> ImageEvents.acl(acl, true))
+            .toList();
     return new Decision<>(
         events,
         new Answer(Verdict.NONE, deleted),
-        events.isEmpty() ? List.of() : List.of(Note.info("ACLs deleted, as a client asked: " + events.size())));
+        events.isEmpty()
+            ? List.of()
+            : List.of(Note.info("ACLs deleted, as a client asked: " + events.size())));
   }
 
   /// Null if it is too much.
@@ -48,7 +61,8 @@ public record DeleteAcls(List<AclFilter> filters) implements Command<DeleteAcls.
       selected.add(candidates.stream().filter(filter::matches).toList());
       comparisons += candidates.size();
       matches += selected.getLast().size();
-      if (comparisons > COMPARISONS_MAX || Math.max(matches, selected.size()) > CreateAcls.CHANGES_MAX) {
+      if (comparisons > COMPARISONS_MAX
+          || Math.max(matches, selected.size()) > CreateAcls.CHANGES_MAX) {
         return null;
       }
     }

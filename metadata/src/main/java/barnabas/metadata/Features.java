@@ -1,6 +1,5 @@
 package barnabas.metadata;
 
-import barnabas.metadata.PartitionSet;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package barnabas.metadata;
 
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.Acls;
-import barnabas.metadata.PartitionSet;
 import barnabas.wire.Uuid;
 import java.util.List;
 import java.util.SortedMap;

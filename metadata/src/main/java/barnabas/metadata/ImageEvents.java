@@ -1,7 +1,6 @@
 package barnabas.metadata;
 
 import barnabas.metadata.acl.Acl;
-import barnabas.metadata.PartitionSet;
 import barnabas.wire.Uuid;
 import java.util.Iterator;
 import java.util.List;

@@ -102,7 +102,8 @@ public final class Metadata {
     requests.submit(command, timeoutMs, answer);
   }
 
-  /// Whether the image has been [#upToDate] since the node started. Before that it may be of any age.
+  /// Whether the image has been [#upToDate] since the node started. Before that it may be of any
+  /// age.
   public boolean hasCaughtUp() {
     return caughtUp;
   }
@@ -115,8 +116,8 @@ public final class Metadata {
         READ_TIMEOUT_MS,
         verdict -> {
           if (!verdict.refused()) {
- caughtUp = true;
- then.run();
+            caughtUp = true;
+            then.run();
           } else if (!stopped) {
             links.loop().after(READ_PAUSE_MS, () -> upToDate(then));
           }

@@ -1,6 +1,5 @@
 package barnabas.metadata;
 
-import barnabas.metadata.PartitionSet;
 import barnabas.wire.UnknownTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

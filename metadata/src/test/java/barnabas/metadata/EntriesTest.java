@@ -30,11 +30,11 @@ class EntriesTest {
       Event event = (Event) type.getField("DEFAULT").get(null);
       try {
         new ImageDraft(ClusterImage.EMPTY).apply(event);
-      } catch (IllegalStateException itDoesNotFit) {
+      } catch (IllegalStateException | IllegalArgumentException itDoesNotFit) {
         assertThat(itDoesNotFit).hasMessageNotContaining("nobody applies");
       }
     }
-    assertThat(Event.class.getPermittedSubclasses()).hasSize(12);
+    assertThat(Event.class.getPermittedSubclasses()).hasSize(13);
   }
 
   @Test

@@ -1,13 +1,13 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.Verification;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.AddOffsetsToTxnRequest;
 import barnabas.wire.AddOffsetsToTxnResponse;
 import barnabas.wire.ErrorCode;

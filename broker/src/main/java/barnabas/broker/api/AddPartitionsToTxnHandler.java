@@ -2,13 +2,13 @@ package barnabas.broker.api;
 
 import barnabas.broker.Answers;
 import barnabas.broker.Shard;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.PartitionName;
 import barnabas.coordinator.transaction.Verification;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.AddPartitionsToTxnRequest;
 import barnabas.wire.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 import barnabas.wire.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;

@@ -3,10 +3,10 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.AlterQuotas;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.AlterClientQuotasRequest;
 import barnabas.wire.AlterClientQuotasRequest.EntityData;
 import barnabas.wire.AlterClientQuotasRequest.EntryData;

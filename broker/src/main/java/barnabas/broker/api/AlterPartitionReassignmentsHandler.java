@@ -3,9 +3,9 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.MovePartitions;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.AlterPartitionReassignmentsRequest;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignableTopic;

@@ -3,11 +3,11 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.log.file.LogId;
 import barnabas.metadata.Features;
 import barnabas.metadata.Topic;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.AlterReplicaLogDirsRequest;
 import barnabas.wire.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
 import barnabas.wire.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;

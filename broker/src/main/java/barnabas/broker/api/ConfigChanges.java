@@ -3,12 +3,12 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.AlterConfigs;
 import barnabas.metadata.AlterConfigs.Operation;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.Cordons;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Disk;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Features;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ConsumerGroupDescribeRequest;
 import barnabas.wire.ConsumerGroupDescribeResponse;
 import barnabas.wire.ConsumerGroupDescribeResponse.DescribedGroup;

@@ -4,9 +4,9 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.metadata.Features;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;

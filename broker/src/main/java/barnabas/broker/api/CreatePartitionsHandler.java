@@ -3,9 +3,9 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.CreatePartitions;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.CreatePartitionsRequest;
 import barnabas.wire.CreatePartitionsRequest.CreatePartitionsAssignment;
 import barnabas.wire.CreatePartitionsRequest.CreatePartitionsTopic;

@@ -3,9 +3,9 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ConfigEntry;
 import barnabas.metadata.CreateTopics;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsRequest.CreatableReplicaAssignment;
 import barnabas.wire.CreateTopicsRequest.CreatableTopic;

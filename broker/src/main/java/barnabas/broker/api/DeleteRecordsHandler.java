@@ -3,9 +3,9 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DELETE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicSettings;
+import barnabas.metadata.acl.Resource;
 import barnabas.replica.DeletedRecords;
 import barnabas.wire.DeleteRecordsRequest;
 import barnabas.wire.DeleteRecordsRequest.DeleteRecordsPartition;

@@ -3,10 +3,10 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DELETE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.DeleteTopics;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.DeleteTopicsRequest;
 import barnabas.wire.DeleteTopicsRequest.DeleteTopicState;
 import barnabas.wire.DeleteTopicsResponse;

@@ -3,10 +3,10 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.QuotaEntity.Part;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeClientQuotasRequest;
 import barnabas.wire.DescribeClientQuotasRequest.ComponentData;
 import barnabas.wire.DescribeClientQuotasResponse;

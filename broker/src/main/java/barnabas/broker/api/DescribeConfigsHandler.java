@@ -3,13 +3,13 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.InternalTopics;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsRequest.DescribeConfigsResource;
 import barnabas.wire.DescribeConfigsResponse;

@@ -1,8 +1,8 @@
 package barnabas.broker.api;
 
 import barnabas.broker.NodeProcess;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeNodeRequest;
 import barnabas.wire.DescribeNodeResponse;

@@ -1,11 +1,11 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.log.producer.ProducerSummary;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.replica.KnownProducers;
 import barnabas.replica.Partition;
 import barnabas.wire.DescribeProducersRequest;

@@ -3,10 +3,10 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Broker;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.Resource;
 import barnabas.quorum.QuorumStatus;
 import barnabas.wire.DescribeQuorumRequest;
 import barnabas.wire.DescribeQuorumResponse;

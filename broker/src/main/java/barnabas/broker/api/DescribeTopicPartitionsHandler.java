@@ -3,10 +3,10 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeTopicPartitionsRequest;
 import barnabas.wire.DescribeTopicPartitionsRequest.TopicRequest;
 import barnabas.wire.DescribeTopicPartitionsResponse;

@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.transaction.TransactionDescriptions;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeTransactionsRequest;
 import barnabas.wire.DescribeTransactionsResponse;
 import barnabas.wire.DescribeTransactionsResponse.TransactionState;

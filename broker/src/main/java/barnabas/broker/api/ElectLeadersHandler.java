@@ -3,13 +3,13 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.ElectLeaders;
 import barnabas.metadata.PartitionId;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ElectLeadersRequest;
 import barnabas.wire.ElectLeadersRequest.TopicPartitions;
 import barnabas.wire.ElectLeadersResponse;

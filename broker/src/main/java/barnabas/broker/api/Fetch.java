@@ -2,11 +2,11 @@ package barnabas.broker.api;
 
 import barnabas.broker.CatchUp;
 import barnabas.broker.Shard;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.replica.ReadAnswer;
 import barnabas.replica.ReadRequest;
 import barnabas.wire.ErrorCode;

@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.ProducerAnswer;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.InitProducerIdRequest;
 import barnabas.wire.InitProducerIdResponse;
@@ -67,7 +67,7 @@ final class InitProducerIdHandler implements Handler {
     }
     if (id == null
         && !context.allows(Operation.IDEMPOTENT_WRITE, Resource.CLUSTER)
-        && !context.allows(Operation.WRITE, Resource.ANY_TOPIC)) {
+        && !context.allows(Operation.WRITE, Resource.topic(""))) {
       return ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     }
     return (request.producerId() < 0) == (request.producerEpoch() < 0)

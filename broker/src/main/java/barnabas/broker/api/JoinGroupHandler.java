@@ -3,8 +3,8 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.membership.ClientIdentity;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.JoinGroupRequest;
 import barnabas.wire.JoinGroupResponse;

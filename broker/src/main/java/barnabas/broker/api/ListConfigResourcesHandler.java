@@ -3,8 +3,8 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListConfigResourcesRequest;
 import barnabas.wire.ListConfigResourcesResponse;

@@ -3,13 +3,13 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Move;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.ReadIndex;
 import barnabas.metadata.Topic;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListPartitionReassignmentsRequest;
 import barnabas.wire.ListPartitionReassignmentsResponse;

@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.transaction.TransactionDescriptions;
 import barnabas.coordinator.transaction.TransactionFilter;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListTransactionsRequest;
 import barnabas.wire.ListTransactionsResponse;

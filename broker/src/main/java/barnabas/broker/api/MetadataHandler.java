@@ -4,12 +4,12 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.CreateTopics;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataRequest.MetadataRequestTopic;

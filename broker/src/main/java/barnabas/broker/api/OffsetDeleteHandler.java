@@ -4,8 +4,8 @@ import static barnabas.metadata.acl.Operation.DELETE;
 import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetDeleteRequest;
 import barnabas.wire.OffsetDeleteRequest.OffsetDeleteRequestTopic;

@@ -1,10 +1,10 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Answers;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetFetchRequest;
 import barnabas.wire.OffsetFetchRequest.OffsetFetchRequestGroup;

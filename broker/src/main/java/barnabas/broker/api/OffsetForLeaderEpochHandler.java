@@ -4,8 +4,8 @@ import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Resource;
 import barnabas.replica.EpochEndAnswer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetForLeaderEpochRequest;

@@ -12,10 +12,10 @@ import static barnabas.metadata.acl.Operation.READ;
 import static barnabas.metadata.acl.Operation.WRITE;
 
 import barnabas.broker.Shard;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ConfigResource;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import java.util.List;
 
 /// What a client may do: the questions that several handlers ask, and the bits of the fields of

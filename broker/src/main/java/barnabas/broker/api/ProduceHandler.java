@@ -1,11 +1,11 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Shard;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.record.RecordBatch;
 import barnabas.replica.AppendAnswer;
 import barnabas.replica.AppendRequest;

@@ -1,7 +1,7 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;

@@ -2,11 +2,11 @@ package barnabas.broker.api;
 
 import barnabas.broker.NodeProcess;
 import barnabas.broker.NodeProcess.Successor;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Features;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.replica.Verifier;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;

@@ -1,9 +1,9 @@
 package barnabas.broker.api;
 
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.UnregisterBroker;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;

@@ -3,10 +3,10 @@ package barnabas.broker.api;
 import static barnabas.metadata.acl.Operation.ALTER;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
 import barnabas.metadata.UpdateFeatures;
 import barnabas.metadata.UpdateFeatures.Allowed;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;

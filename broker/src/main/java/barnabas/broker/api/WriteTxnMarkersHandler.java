@@ -1,8 +1,8 @@
 package barnabas.broker.api;
 
 import barnabas.broker.Shard;
-import barnabas.metadata.acl.Operation;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.replica.Marker;
 import barnabas.replica.Partition;

@@ -2,9 +2,9 @@ package barnabas.broker.quota;
 
 import static barnabas.metadata.QuotaEntity.DEFAULT;
 
-import barnabas.metadata.acl.IpAddress;
 import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.QuotaKey;
+import barnabas.metadata.acl.IpAddress;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,6 +2,7 @@ package barnabas.broker.session;
 
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+
 /// Decides what a client may do. Asked on the loops of all connections, and answers at once.
 public interface Authorizer {
 

@@ -1,8 +1,8 @@
 package barnabas.broker.session;
 
+import barnabas.broker.measure.ApiCounts;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.broker.measure.ApiCounts;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;

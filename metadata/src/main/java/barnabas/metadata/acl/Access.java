@@ -1,6 +1,7 @@
 package barnabas.metadata.acl;
 
 import org.jspecify.annotations.Nullable;
+
 /// Whether somebody may do something, and why.
 ///
 /// @param acl the one that decided, if one did

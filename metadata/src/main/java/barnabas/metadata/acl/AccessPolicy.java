@@ -1,13 +1,13 @@
 package barnabas.metadata.acl;
 
+import barnabas.metadata.acl.Access.Reason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
 import java.util.TreeSet;
-import barnabas.metadata.acl.Access.Reason;
+import org.jspecify.annotations.Nullable;
 
 /// How a node decides on ACLs.
 ///
@@ -29,7 +29,9 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     if (settings.getOrDefault(AUTHORIZER_KEY, "").isBlank()) {
       return null;
     }
-    return new AccessPolicy(superUsers(settings), Boolean.parseBoolean(settings.getOrDefault(ALLOW_EVERYONE_KEY, "").strip()));
+    return new AccessPolicy(
+        superUsers(settings),
+        Boolean.parseBoolean(settings.getOrDefault(ALLOW_EVERYONE_KEY, "").strip()));
   }
 
   /// The principals in `super.users`.
@@ -48,7 +50,8 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
   ///
   /// @param principal such as `User:alice`
   /// @param host the IP address that it comes from
-  public Access decide(Acls acls, String principal, String host, Operation operation, Resource resource) {
+  public Access decide(
+      Acls acls, String principal, String host, Operation operation, Resource resource) {
     if (superUsers.contains(principal)) {
       return new Access(Reason.SUPER_USER, null);
     }
@@ -60,12 +63,15 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     if (!applying.isEmpty()) {
       return new Access(Reason.ALLOWED_BY_ACL, applying.getFirst());
     }
-    return new Access(allowsWithoutAcls && !acls.cover(resource) ? Reason.NO_ACL_FOUND : Reason.NOT_ALLOWED, null);
+    return new Access(
+        allowsWithoutAcls && !acls.cover(resource) ? Reason.NO_ACL_FOUND : Reason.NOT_ALLOWED,
+        null);
   }
 
   /// Whether a principal may do this with at least one resource of a type, which need not exist
   /// (KIP-679).
-  public Access decideForAny(Acls acls, String principal, String host, Operation operation, ResourceType type) {
+  public Access decideForAny(
+      Acls acls, String principal, String host, Operation operation, ResourceType type) {
     // Only the wildcard covers the empty name.
     Access toAll = decide(acls, principal, host, operation, new Resource(type, ""));
     if (toAll.reason() != Reason.NOT_ALLOWED) {
@@ -75,7 +81,8 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
       for (Acl acl : acls.naming(named).sorted()) {
         ResourcePattern pattern = acl.pattern();
         if (pattern.type() == type && !acl.denies() && acl.appliesTo(operation, host)) {
-          List<Acl> wider = applying(acls, principal, host, operation, new Resource(type, pattern.name()));
+          List<Acl> wider =
+              applying(acls, principal, host, operation, new Resource(type, pattern.name()));
           wider.removeIf(other -> !other.pattern().includes(pattern));
           if (denial(wider) == null) {
             return new Access(Reason.ALLOWED_BY_ACL, acl);
@@ -86,7 +93,8 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     return toAll;
   }
 
-  private static List<Acl> applying(Acls acls, String principal, String host, Operation operation, Resource resource) {
+  private static List<Acl> applying(
+      Acls acls, String principal, String host, Operation operation, Resource resource) {
     List<Acl> applying = new ArrayList<>(acls.naming(principal).covering(resource));
     applying.addAll(acls.naming(Acl.EVERYONE).covering(resource));
     applying.removeIf(acl -> !acl.appliesTo(operation, host));

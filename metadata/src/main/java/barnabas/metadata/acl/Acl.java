@@ -1,12 +1,17 @@
 package barnabas.metadata.acl;
 
 import org.jspecify.annotations.Nullable;
+
 /// One rule: a principal is allowed or denied an operation on some resources, from some hosts.
 ///
 /// @param principal with its type, such as `User:alice`, or [#EVERYONE]
 /// @param host an IP address, a subnet such as `10.0.0.0/8` (KIP-1276), or [#ANY_HOST]
 public record Acl(
-    ResourcePattern pattern, String principal, String host, Operation operation, Permission permission)
+    ResourcePattern pattern,
+    String principal,
+    String host,
+    Operation operation,
+    Permission permission)
     implements Comparable<Acl> {
 
   /// All principals, `User:ANONYMOUS` too.
@@ -20,7 +25,13 @@ public record Acl(
   ///
   /// @throws IllegalArgumentException if a code is unknown, or is for filters only
   public static Acl of(
-      byte resourceType, String name, byte patternType, String principal, String host, byte operation, byte permission) {
+      byte resourceType,
+      String name,
+      byte patternType,
+      String principal,
+      String host,
+      byte operation,
+      byte permission) {
     return new Acl(
         new ResourcePattern(ResourceType.of(resourceType), name, PatternType.of(patternType)),
         principal,
@@ -32,8 +43,11 @@ public record Acl(
   /// Why it can't be created, or null if it can.
   public @Nullable String fault() {
     String name = pattern.name();
-    if (Math.max(name.length(), Math.max(principal.length(), host.length())) > NAME_CHARACTERS_MAX) {
-      return "A resource name, principal or host has at most " + NAME_CHARACTERS_MAX + " characters.";
+    if (Math.max(name.length(), Math.max(principal.length(), host.length()))
+        > NAME_CHARACTERS_MAX) {
+      return "A resource name, principal or host has at most "
+          + NAME_CHARACTERS_MAX
+          + " characters.";
     }
     if (pattern.type() == ResourceType.CLUSTER && !name.equals(Resource.CLUSTER.name())) {
       return "The only valid name for the CLUSTER resource is " + Resource.CLUSTER.name();
@@ -61,7 +75,9 @@ public record Acl(
   }
 
   private boolean isAbout(Operation wanted) {
-    return operation == wanted || operation == Operation.ALL || (!denies() && operation.implies(wanted));
+    return operation == wanted
+        || operation == Operation.ALL
+        || (!denies() && operation.implies(wanted));
   }
 
   boolean denies() {

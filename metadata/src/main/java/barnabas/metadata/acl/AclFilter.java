@@ -1,6 +1,7 @@
 package barnabas.metadata.acl;
 
 import org.jspecify.annotations.Nullable;
+
 /// Selects ACLs to describe or delete. Null stands for any; all else is compared exactly, so `*`
 /// selects only ACLs that say `*`.
 public record AclFilter(
@@ -12,21 +13,35 @@ public record AclFilter(
     @Nullable Operation operation,
     @Nullable Permission permission) {
 
-  public static final AclFilter ALL = new AclFilter(null, null, Patterns.ANY, null, null, null, null);
+  public static final AclFilter ALL =
+      new AclFilter(null, null, Patterns.ANY, null, null, null, null);
 
   private static final byte ANY_CODE = 1;
 
   /// The filter that selects just this ACL.
   public static AclFilter of(Acl acl) {
     ResourcePattern pattern = acl.pattern();
-    return of(pattern.type().code(), pattern.name(), pattern.patternType().code(), acl.principal(), acl.host(), acl.operation().code(), acl.permission().code());
+    return of(
+        pattern.type().code(),
+        pattern.name(),
+        pattern.patternType().code(),
+        acl.principal(),
+        acl.host(),
+        acl.operation().code(),
+        acl.permission().code());
   }
 
   /// From the fields of Kafka's protocol.
   ///
   /// @throws IllegalArgumentException if a code is unknown
   public static AclFilter of(
-      byte resourceType, @Nullable String name, byte patternType, @Nullable String principal, @Nullable String host, byte operation, byte permission) {
+      byte resourceType,
+      @Nullable String name,
+      byte patternType,
+      @Nullable String principal,
+      @Nullable String host,
+      byte operation,
+      byte permission) {
     return new AclFilter(
         resourceType == ANY_CODE ? null : ResourceType.of(resourceType),
         name,
@@ -55,7 +70,8 @@ public record AclFilter(
     return switch (patterns) {
       case ANY -> fits(name, pattern.name());
       case MATCH -> name == null || pattern.covers(new Resource(pattern.type(), name));
-      case LITERAL, PREFIXED -> patterns.code() == pattern.patternType().code() && fits(name, pattern.name());
+      case LITERAL, PREFIXED ->
+          patterns.code() == pattern.patternType().code() && fits(name, pattern.name());
     };
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedSet;
 import org.pcollections.TreePSet;
+
 /// A persistent set of ACLs, in which those of a resource are found without looking at the others.
 record AclIndex(PSortedSet<Acl> sorted) {
   static final AclIndex EMPTY = new AclIndex(TreePSet.empty());
@@ -48,8 +49,9 @@ record AclIndex(PSortedSet<Acl> sorted) {
     }
   }
 
-  /// Take the greatest prefix in use that is not above the name. Any other that the name begins with
-  /// is a beginning of that one too. So each step shortens the name to what the two have in common.
+  /// Take the greatest prefix in use that is not above the name. Any other that the name begins
+  /// with is a beginning of that one too. So each step shortens the name to what the two have in
+  /// common.
   private void addPrefixes(Resource resource, List<ResourcePattern> found) {
     String name = resource.name();
     while (!name.isEmpty()) {
@@ -69,7 +71,9 @@ record AclIndex(PSortedSet<Acl> sorted) {
   private @Nullable ResourcePattern prefixAtMost(ResourceType type, String name) {
     String successor = name + Character.MIN_VALUE;
     Acl acl = sorted.lower(Acl.lowest(ResourcePattern.prefixed(type, successor)));
-    return acl != null && acl.pattern().type() == type && acl.pattern().patternType() == PatternType.PREFIXED
+    return acl != null
+            && acl.pattern().type() == type
+            && acl.pattern().patternType() == PatternType.PREFIXED
         ? acl.pattern()
         : null;
   }

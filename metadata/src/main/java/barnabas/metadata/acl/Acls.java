@@ -2,10 +2,11 @@ package barnabas.metadata.acl;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
-import java.util.SortedSet;
 import org.pcollections.TreePMap;
+
 /// All ACLs of a cluster. Immutable and persistent. They are indexed by principal too, so a
 /// decision does not look at the ACLs of others.
 public final class Acls {
@@ -28,14 +29,17 @@ public final class Acls {
   }
 
   public Acls plus(Acl acl) {
-    return new Acls(all.plus(acl), byPrincipal.plus(acl.principal(), naming(acl.principal()).plus(acl)));
+    return new Acls(
+        all.plus(acl), byPrincipal.plus(acl.principal(), naming(acl.principal()).plus(acl)));
   }
 
   public Acls minus(Acl acl) {
     AclIndex left = naming(acl.principal()).minus(acl);
     return new Acls(
         all.minus(acl),
-        left.sorted().isEmpty() ? byPrincipal.minus(acl.principal()) : byPrincipal.plus(acl.principal(), left));
+        left.sorted().isEmpty()
+            ? byPrincipal.minus(acl.principal())
+            : byPrincipal.plus(acl.principal(), left));
   }
 
   /// All of them, ordered by pattern and then by principal.

@@ -48,7 +48,8 @@ public final class IpAddress {
     return slash < 0 ? subnet : subnet.substring(0, slash);
   }
 
-  /// The leading bits that the IPv6 forms of a subnet's addresses share; too many if it is malformed.
+  /// The leading bits that the IPv6 forms of a subnet's addresses share; too many if it is
+  /// malformed.
   private static int fixedBits(String subnet) {
     int slash = subnet.indexOf('/');
     if (slash < 0) {

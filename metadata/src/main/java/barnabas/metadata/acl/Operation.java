@@ -3,7 +3,20 @@ package barnabas.metadata.acl;
 /// What a client wants to do with a [Resource] (KIP-140, KIP-373, KIP-939).
 public enum Operation implements Coded {
   /// In an ACL: every operation.
-  ALL(2), READ(3), WRITE(4), CREATE(5), DELETE(6), ALTER(7), DESCRIBE(8), CLUSTER_ACTION(9), DESCRIBE_CONFIGS(10), ALTER_CONFIGS(11), IDEMPOTENT_WRITE(12), CREATE_TOKENS(13), DESCRIBE_TOKENS(14), TWO_PHASE_COMMIT(15);
+  ALL(2),
+  READ(3),
+  WRITE(4),
+  CREATE(5),
+  DELETE(6),
+  ALTER(7),
+  DESCRIBE(8),
+  CLUSTER_ACTION(9),
+  DESCRIBE_CONFIGS(10),
+  ALTER_CONFIGS(11),
+  IDEMPOTENT_WRITE(12),
+  CREATE_TOKENS(13),
+  DESCRIBE_TOKENS(14),
+  TWO_PHASE_COMMIT(15);
 
   private final byte code;
 

@@ -2,7 +2,8 @@ package barnabas.metadata.acl;
 
 /// Whether an [Acl] forbids or grants. A denial wins.
 public enum Permission implements Coded {
-  DENY(2), ALLOW(3);
+  DENY(2),
+  ALLOW(3);
 
   private final byte code;
 

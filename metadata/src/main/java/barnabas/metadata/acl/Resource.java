@@ -6,8 +6,6 @@ import barnabas.wire.ErrorCode;
 public record Resource(ResourceType type, String name) {
   public static final Resource CLUSTER = new Resource(ResourceType.CLUSTER, "kafka-cluster");
 
-  
-
   /// What is said beside the error of [#denied], where an answer has a place for words.
   public static final String DENIED = "Authorization failed.";
 

@@ -3,7 +3,12 @@ package barnabas.metadata.acl;
 /// The kinds of resources. ACLs for delegation tokens and users are stored, but no API asks for
 /// them.
 public enum ResourceType implements Coded {
-  TOPIC(2), GROUP(3), CLUSTER(4), TRANSACTIONAL_ID(5), DELEGATION_TOKEN(6), USER(7);
+  TOPIC(2),
+  GROUP(3),
+  CLUSTER(4),
+  TRANSACTIONAL_ID(5),
+  DELEGATION_TOKEN(6),
+  USER(7);
 
   private final byte code;
 
