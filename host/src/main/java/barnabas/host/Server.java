@@ -11,6 +11,7 @@ import barnabas.quorum.Discovery;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
 import barnabas.sockets.HostRandomness;
+import barnabas.sockets.HostWork;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;

@@ -1,4 +1,4 @@
-package barnabas.host;
+package barnabas.sockets;
 
 import barnabas.world.Loop;
 import barnabas.world.Work;
