@@ -45,6 +45,7 @@ final class Rooms {
           "barnabas.sockets",
           "barnabas.security.tls",
           "barnabas.security.pki",
+          "barnabas.security.provider",
           "barnabas.security.oauth",
           "barnabas.security.kerberos",
           "barnabas.security",

@@ -1,0 +1,82 @@
+package barnabas.security.oauth;
+
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.Secret;
+import barnabas.auth.ServerMechanism;
+import barnabas.security.provider.Options;
+import barnabas.security.provider.ProviderThread;
+import barnabas.security.provider.Renewed;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Map;
+
+/// Makes the ends of OAUTHBEARER from Kafka's settings, without starting a thread or asking the
+/// provider. Wrong settings are refused with an [IllegalArgumentException] in words.
+public final class OAuth {
+  public static final String NAME = "OAUTHBEARER";
+
+  private static final String KEYS_URL = "sasl.oauthbearer.jwks.endpoint.url";
+  private static final String TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
+
+  /// Strangers can have the keys read again, but no more often than this.
+  private static final int READ_PAUSE_MS = 1_000;
+
+  private OAuth() {}
+
+  /// @param keys without the prefixes of listener and mechanism
+  /// @param jaas the options of the login module
+  public static ServerMechanism server(Map<String, String> keys, Map<String, String> jaas) {
+    return server(keys, jaas, READ_PAUSE_MS);
+  }
+
+  static ServerMechanism server(
+      Map<String, String> keys, Map<String, String> jaas, int readPauseMs) {
+    requireLibrary();
+    Options settings = new Options(keys);
+    Endpoint endpoint = new Endpoint(KEYS_URL, settings, new Options(jaas));
+    ClaimRules rules = ClaimRules.of(settings);
+    int refreshMs =
+        endpoint.isFile()
+            ? 0
+            : settings.number("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000);
+    try {
+      return new OAuthServer(new ProviderKeys(endpoint, refreshMs, readPauseMs), rules);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(KEYS_URL + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// @param jaas the options of the login module
+  public static ClientMechanism client(Map<String, String> keys, Map<String, String> jaas) {
+    Options settings = new Options(keys);
+    Options options = new Options(jaas);
+    Endpoint endpoint = new Endpoint(TOKEN_URL, settings, options);
+    double windowFactor = settings.fraction("sasl.login.refresh.window.factor", 0.8);
+    return new OAuthClient(
+        new Renewed<>(
+            "OAuth token",
+            windowFactor,
+            InstantSource.system(),
+            tokens(endpoint, settings, options)),
+        BearerMessage.extensions(options));
+  }
+
+  private static ProviderThread.Task<Renewed.Grant<Secret>> tokens(
+      Endpoint endpoint, Options settings, Options jaas) {
+    if (endpoint.isFile()) {
+      return () -> new Renewed.Grant<>(BearerMessage.token(endpoint.read().strip(), endpoint), 0);
+    }
+    requireLibrary();
+    return new ClientCredentials(endpoint, settings, jaas);
+  }
+
+  /// The jars of the Java client and of the testkit come without it.
+  private static void requireLibrary() {
+    try {
+      Class.forName("com.nimbusds.jwt.SignedJWT", false, OAuth.class.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException(
+          NAME + " needs com.nimbusds:nimbus-jose-jwt on the class path", e);
+    }
+  }
+}

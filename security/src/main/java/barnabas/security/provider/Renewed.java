@@ -1,0 +1,122 @@
+package barnabas.security.provider;
+
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A client's token or ticket, fetched when a login needs it. Shared by all loops; only its own
+/// thread changes it.
+///
+/// While a credential is valid, no login waits for a provider that is known to be down, and none
+/// fails because of it.
+public final class Renewed<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Renewed.class);
+
+  /// A login with an older credential has the next one fetched in the background. So one that the
+  /// servers have ceased to accept is not shown for hours.
+  private static final long AGE_MS_MAX = 300_000;
+
+  /// For so long a failure answers all logins.
+  private static final long RETRY_PAUSE_MS = 1_000;
+
+  private final String name;
+  private final ProviderThread thread;
+  private final double windowFactor;
+  private final ProviderThread.Task<Grant<T>> provider;
+  private final InstantSource clock;
+  private volatile @Nullable Held<T> held;
+  private volatile @Nullable Failure failure;
+
+  /// @param name what it is, for the log
+  /// @param windowFactor the part of its lifetime after which a login waits for a new credential
+  public Renewed(
+      String name,
+      double windowFactor,
+      InstantSource clock,
+      ProviderThread.Task<Grant<T>> provider) {
+    this.name = name;
+    this.thread = new ProviderThread(name + " renewal");
+    this.windowFactor = windowFactor;
+    this.clock = clock;
+    this.provider = provider;
+  }
+
+  /// Delivers a credential on the loop, possibly before this returns.
+  public void obtain(Loop loop, Outcome<T> outcome) {
+    Held<T> known = held;
+    if (known == null || !lasts(known, failure == null ? windowFactor : 1)) {
+      thread.run(loop, 0, this::renew, outcome);
+      return;
+    }
+    if (!isFresh(known)) {
+      // Nobody waits for this, and a failure is in the log.
+      thread.run(loop, 0, this::renew, Outcome.of(_ -> {}, _ -> {}));
+    }
+    outcome.done(known.grant.credential);
+  }
+
+  private T renew() throws IOException {
+    Held<T> known = held;
+    if (known != null && isFresh(known)) {
+      return known.grant.credential;
+    }
+    try {
+      return fetch();
+    } catch (IOException e) {
+      if (known != null && lasts(known, 1)) {
+        return known.grant.credential;
+      }
+      throw e;
+    }
+  }
+
+  private T fetch() throws IOException {
+    Failure last = failure;
+    if (last != null && isWithin(last.atMs, RETRY_PAUSE_MS)) {
+      throw last.cause;
+    }
+    try {
+      long askedMs = clock.millis();
+      Grant<T> grant = provider.run();
+      held = new Held<>(grant, askedMs);
+      failure = null;
+      if (last != null) {
+        LOG.info("got a new {} again", name);
+      }
+      return grant.credential;
+    } catch (IOException e) {
+      failure = new Failure(e, clock.millis());
+      if (last == null) {
+        LOG.warn("got no new {}: {}", name, e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  private boolean isFresh(Held<T> known) {
+    return lasts(known, windowFactor) && isWithin(known.sinceMs, AGE_MS_MAX);
+  }
+
+  private boolean lasts(Held<T> known, double partOfLifetime) {
+    return isWithin(known.sinceMs, (long) (known.grant.lifetimeMs * partOfLifetime));
+  }
+
+  /// By the wall clock, which goes on while a machine sleeps. If it is set back, the time is over.
+  private boolean isWithin(long sinceMs, long durationMs) {
+    long passedMs = clock.millis() - sinceMs;
+    return passedMs >= 0 && passedMs < durationMs;
+  }
+
+  /// What a provider gives.
+  ///
+  /// @param lifetimeMs from now on; 0 for a credential that serves one login
+  public record Grant<T>(T credential, long lifetimeMs) {}
+
+  private record Held<T>(Grant<T> grant, long sinceMs) {}
+
+  private record Failure(IOException cause, long atMs) {}
+}
