@@ -16,6 +16,7 @@
     <schema.package>barnabas.metadata</schema.package>
   </properties>
   <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>

@@ -13,6 +13,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
     permits AlterConfigs,
         AlterIsr,
         AlterQuotas,
+        AlterUsers,
         BeginCluster,
         ChangeBrokerState,
         CreateAcls,

@@ -154,7 +154,9 @@ public final class Features {
     if (event instanceof PartitionSet set && !set.target().isEmpty()) {
       return MOVES_LEVEL;
     }
-    if (event instanceof AclSet) {
+    if (event instanceof AclSet
+        || event instanceof ScramCredentialSet
+        || event instanceof UsersBegun) {
       return SECURITY_LEVEL;
     }
     return event instanceof BrokerStateSet ? 1 : 0;

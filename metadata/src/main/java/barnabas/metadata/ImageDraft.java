@@ -25,6 +25,7 @@ final class ImageDraft {
   private PSortedMap<String, Short> features;
   private PSortedMap<QuotaEntity, PSortedMap<String, Double>> quotas;
   private Acls acls;
+  private Users users;
   private int partitionCount;
   private LeaderTally leaders;
   private long nextBrokerEpoch;
@@ -44,6 +45,7 @@ final class ImageDraft {
     features = from.features();
     quotas = from.quotas();
     acls = from.acls();
+    users = from.users();
     partitionCount = from.partitionCount();
     leaders = from.leaders();
     nextBrokerEpoch = from.nextBrokerEpoch();
@@ -63,6 +65,7 @@ final class ImageDraft {
         features,
         quotas,
         acls,
+        users,
         partitionCount,
         leaders,
         nextBrokerEpoch,
@@ -105,6 +108,10 @@ final class ImageDraft {
       setState(set);
     } else if (event instanceof AclSet set) {
       setAcl(set);
+    } else if (event instanceof ScramCredentialSet set) {
+      users = users.with(set);
+    } else if (event instanceof UsersBegun begun) {
+      users = users.with(begun);
     } else {
       throw new AssertionError("nobody applies " + event);
     }

@@ -20,7 +20,8 @@ record ImageEvents(ClusterImage image, long index) {
     // Joined by `concat`, since the iterator of a `flatMap` makes all of an inner stream at once.
     Stream<Stream<Event>> first = Stream.of(cluster(), features(), brokers());
     Stream<Stream<Event>> topics = image.topics().values().stream().map(ImageEvents::topic);
-    Stream<Stream<Event>> last = Stream.of(configs(), quotas(), acls(), counters());
+    Stream<Stream<Event>> last =
+        Stream.of(configs(), quotas(), acls(), image.users().events(), counters());
     return Stream.concat(Stream.concat(first, topics), last)
         .flatMap(events -> events)
         .map(new UnknownTags(image.unknownTags())::restore)

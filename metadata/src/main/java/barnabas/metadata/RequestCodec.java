@@ -36,7 +36,8 @@ final class RequestCodec {
           MovePartitions.class,
           ReturnLeaders.class,
           CreateAcls.class,
-          DeleteAcls.class);
+          DeleteAcls.class,
+          AlterUsers.class);
 
   private RequestCodec() {}
 

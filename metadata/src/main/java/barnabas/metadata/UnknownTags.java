@@ -102,6 +102,11 @@ final class UnknownTags {
       AclSet bare = e.withRemoved(false).withUnknownTags(List.of());
       return e.withUnknownTags(
           visitor.tags(e.removed() ? List.of() : e.unknownTags(), "acl", bare));
+    } else if (event instanceof ScramCredentialSet e) {
+      List<UnknownTag> tags = e.removed() ? List.of() : e.unknownTags();
+      return e.withUnknownTags(visitor.tags(tags, "credential", e.mechanism(), e.user()));
+    } else if (event instanceof UsersBegun e) {
+      return e.withUnknownTags(visitor.tags(e.unknownTags(), "users"));
     }
     return event;
   }

@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import barnabas.auth.Bytes;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 ///
 /// ```
 /// number, boolean, uuid   as in Kafka's protocol
+/// byte array              compact bytes
 /// string                  compact bytes, UTF-8
 /// enum                    its name, as a string
 /// list                    compact count, elements
@@ -76,6 +78,8 @@ final class ValueCodec {
       out.uuid(id);
     } else if (value instanceof String text) {
       out.bytes(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), true);
+    } else if (value instanceof byte[] bytes) {
+      out.bytes(ByteBuffer.wrap(bytes), true);
     } else if (value instanceof Enum<?> constant) {
       out.string(constant.name(), true);
     } else if (value instanceof List<?> list) {
@@ -110,6 +114,8 @@ final class ValueCodec {
       return in.uuid();
     } else if (raw == String.class) {
       return StandardCharsets.UTF_8.decode(in.bytes(true).duplicate()).toString();
+    } else if (raw == byte[].class) {
+      return Bytes.copy(in.bytes(true));
     } else if (raw.isEnum()) {
       return constant(raw, in.string(true));
     } else if (raw == List.class) {

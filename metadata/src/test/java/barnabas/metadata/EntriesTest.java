@@ -1,5 +1,6 @@
 package barnabas.metadata;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,6 +110,16 @@ class EntriesTest {
                 List.of(new QuotaSet.EntityPart("user", "u", tags)),
                 "producer_byte_rate",
                 5,
+                false,
+                tags),
+            new UsersBegun(UTF_8.encode("key"), tags),
+            new ScramCredentialSet(
+                "u",
+                (byte) 2,
+                UTF_8.encode("salt"),
+                4096,
+                UTF_8.encode("stored"),
+                UTF_8.encode("server"),
                 false,
                 tags),
             new BrokerEpochsTaken(1, 9, tags),

@@ -128,6 +128,7 @@ class RequestCodecTest {
       case "double" -> chance.nextLong() / 7.0;
       case "boolean" -> chance.chance(50);
       case "String" -> "é" + chance.nextInt(1000);
+      case "byte[]" -> new byte[] {1, (byte) chance.nextLong()};
       case "List" ->
           List.of(any(ValueCodec.argument(type, 0)), any(ValueCodec.argument(type, 0)))
               .subList(0, chance.nextInt(3));
