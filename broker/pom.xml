@@ -18,6 +18,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>generator</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>

@@ -13,8 +13,9 @@ import barnabas.broker.session.Throttle;
 import barnabas.broker.session.WriterPool;
 import barnabas.world.Loop;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// Serves Kafka's tools on the controller listener. Owned by the quorum's loop, which must stay
 /// quick: requests are small, and come one at a time. Nothing is made before the first client
@@ -25,28 +26,30 @@ final class ControllerDesk {
   private static final long MEMORY_BYTES = 2 << 20;
 
   private final Node node;
-  private @Nullable Desk desk;
+  private final Map<String, Desk> desks = new TreeMap<>();
 
   ControllerDesk(Node node) {
     this.node = node;
   }
 
   /// The session for a client's connection.
-  Session session(String listener) {
+  Session session(NodeSettings.Listener listener) {
+    Desk desk = desks.get(listener.name());
     if (desk == null) {
       desk = desk(listener);
+      desks.put(listener.name(), desk);
       desk.open();
     }
     return new Session(desk);
   }
 
   void close() {
-    if (desk != null) {
+    for (Desk desk : desks.values()) {
       desk.closeAll("the node stops");
     }
   }
 
-  private Desk desk(String listener) {
+  private Desk desk(NodeSettings.Listener listener) {
     Loop loop = node.world().quorumLoop();
     ApiTable apis =
         new ApiTable(
@@ -58,7 +61,9 @@ final class ControllerDesk {
             new Bugs(loop, node.world().meter()));
     return new Desk(
         loop,
-        listener,
+        listener.name(),
+        listener.security(),
+        node.reception(loop),
         LIMITS,
         new BufferPool(MEMORY_BYTES),
         new WriterPool(MEMORY_BYTES),

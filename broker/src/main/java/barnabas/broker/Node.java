@@ -1,5 +1,7 @@
 package barnabas.broker;
 
+import barnabas.auth.Audit;
+import barnabas.auth.ScramUsers;
 import barnabas.broker.api.ApiParts;
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.measure.NodeReading;
@@ -10,6 +12,7 @@ import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Desk;
 import barnabas.broker.session.Interception;
+import barnabas.broker.session.Reception;
 import barnabas.broker.session.Requests;
 import barnabas.broker.session.WriterPool;
 import barnabas.coordinator.transaction.TransactionLink;
@@ -29,9 +32,13 @@ import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +64,7 @@ public final class Node {
   private final List<Shard> shards = new ArrayList<>();
   private final List<List<Desk>> desks = new ArrayList<>();
   private final List<Coordinators> coordinators = new ArrayList<>();
+  private final Map<Loop, Reception> receptions = new LinkedHashMap<>();
   private final Watches watches;
   private final NodeStart start;
   private final Control control;
@@ -99,6 +107,8 @@ public final class Node {
       shards.add(shard(number, placement));
     }
     Shard.introduce(shards);
+    shards.forEach(shard -> addReception(shard.loop(), () -> shard.image().users()));
+    addReception(world.quorumLoop(), () -> metadata.image().users());
 
     ReplicaSelector.warnIfUnknown(settings.configs());
     for (Shard shard : shards) {
@@ -115,6 +125,16 @@ public final class Node {
     for (Shard shard : shards) {
       desks.add(desks(shard, quotas.get(shard.number())));
     }
+  }
+
+  private void addReception(Loop loop, Supplier<ScramUsers> users) {
+    Audit audit = new Audit(loop, world.meter());
+    receptions.put(loop, new Reception(loop, world.work(), world.randomness(), users, audit));
+  }
+
+  /// That of a shard's loop, or of the quorum's.
+  Reception reception(Loop loop) {
+    return Objects.requireNonNull(receptions.get(loop));
   }
 
   private RateWindows rateWindows() {
@@ -179,6 +199,8 @@ public final class Node {
           new Desk(
               shard.loop(),
               listener.name(),
+              listener.security(),
+              reception(shard.loop()),
               settings.sessions(),
               shard.buffers(),
               shard.writers(),

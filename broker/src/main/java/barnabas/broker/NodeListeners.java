@@ -74,8 +74,7 @@ final class NodeListeners {
             wanted.bind(),
             List.of(world.quorumLoop()),
             new ForNodes(
-                _ -> node.links().accept(() -> desk.session(wanted.name())),
-                _ -> node.links().accept()),
+                _ -> node.links().accept(() -> desk.session(wanted)), _ -> node.links().accept()),
             Outcome.of(
                 listening -> {
                   controller = listening;

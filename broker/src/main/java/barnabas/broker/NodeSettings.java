@@ -1,5 +1,8 @@
 package barnabas.broker;
 
+import barnabas.auth.InitialUser;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.SecurityProtocol;
 import barnabas.broker.session.SessionLimits;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.Configs;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param requestBytesMax memory for large requests, over all loops
 /// @param heapBytes how much heap the process has; what clients make there is bounded by it
 /// @param logs how log directories are kept
+/// @param initialUsers for a cluster that has never had a SCRAM user
 public record NodeSettings(
     Configs configs,
     @Nullable String clusterId,
@@ -26,12 +30,14 @@ public record NodeSettings(
     long heapBytes,
     LogDirectorySettings logs,
     QuorumSettings quorum,
-    ClusterSettings cluster) {
+    ClusterSettings cluster,
+    List<InitialUser> initialUsers) {
   /// The heap that the launcher gives.
   private static final long HEAP_BYTES = 128 << 20;
 
   public NodeSettings {
     listeners = List.copyOf(listeners);
+    initialUsers = List.copyOf(initialUsers);
   }
 
   /// Settings for a node on its own.
@@ -55,7 +61,8 @@ public record NodeSettings(
         heapBytes,
         logs,
         quorum,
-        ClusterSettings.ALONE);
+        ClusterSettings.ALONE,
+        List.of());
   }
 
   /// The same for a process with the launcher's heap.
@@ -83,7 +90,8 @@ public record NodeSettings(
         heapBytes,
         changed,
         quorum,
-        cluster);
+        cluster,
+        initialUsers);
   }
 
   /// The same as a node of a cluster.
@@ -98,18 +106,60 @@ public record NodeSettings(
         heapBytes,
         logs,
         quorum,
+        changed,
+        initialUsers);
+  }
+
+  /// The same with users for a cluster that has never had any.
+  public NodeSettings withInitialUsers(List<InitialUser> changed) {
+    return new NodeSettings(
+        configs,
+        clusterId,
+        rack,
+        listeners,
+        sessions,
+        requestBytesMax,
+        heapBytes,
+        logs,
+        quorum,
+        cluster,
         changed);
   }
 
   /// Where clients come in.
   ///
   /// @param name the listener's name, such as `PLAINTEXT`
-  /// @param securityProtocol 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL
+  /// @param network the one that speaks TLS for it; null for the world's
   /// @param bind where it listens; port 0 asks for a free one
   /// @param advertised what clients are told, null for the address that it listens at
   public record Listener(
       String name,
-      short securityProtocol,
+      ListenerSecurity security,
+      @Nullable Network network,
       Network.Address bind,
-      Network.@Nullable Address advertised) {}
+      Network.@Nullable Address advertised) {
+
+    public Listener {
+      if (security.protocol().hasTls() && network == null) {
+        throw new IllegalArgumentException(name + " has " + security.protocol() + " without TLS");
+      }
+    }
+
+    /// One without TLS and logins.
+    public Listener(
+        String name,
+        short securityProtocol,
+        Network.Address bind,
+        Network.@Nullable Address advertised) {
+      this(name, ListenerSecurity.PLAINTEXT, null, bind, advertised);
+      if (securityProtocol != SecurityProtocol.PLAINTEXT.id()) {
+        throw new IllegalArgumentException(name + " lacks the settings of its protocol");
+      }
+    }
+
+    /// The number of its protocol.
+    public short securityProtocol() {
+      return security.protocol().id();
+    }
+  }
 }

@@ -144,7 +144,11 @@ final class NodeStart {
   private void serve() {
     admitted = true;
     node.feed().begin();
-    awaitFounders(FOUNDERS_WAIT_MS_MAX);
+    if (node.settings().initialUsers().isEmpty()) {
+      awaitFounders(FOUNDERS_WAIT_MS_MAX);
+    } else {
+      new InitialUsers(node).store(step(() -> awaitFounders(FOUNDERS_WAIT_MS_MAX)));
+    }
   }
 
   /// The nodes of a new cluster register one by one. A client that was served in between would get

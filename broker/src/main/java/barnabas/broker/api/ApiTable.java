@@ -38,6 +38,7 @@ public final class ApiTable implements Requests {
           ApiKey.DESCRIBE_CONFIGS,
           ApiKey.LIST_CONFIG_RESOURCES,
           ApiKey.DESCRIBE_CLIENT_QUOTAS,
+          ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS,
           ApiKey.ELECT_LEADERS);
 
   private final Map<ApiKey, Handler> handlers = new EnumMap<>(ApiKey.class);
@@ -57,8 +58,8 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.LIST_OFFSETS, new ListOffsetsHandler(parts));
     handlers.put(ApiKey.METADATA, new MetadataHandler(parts, catchUp));
     handlers.put(ApiKey.API_VERSIONS, versions);
-    handlers.put(ApiKey.SASL_HANDSHAKE, new SaslHandshakeHandler());
-    handlers.put(ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateHandler());
+    serveLogins();
+    serveUsers(parts.quorum(), parts.shard()::image);
     handlers.put(ApiKey.CREATE_TOPICS, new CreateTopicsHandler(parts));
     handlers.put(ApiKey.DELETE_TOPICS, new DeleteTopicsHandler(parts));
     handlers.put(ApiKey.DELETE_RECORDS, new DeleteRecordsHandler(parts));
@@ -88,7 +89,6 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler());
     handlers.put(ApiKey.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(parts));
     handlers.put(ApiKey.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(parts));
-    handlers.put(ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler());
     serveQuorum(parts.quorum());
     handlers.put(ApiKey.UNREGISTER_BROKER, new UnregisterBrokerHandler(parts));
     serveUpgrades(parts.brokerId(), parts.process(), parts.quorum(), parts.shard()::image);
@@ -122,8 +122,20 @@ public final class ApiTable implements Requests {
     QuorumCalls calls = new QuorumCalls(loop, control);
     handlers.put(ApiKey.API_VERSIONS, versions);
     handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofControllers(calls));
+    serveLogins();
     serveQuorum(calls);
     serveUpgrades(configs.nodeId(), process, calls, metadata::image);
+  }
+
+  private void serveLogins() {
+    handlers.put(ApiKey.SASL_HANDSHAKE, new SaslHandshakeHandler(catchUp));
+    handlers.put(ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateHandler());
+  }
+
+  private void serveUsers(QuorumCalls calls, Supplier<ClusterImage> image) {
+    handlers.put(
+        ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(image));
+    handlers.put(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(calls));
   }
 
   private void serveUpgrades(

@@ -2,24 +2,34 @@ package barnabas.broker.api;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
+import barnabas.auth.Scram;
+import barnabas.auth.ScramCredential;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Users;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeUserScramCredentialsRequest;
 import barnabas.wire.DescribeUserScramCredentialsRequest.UserName;
 import barnabas.wire.DescribeUserScramCredentialsResponse;
+import barnabas.wire.DescribeUserScramCredentialsResponse.CredentialInfo;
 import barnabas.wire.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// DescribeUserScramCredentials, key 50, version 0: lists users with SCRAM credentials (KIP-554).
-///
-/// There are none yet. Kafka's tool for quotas needs the answer.
 final class DescribeUserScramCredentialsHandler implements Handler {
+  private final Supplier<ClusterImage> image;
+
+  DescribeUserScramCredentialsHandler(Supplier<ClusterImage> image) {
+    this.image = image;
+  }
 
   @Override
   public void handle(RequestContext context) {
@@ -28,17 +38,22 @@ final class DescribeUserScramCredentialsHandler implements Handler {
     if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
       return;
     }
+    Users known = image.get().users();
+    List<String> names =
+        asked == null || asked.isEmpty()
+            ? known.names()
+            : asked.stream().map(UserName::name).toList();
     Set<String> users = new LinkedHashSet<>();
     Set<String> twice = new HashSet<>();
-    for (UserName user : asked == null ? List.<UserName>of() : asked) {
-      if (!users.add(user.name())) {
-        twice.add(user.name());
+    for (String user : names) {
+      if (!users.add(user)) {
+        twice.add(user);
       }
     }
     context.answer(
         DescribeUserScramCredentialsResponse.DEFAULT.withResults(
             users.stream()
-                .map(user -> twice.contains(user) ? namedTwice(user) : unknown(user))
+                .map(user -> twice.contains(user) ? namedTwice(user) : described(known, user))
                 .toList()));
   }
 
@@ -52,6 +67,19 @@ final class DescribeUserScramCredentialsHandler implements Handler {
             asked == null
                 ? List.of()
                 : asked.stream().map(user -> refused(user.name(), error, message)).toList());
+  }
+
+  private static DescribeUserScramCredentialsResult described(Users known, String user) {
+    List<CredentialInfo> infos = new ArrayList<>();
+    for (Scram scram : Scram.values()) {
+      ScramCredential credential = known.find(user, scram);
+      if (credential != null) {
+        infos.add(new CredentialInfo(scram.code(), credential.iterations(), List.of()));
+      }
+    }
+    return infos.isEmpty()
+        ? unknown(user)
+        : DescribeUserScramCredentialsResult.DEFAULT.withUser(user).withCredentialInfos(infos);
   }
 
   private static DescribeUserScramCredentialsResult unknown(String user) {

@@ -1,26 +1,33 @@
 package barnabas.broker.api;
 
+import barnabas.broker.session.Login;
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.SaslAuthenticateRequest;
 import barnabas.wire.SaslAuthenticateResponse;
+import java.nio.ByteBuffer;
 
 /// SaslAuthenticate, key 36, versions 0 to 2: sends SASL credentials (KIP-152).
 ///
 /// - 1 answers how long that counts (KIP-368).
 /// - 2 is flexible.
 ///
-/// There is no SASL yet. The answer is ILLEGAL_SASL_STATE. The API is advertised because librdkafka
-/// would otherwise send bare tokens.
+/// On a listener without SASL the answer is ILLEGAL_SASL_STATE. It is advertised there because
+/// librdkafka would otherwise send bare tokens.
 final class SaslAuthenticateHandler implements Handler {
 
   @Override
   public void handle(RequestContext context) {
-    SaslAuthenticateRequest.read(context.body(), context.version());
-    context.noteRefusal(SaslHandshakeHandler.NO_SASL);
-    context.answer(refused(ErrorCode.ILLEGAL_SASL_STATE, "This listener has no SASL."));
+    ByteBuffer token = SaslAuthenticateRequest.read(context.body(), context.version()).authBytes();
+    Login login = context.session().login();
+    if (login == null) {
+      context.noteRefusal(SaslHandshakeHandler.NO_SASL);
+      context.answer(refused(ErrorCode.ILLEGAL_SASL_STATE, "This listener has no SASL."));
+    } else {
+      login.authenticate(context, token);
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package barnabas.broker.session;
 
+import barnabas.auth.ListenerSecurity;
 import barnabas.broker.measure.RequestCounts;
 import barnabas.world.Loop;
 import java.util.LinkedHashSet;
@@ -12,6 +13,8 @@ public final class Desk {
 
   private final Loop loop;
   private final String listener;
+  private final ListenerSecurity security;
+  private final Reception reception;
   private final SessionLimits limits;
   private final BufferPool pool;
   private final WriterPool writers;
@@ -28,6 +31,8 @@ public final class Desk {
   public Desk(
       Loop loop,
       String listener,
+      ListenerSecurity security,
+      Reception reception,
       SessionLimits limits,
       BufferPool pool,
       WriterPool writers,
@@ -38,6 +43,8 @@ public final class Desk {
       RequestCounts counts) {
     this.loop = loop;
     this.listener = listener;
+    this.security = security;
+    this.reception = reception;
     this.limits = limits;
     this.pool = pool;
     this.writers = writers;
@@ -89,6 +96,14 @@ public final class Desk {
   /// The listener's name, such as `PLAINTEXT`.
   public String listener() {
     return listener;
+  }
+
+  ListenerSecurity security() {
+    return security;
+  }
+
+  Reception reception() {
+    return reception;
   }
 
   RequestCounts counts() {
@@ -160,7 +175,7 @@ public final class Desk {
     for (Session session : List.copyOf(sessions)) {
       session.sweep(nowNanos);
     }
-    boolean trimmed = pool.trim() | writers.trim();
+    boolean trimmed = pool.trim() | writers.trim() | reception.trim();
     sweeping = trimmed || !sessions.isEmpty();
     if (sweeping) {
       loop.after(SWEEP_MS, this::sweep);

@@ -19,9 +19,9 @@ final class FrameReader {
   private static final int ROOM_BYTES_MIN = 4 << 10;
   private static final int GROWTH = 4;
 
-  private final BufferPool pool;
-  private final int frameBytesMax;
   private final Runnable granted;
+  private BufferPool pool;
+  private int frameBytesMax;
   private @Nullable Chunk chunk;
   private int parsed;
   private int promisedBytes;
@@ -39,6 +39,13 @@ final class FrameReader {
     this.granted = granted;
   }
 
+  /// Goes on with other memory and another limit, between two frames.
+  void continueWith(BufferPool nextPool, int nextFrameBytesMax) {
+    assert !waiting && promisedBytes == 0 : "a frame is growing";
+    pool = nextPool;
+    frameBytesMax = nextFrameBytesMax;
+  }
+
   /// Where the next bytes go; there is always room, unless the reader [#isWaiting].
   ByteBuffer target() {
     if (chunk == null) {
@@ -51,8 +58,9 @@ final class FrameReader {
   /// The next whole frame, which the caller holds with [#holdChunk] while it needs it; null if more
   /// bytes have to come first.
   ///
+  /// @param bare whether it is a SASL token, which has no header and may be empty
   /// @throws MalformedFrameException if the length is none that is allowed
-  @Nullable ByteBuffer next() {
+  @Nullable ByteBuffer next(boolean bare) {
     Chunk current = chunk;
     if (current == null || waiting) {
       return null;
@@ -63,8 +71,9 @@ final class FrameReader {
       return null;
     }
     int frameBytes = current.bytes.getInt(parsed);
-    if (frameBytes < FRAME_BYTES_MIN || frameBytes > frameBytesMax) {
-      throw MalformedFrameException.ofLength(frameBytes, FRAME_BYTES_MIN, frameBytesMax);
+    int frameBytesMin = bare ? 0 : FRAME_BYTES_MIN;
+    if (frameBytes < frameBytesMin || frameBytes > frameBytesMax) {
+      throw MalformedFrameException.ofLength(frameBytes, frameBytesMin, frameBytesMax);
     }
     if (available - LENGTH_BYTES < frameBytes) {
       makeRoom(current, available, LENGTH_BYTES + frameBytes);
@@ -147,7 +156,7 @@ final class FrameReader {
     if (parsed + needed <= current.bytes.capacity()) {
       return;
     }
-    if (needed <= BufferPool.SMALL_BYTES && !pool.isShort()) {
+    if (needed <= BufferPool.SMALL_BYTES && !pool.isShort() && promisedBytes == 0) {
       moveTo(pool.take(BufferPool.SMALL_BYTES), current, available);
     } else if (current.room() == 0 || needed <= trustedBytes()) {
       grow(current, available, needed);

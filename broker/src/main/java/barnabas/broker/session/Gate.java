@@ -39,7 +39,7 @@ final class Gate {
 
   private void arrive(boolean waited) {
     if (!closed) {
-      desk.throttle().connect(session.remoteHost(), waitMs -> arrived(waitMs, waited));
+      desk.throttle().connect(session.host(), waitMs -> arrived(waitMs, waited));
     }
   }
 

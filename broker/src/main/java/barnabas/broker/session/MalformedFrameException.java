@@ -17,7 +17,8 @@ public final class MalformedFrameException extends RuntimeException {
   static MalformedFrameException ofLength(int length, int min, int max) {
     if (length >>> 16 == TLS) {
       return new MalformedFrameException(
-          "it speaks TLS, which is not served; the client needs security.protocol=PLAINTEXT");
+          "it speaks TLS, which is not served on this listener; the client needs"
+              + " security.protocol=PLAINTEXT or SASL_PLAINTEXT");
     }
     byte[] first = ByteBuffer.allocate(Integer.BYTES).putInt(length).array();
     String letters = new String(first, StandardCharsets.ISO_8859_1);

@@ -1,5 +1,6 @@
 package barnabas.broker.session;
 
+import barnabas.auth.Audit;
 import barnabas.broker.measure.ApiCounts;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
@@ -130,9 +131,14 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return session;
   }
 
-  /// Who the client is; without authentication everybody is `ANONYMOUS`.
-  private static String user() {
-    return "ANONYMOUS";
+  /// The client, for the audit log.
+  public Audit.Who who() {
+    return session.who(session.principal().toString(), clientId);
+  }
+
+  /// Whose quotas count.
+  private String user() {
+    return session.principal().name();
   }
 
   /// Whether the client may do this. Every handler asks, on the connection's loop, before it acts
@@ -364,7 +370,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     }
     onClosed = null;
     onHurry = null;
-    if (!throttle().active()) {
+    if (!throttle().active() || session.isStranger()) {
       complete(message, responseVersion, 0);
       return;
     }

@@ -1,5 +1,7 @@
 package barnabas.broker.session;
 
+import barnabas.auth.Audit;
+import barnabas.auth.Principal;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Payload;
 import barnabas.world.Connection;
@@ -18,6 +20,8 @@ import org.slf4j.LoggerFactory;
 /// reading and the client feels it as backpressure. While the loop is short of memory, only one
 /// that has nothing under way begins a request, so that the others are served and nobody is served
 /// much.
+///
+/// Its principal comes from a [Login] if the listener has SASL, else from the client's certificate.
 public final class Session implements ConnectionHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
@@ -33,6 +37,8 @@ public final class Session implements ConnectionHandler {
   private final InFlight inFlight;
   private @Nullable Connection connection;
   private @Nullable Attachment attachment;
+  private @Nullable Login login;
+  private Principal principal = Principal.ANONYMOUS;
   private boolean pumping;
   private boolean pumpsLater;
   private boolean yields;
@@ -60,8 +66,60 @@ public final class Session implements ConnectionHandler {
       LOG.debug("{}: connected", whoAndWhere());
     }
     desk.admit(this);
+    String subject = opened.peerSubject();
+    if (desk.security().protocol().hasSasl()) {
+      login = new Login(this, opened);
+      frames.continueWith(reception().pool(), desk.security().limits().frameBytesMax());
+    } else if (subject != null) {
+      identifyByCertificate(subject);
+    }
     gate.arrive();
     readOrPause();
+  }
+
+  private void identifyByCertificate(String subject) {
+    Principal named = desk.security().principalRules().principal(subject);
+    if (named == null) {
+      String reason = "none of ssl.principal.mapping.rules gives its certificate a name";
+      audit().loginFailed(who(Principal.user(subject).toString(), ""), "SSL", reason);
+      close(reason);
+    } else {
+      identify(named, "SSL", "");
+    }
+  }
+
+  /// The client has proved who it is.
+  void identify(Principal proved, String mechanism, String clientId) {
+    principal = proved;
+    frames.continueWith(desk.pool(), desk.limits().frameBytesMax());
+    audit().loggedIn(who(proved.toString(), clientId), mechanism);
+  }
+
+  /// Who the client is; anonymous without a login or a certificate.
+  public Principal principal() {
+    return principal;
+  }
+
+  /// Null if the listener has no SASL.
+  public @Nullable Login login() {
+    return login;
+  }
+
+  /// Whether the client has yet to log in.
+  boolean isStranger() {
+    return login != null && !login.isGranted();
+  }
+
+  public Reception reception() {
+    return desk.reception();
+  }
+
+  public Audit audit() {
+    return reception().audit();
+  }
+
+  Audit.Who who(String claimed, String clientId) {
+    return new Audit.Who(claimed, client(), listener(), clientId);
   }
 
   /// Requests may begin, or begin again.
@@ -106,6 +164,9 @@ public final class Session implements ConnectionHandler {
     }
     desk.dismiss(this);
     gate.close();
+    if (login != null) {
+      login.close();
+    }
     frames.close();
     inFlight.abandon();
     attach(null);
@@ -155,13 +216,14 @@ public final class Session implements ConnectionHandler {
     return client() + " on " + listener();
   }
 
-  String remoteHost() {
+  /// The client's address, without its port.
+  public String host() {
     return connection == null ? "?" : connection.remote().host();
   }
 
   /// The client's host, as Kafka writes it for members of groups: `/127.0.0.1`.
   public String clientHost() {
-    return "/" + remoteHost();
+    return "/" + host();
   }
 
   /// The name of the listener that the client came through.
@@ -309,13 +371,11 @@ public final class Session implements ConnectionHandler {
         yields = true;
         return;
       }
-      ByteBuffer frame = frames.next();
+      ByteBuffer frame = frames.next(login != null && login.expectsBareToken());
       if (frame == null) {
         return;
       }
-      RequestContext request = begin(frame, nowNanos);
-      nowNanos = desk.loop().nanos();
-      request.handled(nowNanos);
+      nowNanos = begin(frame, nowNanos);
       begun++;
     }
   }
@@ -325,6 +385,7 @@ public final class Session implements ConnectionHandler {
     return !closing
         && !ending
         && gate.isOpen()
+        && (login == null || !login.isBusy())
         && open != null
         && desk.isOpen()
         && inFlight.hasRoom(open.queuedBytes());
@@ -349,7 +410,7 @@ public final class Session implements ConnectionHandler {
 
   /// Goes on in another turn: others have theirs before, and what was queued in this one may all
   /// leave at its end, and then nobody says drained.
-  private void pumpLater() {
+  void pumpLater() {
     if (!pumpsLater) {
       pumpsLater = true;
       desk.loop().post(this::pumpNow);
@@ -361,10 +422,19 @@ public final class Session implements ConnectionHandler {
     pump();
   }
 
-  private RequestContext begin(ByteBuffer frame, long nowNanos) {
+  /// @return the time afterwards
+  private long begin(ByteBuffer frame, long nowNanos) {
+    if (login != null && login.expectsBareToken()) {
+      login.bareToken(frame);
+      return desk.loop().nanos();
+    }
     RequestContext request = RequestContext.parse(this, frame, nowNanos);
     inFlight.add(request);
-    desk.requests().handle(request);
-    return request;
+    if (login == null || login.admits(request, nowNanos)) {
+      desk.requests().handle(request);
+    }
+    long handledNanos = desk.loop().nanos();
+    request.handled(handledNanos);
+    return handledNanos;
   }
 }

@@ -10,7 +10,8 @@
 /// ([barnabas.broker.session.Pace]), and what is under way ([barnabas.broker.session.InFlight]).
 /// What all sessions of a listener share is at their [barnabas.broker.session.Desk]. A request and
 /// all that its handler may do with it is a [barnabas.broker.session.RequestContext], and its time
-/// a [barnabas.broker.session.Timeline]. What its client may do is decided by the
+/// a [barnabas.broker.session.Timeline]. Who its client is follows from a certificate or a
+/// [barnabas.broker.session.Login]. What its client may do is decided by the
 /// [barnabas.broker.session.Authorizer].
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.session;

@@ -1,0 +1,236 @@
+package barnabas.broker.session;
+
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.ListenerSecurity.Offer;
+import barnabas.auth.Principal;
+import barnabas.auth.ServerExchange.Accepted;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ResponseMessage;
+import barnabas.wire.SaslAuthenticateResponse;
+import barnabas.wire.SaslHandshakeResponse;
+import barnabas.world.Connection;
+import barnabas.world.Loop;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a session on a listener with SASL may ask, and when. Owned by that session.
+///
+/// Before its login it may send ApiVersions and the requests of SASL: few, one at a time, and
+/// within a time limit. A login may have a lifetime, which the client renews by another
+/// [LoginAttempt] on the same connection (KIP-368). Other requests go on meanwhile, as long as the
+/// old login counts.
+public final class Login {
+  private static final int EARLY_REQUESTS_MAX = 16;
+
+  private final Session session;
+  private final Connection connection;
+  private final Loop loop;
+  private final ListenerSecurity security;
+  private Loop.Timer deadline;
+  private int earlyRequests;
+  private String clientId = "";
+
+  /// The request whose answer all later ones wait for.
+  private @Nullable RequestContext awaited;
+
+  private @Nullable LoginAttempt attempt;
+  private @Nullable Grant grant;
+  private boolean bare;
+  private boolean failed;
+
+  Login(Session session, Connection connection) {
+    this.session = session;
+    this.connection = connection;
+    this.loop = session.desk().loop();
+    this.security = session.desk().security();
+    this.deadline = loop.after(security.limits().timeoutMs(), this::timeOut);
+  }
+
+  /// Answers SaslHandshake.
+  public void handshake(RequestContext request, String mechanism) {
+    Offer offer = security.offer(mechanism);
+    SaslHandshakeResponse offered =
+        SaslHandshakeResponse.DEFAULT.withMechanisms(security.mechanismNames());
+    if (session.isClosing()) {
+      request.close("the connection has ended");
+    } else if (attempt != null || (grant != null && !grant.isRenewableBy(request))) {
+      outOfTurn(
+          request,
+          SaslHandshakeResponse.DEFAULT.withErrorCode(ErrorCode.ILLEGAL_SASL_STATE.code()));
+    } else if (offer == null) {
+      fail("", mechanism, "the listener has only " + String.join(", ", offered.mechanisms()));
+      answerLate(request, offered.withErrorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code()));
+    } else {
+      attempt = new LoginAttempt(this, session, offer);
+      bare = request.version() == 0;
+      request.answer(offered);
+    }
+  }
+
+  /// Answers SaslAuthenticate.
+  public void authenticate(RequestContext request, ByteBuffer token) {
+    if (attempt == null) {
+      outOfTurn(
+          request,
+          SaslAuthenticateResponse.DEFAULT
+              .withErrorCode(ErrorCode.ILLEGAL_SASL_STATE.code())
+              .withErrorMessage("SaslAuthenticate must follow a SaslHandshake."));
+    } else {
+      attempt.evaluate(token, new TokenReply.InResponse(request));
+    }
+  }
+
+  /// Whether the next frame is a token without a header.
+  boolean expectsBareToken() {
+    return bare && attempt != null;
+  }
+
+  void bareToken(ByteBuffer token) {
+    LoginAttempt current = Objects.requireNonNull(attempt);
+    current.evaluate(
+        token, new TokenReply.Bare(session, connection, session.holdChunk(), current.mechanism()));
+  }
+
+  /// Whether the client has logged in, be it long ago.
+  boolean isGranted() {
+    return grant != null;
+  }
+
+  /// Whether the next frame has to wait.
+  boolean isBusy() {
+    if (awaited != null && awaited.isReady()) {
+      awaited = null;
+    }
+    return failed || awaited != null || (attempt != null && attempt.owesReply());
+  }
+
+  /// Whether a request may be handled. If not, the connection is closed.
+  boolean admits(RequestContext request, long nowNanos) {
+    ApiKey key = request.key();
+    boolean sasl = key == ApiKey.SASL_HANDSHAKE || key == ApiKey.SASL_AUTHENTICATE;
+    if (sasl || grant == null) {
+      awaited = request;
+      clientId = request.clientId();
+      request.hurryEarlier();
+    }
+    String fault = null;
+    if (grant == null) {
+      fault = earlyFault(key, sasl);
+    } else if (!sasl && grant.hasExpired(nowNanos)) {
+      fault = "its login has expired, and it has not logged in again";
+    }
+    if (fault != null) {
+      fail(fault);
+      request.close(fault);
+    }
+    return fault == null;
+  }
+
+  /// The connection has ended.
+  void close() {
+    deadline.cancel();
+    if (attempt != null) {
+      attempt.abandon();
+    }
+  }
+
+  /// Why a proof can't renew the login that there is; null if it can, or there is none.
+  @Nullable String renewalFault(String mechanism, Principal principal) {
+    if (grant != null && !grant.mechanism.equals(mechanism)) {
+      return "Cannot change the mechanism during re-authentication from %s: %s"
+          .formatted(grant.mechanism, mechanism);
+    }
+    if (grant != null && !session.principal().equals(principal)) {
+      return "Cannot change principals during re-authentication from %s: %s"
+          .formatted(session.principal(), principal);
+    }
+    return null;
+  }
+
+  /// The attempt has succeeded.
+  ///
+  /// @return for how many milliseconds the login counts, 0 for no limit
+  long succeed(Offer offer, Accepted accepted) {
+    long lifetimeMs =
+        offer.reauthMs() <= 0
+            ? 0
+            : Math.clamp(accepted.expiresAtMs() - loop.wallMs(), 1, offer.reauthMs());
+    deadline.cancel();
+    attempt = null;
+    grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs);
+    session.identify(accepted.principal(), grant.mechanism, clientId);
+    return lifetimeMs;
+  }
+
+  /// Lets nothing more begin, and tells the audit log of the first failure.
+  ///
+  /// @param user who the client claimed to be, empty if that is not known
+  void fail(String user, String mechanism, String reason) {
+    if (!failed) {
+      failed = true;
+      String known = grant == null ? "" : session.principal().toString();
+      String principal = user.isEmpty() ? known : Principal.user(user).toString();
+      session.audit().loginFailed(session.who(principal, clientId), mechanism, reason);
+    }
+  }
+
+  private void fail(String reason) {
+    fail("", attempt == null ? "" : attempt.mechanism(), reason);
+  }
+
+  /// Lets the client wait for the news of its failure (KIP-306).
+  void afterDelay(Runnable tell) {
+    loop.after(security.limits().failureDelayMs(), tell);
+  }
+
+  private @Nullable String earlyFault(ApiKey key, boolean sasl) {
+    if (!sasl && key != ApiKey.API_VERSIONS) {
+      return key + " before a login; the client needs security.protocol=" + security.protocol();
+    }
+    return ++earlyRequests > EARLY_REQUESTS_MAX ? "too many requests before a login" : null;
+  }
+
+  private void outOfTurn(RequestContext request, ResponseMessage answer) {
+    if (grant != null && attempt == null) {
+      request.answer(answer);
+    } else {
+      fail(request.key() + " out of turn");
+      answerLate(request, answer);
+    }
+  }
+
+  private void answerLate(RequestContext request, ResponseMessage answer) {
+    request.releaseBytes();
+    afterDelay(() -> request.answerLast(answer));
+  }
+
+  private void timeOut() {
+    ListenerSecurity.Limits limits = security.limits();
+    if (failed) {
+      afterDelay(() -> session.close("its login has failed"));
+    } else if (session.desk().isOpen()) {
+      String reason = "no login within " + limits.timeoutMs() + " ms";
+      fail(reason);
+      session.close(reason);
+    } else {
+      // The node is still starting, and has not listened to the client yet.
+      deadline = loop.after(limits.timeoutMs(), this::timeOut);
+    }
+  }
+
+  /// A login that has succeeded.
+  ///
+  /// @param lifetimeMs 0 for no limit
+  private record Grant(String mechanism, long beganNanos, long lifetimeMs) {
+    boolean hasExpired(long nowNanos) {
+      return lifetimeMs > 0 && (nowNanos - beganNanos) / 1_000_000 >= lifetimeMs;
+    }
+
+    /// Bare tokens could not be told from the other requests and responses.
+    boolean isRenewableBy(RequestContext handshake) {
+      return lifetimeMs > 0 && handshake.version() > 0;
+    }
+  }
+}

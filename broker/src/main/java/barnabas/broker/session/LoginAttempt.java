@@ -1,0 +1,109 @@
+package barnabas.broker.session;
+
+import barnabas.auth.Bytes;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.ListenerSecurity.Offer;
+import barnabas.auth.ServerExchange.Accepted;
+import barnabas.auth.ServerExchange.Challenge;
+import barnabas.auth.ServerExchange.Refused;
+import barnabas.auth.ServerExchange.Step;
+import barnabas.auth.ServerExchange.Unavailable;
+import barnabas.auth.ServerLogin;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The tokens that follow one SaslHandshake: has each judged, and answers it. Owned by its [Login].
+final class LoginAttempt {
+  private final Login login;
+  private final Session session;
+  private final Offer offer;
+  private final ServerLogin exchange;
+  private @Nullable TokenReply owed;
+
+  /// What the audit log hears if the client goes now.
+  private Refused ifAbandoned = new Refused("", "the connection ended during the login");
+
+  LoginAttempt(Login login, Session session, Offer offer) {
+    this.login = login;
+    this.session = session;
+    this.offer = offer;
+    ListenerSecurity.Limits limits = session.desk().security().limits();
+    this.exchange = session.reception().logins().begin(offer.mechanism(), limits, session.host());
+  }
+
+  String mechanism() {
+    return offer.mechanism().name();
+  }
+
+  boolean owesReply() {
+    return owed != null;
+  }
+
+  void evaluate(ByteBuffer token, TokenReply reply) {
+    assert owed == null : "tokens are judged one at a time";
+    int bytesMax = session.desk().security().limits().frameBytesMax();
+    owed = reply;
+    if (session.isClosing()) {
+      takeOwed().drop();
+    } else if (token.remaining() > bytesMax) {
+      // When a login is renewed, the frame may be as large as any: it is not copied to the heap.
+      refuse(new Refused("", "a token of more than " + bytesMax + " bytes"));
+    } else {
+      exchange.evaluate(Bytes.copy(token), this::take);
+    }
+  }
+
+  /// The connection has ended.
+  void abandon() {
+    exchange.close();
+    login.fail(ifAbandoned.user(), mechanism(), ifAbandoned.reason());
+    if (owed != null) {
+      takeOwed().drop();
+    }
+  }
+
+  private void take(Step step) {
+    switch (step) {
+      case Challenge challenge -> {
+        ifAbandoned = Objects.requireNonNullElse(challenge.refusal(), ifAbandoned);
+        takeOwed().challenge(challenge.token());
+      }
+      case Accepted accepted -> accept(accepted);
+      case Refused refused -> refuse(refused);
+      case Unavailable unavailable -> {
+        login.fail("", mechanism(), unavailable.reason());
+        login.afterDelay(() -> session.close(unavailable.reason()));
+      }
+    }
+  }
+
+  private void accept(Accepted accepted) {
+    String fault = login.renewalFault(mechanism(), accepted.principal());
+    if (fault == null) {
+      long lifetimeMs = login.succeed(offer, accepted);
+      takeOwed().accept(accepted.token(), lifetimeMs);
+    } else {
+      refuse(new Refused("", fault, fault));
+    }
+  }
+
+  private void refuse(Refused refused) {
+    String usual =
+        "Authentication failed during %s due to invalid credentials with SASL mechanism %s"
+            .formatted(login.isGranted() ? "re-authentication" : "authentication", mechanism());
+    login.fail(refused.user(), mechanism(), refused.reason());
+    login.afterDelay(
+        () -> {
+          if (owed != null) {
+            takeOwed().refuse(Objects.requireNonNullElse(refused.told(), usual));
+          }
+        });
+  }
+
+  private TokenReply takeOwed() {
+    TokenReply reply = Objects.requireNonNull(owed, "a token is answered once");
+    owed = null;
+    return reply;
+  }
+}

@@ -1,0 +1,91 @@
+package barnabas.broker.session;
+
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Frame;
+import barnabas.wire.Payload;
+import barnabas.wire.SaslAuthenticateResponse;
+import barnabas.world.Connection;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// The way in which a SASL token is answered, once. Until then the token's frame is held, so that
+/// logins which wait count against the memory of their pool.
+sealed interface TokenReply {
+
+  void challenge(byte[] token);
+
+  /// @param lifetimeMs 0 for no limit
+  void accept(byte[] token, long lifetimeMs);
+
+  /// Ends the connection.
+  void refuse(String message);
+
+  /// The connection has ended.
+  void drop();
+
+  /// After SaslHandshake 1: in the response to SaslAuthenticate (KIP-152).
+  record InResponse(RequestContext request) implements TokenReply {
+    @Override
+    public void challenge(byte[] token) {
+      accept(token, 0);
+    }
+
+    @Override
+    public void accept(byte[] token, long lifetimeMs) {
+      request.answer(
+          SaslAuthenticateResponse.DEFAULT
+              .withAuthBytes(ByteBuffer.wrap(token))
+              .withSessionLifetimeMs(request.version() == 0 ? 0 : lifetimeMs));
+    }
+
+    @Override
+    public void refuse(String message) {
+      request.answerLast(
+          SaslAuthenticateResponse.DEFAULT
+              .withErrorCode(ErrorCode.SASL_AUTHENTICATION_FAILED.code())
+              .withErrorMessage(message));
+    }
+
+    @Override
+    public void drop() {
+      request.releaseBytes();
+    }
+  }
+
+  /// After SaslHandshake 0: as a length and the token. There is no place for an error.
+  record Bare(Session session, Connection connection, Chunk chunk, String mechanism)
+      implements TokenReply {
+    @Override
+    public void challenge(byte[] token) {
+      ByteBuffer frame = ByteBuffer.allocate(Frame.LENGTH_BYTES + token.length);
+      connection.send(List.of(Payload.of(frame.putInt(token.length).put(token).flip())));
+      finish();
+    }
+
+    @Override
+    public void accept(byte[] token, long lifetimeMs) {
+      if (token.length == 0 && mechanism.equals("GSSAPI")) {
+        // Its clients have the last word (RFC 4752), and would take more for a response.
+        finish();
+      } else {
+        challenge(token);
+      }
+    }
+
+    @Override
+    public void refuse(String message) {
+      drop();
+      session.close(message);
+    }
+
+    @Override
+    public void drop() {
+      chunk.release();
+    }
+
+    private void finish() {
+      chunk.release();
+      session.pumpLater();
+    }
+  }
+}
