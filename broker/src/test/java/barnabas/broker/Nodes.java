@@ -1,5 +1,7 @@
 package barnabas.broker;
 
+import barnabas.auth.InitialUser;
+import barnabas.auth.ListenerSecurity;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.session.SessionLimits;
 import barnabas.link.Peer;
@@ -45,6 +47,8 @@ final class Nodes {
 
   private final int count;
   private final int voters;
+  private final ListenerSecurity outside;
+  private final List<InitialUser> users;
   private final Map<String, String> settings;
   private final SortedMap<Integer, Node> running = new TreeMap<>();
   private final SortedSet<Integer> serving = new TreeSet<>();
@@ -56,6 +60,19 @@ final class Nodes {
 
   /// Starts them, and waits until each knows all.
   Nodes(SimWorld world, int count, int voters, Map<String, String> settings) {
+    this(world, count, voters, settings, ListenerSecurity.PLAINTEXT, List.of());
+  }
+
+  /// @param outside of the listener that is for clients only
+  Nodes(
+      SimWorld world,
+      int count,
+      int voters,
+      Map<String, String> settings,
+      ListenerSecurity outside,
+      List<InitialUser> users) {
+    this.outside = outside;
+    this.users = users;
     this.world = world;
     this.count = count;
     this.voters = voters;
@@ -230,11 +247,19 @@ final class Nodes {
             new Configs(CATALOGUE, id, fixed),
             null,
             settings.containsKey("broker.rack") ? settings.get("broker.rack") + id : null,
-            List.of(listener("PLAINTEXT", id, 9092), listener("OUTSIDE", id, 9094)),
+            List.of(
+                listener("PLAINTEXT", id, 9092),
+                new NodeSettings.Listener(
+                    "OUTSIDE",
+                    outside,
+                    machine(id).network(),
+                    new Network.Address(host(id), 9094),
+                    null)),
             SessionLimits.DEFAULT,
             64 << 20,
             LogDirectorySettings.DEFAULT,
             QuorumSettings.DEFAULT)
+        .withInitialUsers(users)
         .withCluster(
             new ClusterSettings(
                 new Discovery(peers, List.of(), votes),
