@@ -47,7 +47,8 @@ public final class NodeConfiguration {
         Runtime.getRuntime().maxMemory(),
         logs(settings, loops),
         QuorumSettings.DEFAULT,
-        settings.membership().cluster());
+        settings.membership().cluster(),
+        List.of());
   }
 
   /// Memory for large requests, over all loops; answers may take as much again.
