@@ -10,6 +10,7 @@ import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Configs;
 import barnabas.quorum.QuorumSettings;
 import barnabas.world.Folder;
+import java.util.List;
 
 /// From the settings of a server to those of its node: what is given by Kafka's keys, what is
 /// shared out over loops and directories, and what follows from the heap.
