@@ -1,7 +1,6 @@
 package barnabas.security.tls;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /// A thread's memory for encrypting and decrypting, used within one call. A connection keeps only a
 /// copy of what is left over, so an idle one has no buffer.
@@ -32,16 +31,14 @@ record Buffers(ByteBuffer incoming, ByteBuffer outgoing, ByteBuffer decrypted) {
 
   /// A copy of what remains of a buffer.
   static ByteBuffer keep(ByteBuffer rest) {
-    return rest.hasRemaining()
-        ? ByteBuffer.wrap(Arrays.copyOfRange(rest.array(), rest.position(), rest.limit()))
-        : NOTHING;
+    return rest.hasRemaining() ? ByteBuffer.allocate(rest.remaining()).put(rest).flip() : NOTHING;
   }
 
   /// Moves as many bytes as fit.
   static void move(ByteBuffer from, ByteBuffer to) {
     int count = Math.min(from.remaining(), to.remaining());
     if (count > 0) {
-      to.put(from.array(), from.position(), count);
+      to.put(from.slice(from.position(), count));
       from.position(from.position() + count);
     }
   }

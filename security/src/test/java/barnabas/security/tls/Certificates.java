@@ -1,0 +1,48 @@
+package barnabas.security.tls;
+
+import barnabas.security.pki.Authority;
+import barnabas.security.pki.CertificateRequest;
+import barnabas.security.pki.Identity;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/// What the tests share, since each certificate takes a process.
+final class Certificates {
+  static final Authority ROOT = Authority.create("CN=root");
+  static final Authority BRANCH = ROOT.intermediate("CN=branch");
+  static final Identity BROKER = ROOT.issue("CN=broker", "127.0.0.1");
+  static final Identity ALICE =
+      BRANCH.issue(CertificateRequest.of("CN=alice,O=shop", "127.0.0.1").withKeyAlgorithm("RSA"));
+  static final Identity EXPIRED =
+      ROOT.issue(
+          CertificateRequest.of("CN=old", "127.0.0.1")
+              .withFrom(Instant.now().minus(Duration.ofDays(3)))
+              .withDays(1));
+
+  private Certificates() {}
+
+  /// @param more keys and values in turn
+  static Map<String, String> trusting(Authority authority, String... more) {
+    var settings = new HashMap<String, String>();
+    settings.put("ssl.truststore.certificates", authority.identity().certificatePem());
+    for (int i = 0; i < more.length; i += 2) {
+      settings.put(more[i], more[i + 1]);
+    }
+    return settings;
+  }
+
+  /// Settings with a key, which trust the root.
+  static Map<String, String> being(Identity identity, String... more) {
+    Map<String, String> settings = trusting(ROOT, more);
+    settings.put("ssl.keystore.key", identity.keyPem());
+    settings.put("ssl.keystore.certificate.chain", chain(identity));
+    return settings;
+  }
+
+  /// In the wrong order, and for some with a certificate too many.
+  static String chain(Identity identity) {
+    return BRANCH.identity().certificatePem() + identity.certificatePem();
+  }
+}

@@ -1,0 +1,180 @@
+package barnabas.security.tls;
+
+import static barnabas.security.tls.Certificates.ALICE;
+import static barnabas.security.tls.Certificates.BRANCH;
+import static barnabas.security.tls.Certificates.BROKER;
+import static barnabas.security.tls.Certificates.EXPIRED;
+import static barnabas.security.tls.Certificates.ROOT;
+import static barnabas.security.tls.Certificates.being;
+import static barnabas.security.tls.Certificates.trusting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.world.ConnectionHandler;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HexFormat;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class HandshakeTest {
+  private static final String VERSIONS = "ssl.enabled.protocols";
+  private static final String CLIENT_AUTH = "ssl.client.auth";
+
+  @AutoClose private final Rig rig = new Rig();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  void eachEndLearnsWhoTheOtherIs(String version) throws Exception {
+    rig.listen(being(BROKER, VERSIONS, version, CLIENT_AUTH, "required"));
+
+    Peer client = rig.dial(Rig.HOST, being(ALICE));
+
+    assertThat(client.opened.get().peerSubject()).isEqualTo("CN=broker");
+    assertThat(rig.accepted.take().opened.get().peerSubject()).isEqualTo("CN=alice,O=shop");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  void aClientWithoutTheRequiredCertificateIsToldAndNeverAccepted(String version) throws Exception {
+    rig.listen(being(BROKER, VERSIONS, version, CLIENT_AUTH, "required"));
+
+    Peer client = rig.dial(Rig.HOST, trusting(ROOT));
+
+    assertThat(client.closed.get())
+        .startsWith(ConnectionHandler.TLS_FAILED)
+        .contains("certificate");
+    assertThat(rig.failures.take()).contains("the client has no certificate");
+    assertThat(rig.accepted).isEmpty();
+  }
+
+  @Test
+  void aRequestedCertificateMayBeMissingButNotExpired() throws Exception {
+    rig.listen(being(BROKER, CLIENT_AUTH, "requested"));
+
+    rig.dial(Rig.HOST, trusting(ROOT));
+    Peer late = rig.dial(Rig.HOST, being(EXPIRED));
+
+    assertThat(rig.accepted.take().opened.get().peerSubject()).isNull();
+    assertThat(rig.failures.take()).contains("has expired");
+    assertThat(late.closed.get()).contains("does not accept our certificate");
+  }
+
+  @Test
+  void aServerOfAnotherAuthorityIsRefused() throws Exception {
+    rig.listen(being(BROKER));
+
+    Peer client = rig.dial(Rig.HOST, trusting(BRANCH));
+
+    assertThat(client.closed.get())
+        .startsWith(ConnectionHandler.TLS_FAILED)
+        .contains("not from a trusted authority");
+    assertThat(client.opened).isNotDone();
+    assertThat(rig.failures.take()).contains("does not accept our certificate");
+  }
+
+  @Test
+  void theDialledNameIsCheckedUnlessThatIsTurnedOff() throws Exception {
+    rig.listen(being(BROKER));
+
+    Peer careful = rig.dial("localhost", trusting(ROOT));
+    Peer careless =
+        rig.dial("localhost", trusting(ROOT, "ssl.endpoint.identification.algorithm", ""));
+
+    assertThat(careful.closed.get()).contains("for another host", "localhost");
+    assertThat(careless.opened.get().peerSubject()).isEqualTo("CN=broker");
+  }
+
+  @Test
+  void endsWithoutACommonVersionSaySo() throws Exception {
+    rig.listen(being(BROKER, VERSIONS, "TLSv1.3"));
+
+    Peer client = rig.dial(Rig.HOST, trusting(ROOT, "ssl.protocol", "TLSv1.2"));
+
+    assertThat(client.closed.get()).contains("none of our versions");
+  }
+
+  @Test
+  void aPlainClientGetsAnAlertWhileAPortCheckIsNoFailure() throws Exception {
+    rig.listen(being(BROKER));
+    Socket check = rig.plain();
+    Socket client = rig.plain();
+
+    check.shutdownOutput();
+    assertThat(check.getInputStream().read()).isEqualTo(-1);
+    client.getOutputStream().write(new byte[] {0, 0, 0, 10, 0, 18, 0, 0});
+
+    assertThat(client.getInputStream().readAllBytes()).startsWith(21, 3);
+    assertThat(rig.failures.take()).contains("does not speak TLS");
+  }
+
+  @Test
+  void aServerThatHangsUpIsSuspectedOfBeingPlain() throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.getByName(Rig.HOST))) {
+      rig.port = server.getLocalPort();
+
+      Peer client = rig.dial(Rig.HOST, trusting(ROOT));
+      server.accept().close();
+
+      assertThat(client.closed.get()).isEqualTo(ConnectionHandler.TLS_UNANSWERED);
+    }
+  }
+
+  /// Closing alerts, early data, a change of ciphers, an empty hello, too large a record.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "15030300020100",
+        "1503030002015a15030300020100",
+        "170303000100",
+        "140303000101",
+        "160303000401000000",
+        "160303ffff"
+      })
+  void recordsThatAreNoHandshakeOpenNothing(String hex) throws Exception {
+    rig.listen(being(BROKER));
+
+    rig.plain().getOutputStream().write(HexFormat.of().parseHex(hex));
+
+    assertThat(rig.failures.take()).doesNotContain("did not finish");
+    assertThat(rig.accepted).isEmpty();
+  }
+
+  @Test
+  void aSilentPeerHasTenSecondsInWhichTheLoopRan() throws Exception {
+    rig.listen(being(BROKER));
+    Socket silent = rig.plain();
+    Rig.assertEchoes(rig.secured());
+
+    rig.pass(Duration.ofHours(1));
+    assertThat(rig.failures).isEmpty();
+    for (int i = 0; i < 10; i++) {
+      rig.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(rig.failures).containsExactly("the peer did not finish the TLS handshake in 10 s");
+    assertThat(silent.getInputStream().read()).isEqualTo(-1);
+  }
+
+  @Test
+  void stalledHandshakesMakeWayForThoseThatWait() throws Exception {
+    rig.listen(being(BROKER));
+    for (int i = 0; i < Lane.PLACES - 1; i++) {
+      rig.plain().getOutputStream().write(22);
+    }
+    Rig.assertEchoes(rig.secured());
+    rig.plain().getOutputStream().write(22);
+    rig.plain().getOutputStream().write(22);
+
+    while (rig.failures.isEmpty()) {
+      rig.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(rig.failures.take()).matches("the peer did not finish the TLS handshake in \\d s");
+  }
+}

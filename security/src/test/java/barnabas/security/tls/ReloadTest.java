@@ -1,0 +1,109 @@
+package barnabas.security.tls;
+
+import static barnabas.security.tls.Certificates.ALICE;
+import static barnabas.security.tls.Certificates.BRANCH;
+import static barnabas.security.tls.Certificates.BROKER;
+import static barnabas.security.tls.Certificates.EXPIRED;
+import static barnabas.security.tls.Certificates.ROOT;
+import static barnabas.security.tls.Certificates.being;
+import static barnabas.security.tls.Certificates.chain;
+import static barnabas.security.tls.Certificates.trusting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.security.pki.Identity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class ReloadTest {
+  @TempDir Path folder;
+  @AutoClose private final Rig rig = new Rig();
+  private volatile Instant now = Instant.now();
+  private int mounts;
+
+  @Test
+  void newConnectionsGetTheNewCertificateAndOldOnesStay() throws Exception {
+    TlsContext server = listen();
+    SSLSocket old = rig.secured();
+    Rig.assertEchoes(old);
+
+    mount(ALICE.keyPem() + chain(ALICE), ROOT.identity());
+
+    assertThat(rig.secured().getSession().getPeerPrincipal().getName())
+        .isEqualTo("CN=alice,O=shop");
+    assertThat(server.expires()).isEqualTo(ALICE.certificate().getNotAfter().toInstant());
+    Rig.assertEchoes(old);
+  }
+
+  @Test
+  void brokenFilesAreNotTakenUntilTheyAreMended() throws Exception {
+    TlsContext server = listen();
+    String sound = ALICE.keyPem() + chain(ALICE);
+
+    for (String broken :
+        List.of(
+            "",
+            sound.substring(0, sound.length() - 99),
+            ALICE.keyPem() + chain(BROKER),
+            EXPIRED.keyPem() + chain(EXPIRED))) {
+      mount(broken, ROOT.identity());
+      Rig.assertEchoes(rig.secured());
+      assertThat(server.subject()).isEqualTo("CN=broker");
+    }
+    mount(sound, ROOT.identity());
+    Rig.assertEchoes(rig.secured());
+
+    assertThat(server.subject()).isEqualTo("CN=alice,O=shop");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  void noSessionOutlivesItsAuthorityEvenIfTheKeyFileIsBroken(String version) throws Exception {
+    listen("ssl.enabled.protocols", version);
+    TlsContext client = TlsContext.forClient("client", being(BROKER));
+    assertThat(subjectOf(client)).isEqualTo("CN=broker");
+    assertThat(subjectOf(client)).as("resumed").isEqualTo("CN=broker");
+
+    mount("broken", BRANCH.identity());
+
+    assertThat(subjectOf(client)).isNull();
+  }
+
+  private String subjectOf(TlsContext client) throws Exception {
+    Rig.assertEchoes(rig.secured(client));
+    return rig.accepted.take().opened.get().peerSubject();
+  }
+
+  private TlsContext listen(String... more) throws Exception {
+    mount(BROKER.keyPem() + chain(BROKER), ROOT.identity());
+    Map<String, String> settings = trusting(ROOT, more);
+    settings.put("ssl.keystore.location", folder.resolve("..data/tls.pem").toString());
+    settings.put("ssl.truststore.certificates", folder.resolve("..data/ca.crt").toString());
+    settings.put("ssl.client.auth", "requested");
+    var context = new TlsContext("SSL", new TlsSettings(settings), () -> now);
+    rig.listen(context);
+    return context;
+  }
+
+  /// As Kubernetes updates a secret.
+  private void mount(String keys, Identity trusted) throws IOException {
+    Path version = Files.createDirectory(folder.resolve(".." + mounts++));
+    Files.writeString(version.resolve("tls.pem"), keys);
+    Files.writeString(version.resolve("ca.crt"), trusted.certificatePem());
+    Path link = Files.createSymbolicLink(folder.resolve("..next"), version);
+    Files.move(link, folder.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+    now = now.plusSeconds(1);
+  }
+}
