@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A broker that can be started: its name in the table and the command that becomes its process.
 ///
@@ -29,16 +30,15 @@ record Contender(String name, boolean isSynced, List<List<String>> prepare, List
   /// @param name as on the command line
   /// @param folder empty, for all that it writes
   /// @throws IllegalArgumentException if there is none of that name
-  static Contender named(String name, Options options, Path folder) throws IOException {
+  static Contender named(String name, Options options, Path folder, @Nullable Tls tls)
+      throws IOException {
     int port = options.portOf(name);
-    return node(
-        name,
-        options,
-        folder,
+    List<String> plain =
         name.equals("kafka")
             ? loneKafka(port, folder)
             : List.of(
-                "listeners=PLAINTEXT://127.0.0.1:" + port, "log.dirs=" + folder.resolve("data")));
+                "listeners=PLAINTEXT://127.0.0.1:" + port, "log.dirs=" + folder.resolve("data"));
+    return node(name, options, folder, tls == null ? plain : tls.addListener(plain, port));
   }
 
   /// The same with given settings, each as `key=value`.

@@ -30,7 +30,7 @@ record FetchRow(String name, int connections, int partitions, int bytes) impleme
       for (int i = 0; i < connections; i++) {
         var own = new ArrayList<>(requests);
         Collections.rotate(own, i * PLACES / connections);
-        load.connect(stage.address(), own, 1, Answers.fetchedFrom(topic, bytes));
+        load.connect(stage, own, 1, Answers.fetchedFrom(topic, bytes));
       }
       Load.Shown shown = load.measure(stage);
       var figures = new LinkedHashMap<String, Double>();

@@ -2,7 +2,7 @@ package barnabas.bench;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.util.List;
 
 /// One connection that goes round its prepared requests, so many of them under way at a time. Owned
@@ -10,7 +10,7 @@ import java.util.List;
 final class Link {
   private static final int READ_BYTES = 256 << 10;
 
-  private final SocketChannel channel;
+  private final ByteChannel channel;
   private final List<ByteBuffer> requests;
   private final Answer expected;
   private final Latencies latencies;
@@ -24,7 +24,7 @@ final class Link {
 
   /// @param underWay requests that wait for their answers at a time, 1 or more
   Link(
-      SocketChannel channel,
+      ByteChannel channel,
       List<ByteBuffer> requests,
       int underWay,
       Answer expected,
@@ -37,7 +37,7 @@ final class Link {
     this.sending = ByteBuffer.allocate(0);
   }
 
-  SocketChannel channel() {
+  ByteChannel channel() {
     return channel;
   }
 
@@ -84,6 +84,14 @@ final class Link {
       latencies.add(System.nanoTime() - sentNanos[(int) (answered++ % sentNanos.length)]);
     }
     in.compact();
+  }
+
+  /// Waits for the next answer, on a channel that blocks.
+  void awaitAnswer() throws IOException {
+    long before = answered;
+    while (answered == before && answered < sent) {
+      receive();
+    }
   }
 
   private boolean beginAnswer() throws IOException {

@@ -3,8 +3,10 @@ package barnabas.bench;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -34,6 +36,7 @@ final class Load implements AutoCloseable {
 
   private final Selector selector = Selector.open();
   private final List<Link> links = new ArrayList<>();
+  private final List<Link> blocking = new ArrayList<>();
   private final Latencies latencies = new Latencies();
 
   Load() throws IOException {}
@@ -52,6 +55,22 @@ final class Load implements AutoCloseable {
     channel.register(selector, SelectionKey.OP_READ, link);
   }
 
+  /// Adds a connection to a stage's broker, over TLS if the stage has that. Such connections block,
+  /// and are served in turn.
+  void connect(Stage stage, List<ByteBuffer> requests, int underWay, Answer expected)
+      throws IOException {
+    Tls tls = stage.tls();
+    if (tls == null) {
+      connect(stage.address(), requests, underWay, expected);
+      return;
+    }
+    var link =
+        new Link(
+            tls.connect(new Socket(), stage.address()), requests, underWay, expected, latencies);
+    links.add(link);
+    blocking.add(link);
+  }
+
   /// Keeps all connections busy for a while.
   void run(double seconds) throws IOException {
     latencies.clear();
@@ -60,7 +79,13 @@ final class Load implements AutoCloseable {
       turn(key);
     }
     while (System.nanoTime() < end) {
-      selector.select(Load::ready, SELECT_MS);
+      if (blocking.isEmpty()) {
+        selector.select(Load::ready, SELECT_MS);
+      }
+      for (Link link : blocking) {
+        link.awaitAnswer();
+        link.send();
+      }
     }
   }
 
@@ -128,18 +153,25 @@ final class Load implements AutoCloseable {
       InetSocketAddress address, ByteBuffer request, int times, Consumer<ByteBuffer> verify)
       throws IOException {
     try (SocketChannel channel = SocketChannel.open(address)) {
-      for (int i = 0; i < times; i++) {
-        ByteBuffer out = request.duplicate();
-        while (out.hasRemaining()) {
-          channel.write(out);
-        }
-        ByteBuffer length = fill(channel, ByteBuffer.allocate(Integer.BYTES));
-        verify.accept(fill(channel, ByteBuffer.allocate(length.getInt())));
-      }
+      exchange(channel, request, times, verify);
     }
   }
 
-  private static ByteBuffer fill(SocketChannel channel, ByteBuffer target) throws IOException {
+  /// The same on a connection that is open.
+  static void exchange(
+      ByteChannel channel, ByteBuffer request, int times, Consumer<ByteBuffer> verify)
+      throws IOException {
+    for (int i = 0; i < times; i++) {
+      ByteBuffer out = request.duplicate();
+      while (out.hasRemaining()) {
+        channel.write(out);
+      }
+      ByteBuffer length = fill(channel, ByteBuffer.allocate(Integer.BYTES));
+      verify.accept(fill(channel, ByteBuffer.allocate(length.getInt())));
+    }
+  }
+
+  private static ByteBuffer fill(ByteChannel channel, ByteBuffer target) throws IOException {
     while (target.hasRemaining()) {
       if (channel.read(target) < 0) {
         throw new IOException("the broker closed the connection");

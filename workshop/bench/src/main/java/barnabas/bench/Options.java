@@ -36,6 +36,9 @@ record Options(
     @Nullable Path profile,
     @Nullable Path curves) {
 
+  /// For clients, for Apache Kafka's controller, and for clients with TLS.
+  static final int PORTS_OF_LONE_BROKER = 3;
+
   private static final List<String> CONTENDERS = List.of("kafka", "barnabas", "before", "relaxed");
 
   private static final List<String> NAMES =
@@ -124,12 +127,12 @@ record Options(
 
   /// How many ports are needed, from `port` on.
   int ports() {
-    return 2 * (clusterRows.isEmpty() ? only.size() : Cluster.FOURTH);
+    return clusterRows.isEmpty() ? PORTS_OF_LONE_BROKER * only.size() : 2 * Cluster.FOURTH;
   }
 
-  /// Each contender has this port and the next one.
+  /// The first of a contender's ports.
   int portOf(String contender) {
-    return port + 2 * only.indexOf(contender);
+    return port + PORTS_OF_LONE_BROKER * only.indexOf(contender);
   }
 
   /// Apache Kafka is not what a step of tuning begins with.

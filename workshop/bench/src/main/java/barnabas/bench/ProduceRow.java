@@ -44,7 +44,7 @@ record ProduceRow(
     try (var load = new Load()) {
       for (int i = 0; i < connections; i++) {
         Collections.rotate(requests, Math.ceilDiv(turns, connections));
-        load.connect(stage.address(), requests, underWay, Answers.producedTo(topic, partitions));
+        load.connect(stage, requests, underWay, Answers.producedTo(topic, partitions));
       }
       Load.Shown shown = load.measure(stage);
       return records == 1 ? small(shown, stage) : large(shown, requests.getFirst().limit());

@@ -10,13 +10,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Puts the contenders through the rows. They take turns in each row, so that they meet the same
 /// machine, and their order alternates from round to round.
 ///
 /// A row that wants a fresh broker gets one each time. All other rows share one broker for each
 /// contender through all rounds, the first of which does not count: on two cores, the JVM compiles
-/// Apache Kafka for minutes.
+/// Apache Kafka for minutes. The rows with TLS share brokers of their own.
 final class Rounds {
 
   /// Longer than a broker waits before it deletes a topic's files.
@@ -34,8 +35,13 @@ final class Rounds {
 
   void run() throws IOException, InterruptedException {
     List<Row> shared = options.rows().stream().filter(row -> !row.isFresh()).toList();
-    if (!shared.isEmpty()) {
-      runShared(shared);
+    List<Row> plain = shared.stream().filter(row -> !(row instanceof TlsRow)).toList();
+    List<Row> secured = shared.stream().filter(TlsRow.class::isInstance).toList();
+    if (!plain.isEmpty()) {
+      runShared(plain, null);
+    }
+    if (!secured.isEmpty()) {
+      runShared(secured, Tls.create(options.jdk(), scratch));
     }
     for (Row row : options.rows()) {
       if (row.isFresh()) {
@@ -48,17 +54,18 @@ final class Rounds {
     Map<String, Double> machine = measureMachine();
     for (int round = 1; round <= options.rounds(); round++) {
       for (String name : inOrder(options.only(), round)) {
-        Running running = start(name);
+        Running running = start(name, null);
         measure(row, round, running, machine);
         end(running);
       }
     }
   }
 
-  private void runShared(List<Row> rows) throws IOException, InterruptedException {
+  private void runShared(List<Row> rows, @Nullable Tls tls)
+      throws IOException, InterruptedException {
     var all = new ArrayList<Running>();
     for (String name : options.only()) {
-      Running running = start(name);
+      Running running = start(name, tls);
       all.add(running);
       stage(running, Map.of()).create("up", 1, Map.of());
     }
@@ -74,7 +81,7 @@ final class Rounds {
     }
     for (Running running : all) {
       results.row(
-          "after all rounds",
+          tls == null ? "after all rounds" : "TLS: after all rounds",
           running.contender.name(),
           Map.of("resident MiB", running.broker.residentMiB()));
       end(running);
@@ -92,10 +99,10 @@ final class Rounds {
     return machine;
   }
 
-  private Running start(String name) throws IOException, InterruptedException {
+  private Running start(String name, @Nullable Tls tls) throws IOException, InterruptedException {
     Path folder = Files.createDirectory(scratch.resolve(name));
-    Contender contender = Contender.named(name, options, folder);
-    return new Running(name, contender, BrokerProcess.start(contender, folder), folder);
+    Contender contender = Contender.named(name, options, folder, tls);
+    return new Running(name, contender, BrokerProcess.start(contender, folder), folder, tls);
   }
 
   private static void end(Running running) throws IOException, InterruptedException {
@@ -110,6 +117,7 @@ final class Rounds {
         running.contender,
         running.broker,
         address,
+        running.tls,
         machine,
         options.warmSeconds(),
         options.seconds());
@@ -173,5 +181,6 @@ final class Rounds {
   }
 
   /// @param name as on the command line
-  private record Running(String name, Contender contender, BrokerProcess broker, Path folder) {}
+  private record Running(
+      String name, Contender contender, BrokerProcess broker, Path folder, @Nullable Tls tls) {}
 }

@@ -44,6 +44,12 @@ interface Row {
         new TransactionRow("transactions of ten records, one producer", 1),
         new TransactionRow("transactions of ten records, twenty producers", 20),
         new CompactionRow(),
+        new TlsRow(new ProduceRow("produce 100 B, 50 clients", 50, 1, 1, 1, 100)),
+        new TlsRow(new ProduceRow("produce 6 x 15 KiB, four clients", 4, 1, 6, 15, 1015)),
+        new TlsRow(new ProduceRow("produce 0.9 MiB, four clients", 4, 1, 1, 900, 1015)),
+        new TlsRow(new FetchRow("consume 16 KiB, eight clients", 8, 1, 16 << 10)),
+        new TlsRow(new FetchRow("consume 1 MiB, six clients", 6, 6, 1 << 20)),
+        new TlsRow(new HandshakesRow()),
         new IdleRow(),
         new StopRow());
   }

@@ -8,9 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What a row measures: a running broker, and how long it may take.
 ///
+/// @param address of its plain listener
+/// @param tls null unless the load is to come over TLS
 /// @param machine what the machine itself could do just before, see [Machine]
 /// @param warmSeconds of load before anything counts
 /// @param seconds of load that counts
@@ -18,6 +21,7 @@ record Stage(
     Contender contender,
     BrokerProcess broker,
     InetSocketAddress address,
+    @Nullable Tls tls,
     Map<String, Double> machine,
     double warmSeconds,
     double seconds) {

@@ -1,0 +1,130 @@
+package barnabas.bench;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+
+/// A certificate for the brokers, and a client that trusts it. Versions and cipher suites are left
+/// to the defaults of either end.
+record Tls(Path keyStore, SSLContext client) {
+  private static final String PASSWORD = "bench-only";
+  private static final int TIMEOUT_MS = 60_000;
+
+  static Tls create(Path jdk, Path folder) throws IOException, InterruptedException {
+    Path file = folder.resolve("broker.p12");
+    var command = new ArrayList<>(List.of(jdk.resolve("bin/keytool").toString(), "-genkeypair"));
+    command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=bench"));
+    command.addAll(List.of("-keystore", file.toString(), "-storepass", PASSWORD));
+    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (keytool.waitFor() != 0) {
+      throw new IOException(said);
+    }
+    return trusting(file);
+  }
+
+  /// A client with no session to resume.
+  static Tls trusting(Path keyStore) throws IOException {
+    try {
+      var trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(KeyStore.getInstance(keyStore.toFile(), PASSWORD.toCharArray()));
+      var client = SSLContext.getInstance("TLS");
+      client.init(null, trust.getTrustManagers(), null);
+      return new Tls(keyStore, client);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
+  }
+
+  /// A broker's settings with a further listener for TLS.
+  List<String> addListener(List<String> settings, int plainPort) {
+    var all = new ArrayList<String>();
+    for (String setting : settings) {
+      all.add(
+          switch (setting.substring(0, setting.indexOf('='))) {
+            case "listeners", "advertised.listeners" ->
+                setting + ",SSL://127.0.0.1:" + port(plainPort);
+            case "listener.security.protocol.map" -> setting + ",SSL:SSL";
+            default -> setting;
+          });
+    }
+    all.add("ssl.keystore.type=PKCS12");
+    all.add("ssl.keystore.location=" + keyStore);
+    all.add("ssl.keystore.password=" + PASSWORD);
+    all.add("max.connections.per.ip=" + 2 * HandshakesRow.CROWD);
+    all.add("socket.listen.backlog.size=1024");
+    return all;
+  }
+
+  /// Connects a socket to the listener beside the plain one. The channel blocks.
+  ByteChannel connect(Socket socket, InetSocketAddress plain) throws IOException {
+    int port = port(plain.getPort());
+    socket.connect(new InetSocketAddress(plain.getAddress(), port), TIMEOUT_MS);
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(TIMEOUT_MS);
+    var secured =
+        (SSLSocket)
+            client.getSocketFactory().createSocket(socket, plain.getHostString(), port, true);
+    secured.startHandshake();
+    return new Streams(socket, secured.getInputStream(), secured.getOutputStream());
+  }
+
+  private static int port(int plainPort) {
+    return plainPort + Options.PORTS_OF_LONE_BROKER - 1;
+  }
+
+  /// The JDK's own adapters would cut what is written into records of 8 KiB.
+  private static final class Streams implements ByteChannel {
+    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
+    private final byte[] piece = new byte[16_000];
+
+    Streams(Socket socket, InputStream in, OutputStream out) {
+      this.socket = socket;
+      this.in = in;
+      this.out = out;
+    }
+
+    @Override
+    public int read(ByteBuffer target) throws IOException {
+      int count = in.read(piece, 0, Math.min(piece.length, target.remaining()));
+      target.put(piece, 0, Math.max(0, count));
+      return count;
+    }
+
+    @Override
+    public int write(ByteBuffer source) throws IOException {
+      int total = source.remaining();
+      while (source.hasRemaining()) {
+        int count = Math.min(piece.length, source.remaining());
+        source.get(piece, 0, count);
+        out.write(piece, 0, count);
+      }
+      return total;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return !socket.isClosed();
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package barnabas.bench;
+
+import java.io.IOException;
+import java.util.Map;
+
+/// A row whose load comes over TLS.
+record TlsRow(Row load) implements Row {
+
+  @Override
+  public String name() {
+    return "TLS: " + load.name();
+  }
+
+  @Override
+  public Map<String, Double> measure(Stage stage, String topic)
+      throws IOException, InterruptedException {
+    return load.measure(stage, topic);
+  }
+}
