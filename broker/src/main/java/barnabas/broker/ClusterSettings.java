@@ -1,20 +1,53 @@
 package barnabas.broker;
 
+import barnabas.link.Dialling;
 import barnabas.quorum.Discovery;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// How a node takes part in a cluster.
 ///
 /// @param broker whether `process.roles` has `broker`; else it holds no partitions
-/// @param controllerListener the first of `controller.listener.names`, if this node listens there;
-///   it is not among [NodeSettings#listeners]
+/// @param controllerListeners those of `controller.listener.names` at which this node listens, in
+///   that order; they are not among [NodeSettings#listeners]
 /// @param interBrokerListener `inter.broker.listener.name`; null if no other broker is let in
+/// @param votersListener the first of `controller.listener.names`, which is expected at the
+///   addresses of `discovery`
+/// @param dialling by the names of listeners, plain ones too; may be empty if all are plain
 public record ClusterSettings(
     Discovery discovery,
     boolean broker,
-    NodeSettings.@Nullable Listener controllerListener,
-    @Nullable String interBrokerListener) {
+    List<NodeSettings.Listener> controllerListeners,
+    @Nullable String interBrokerListener,
+    String votersListener,
+    Map<String, Dialling> dialling) {
   /// One node that no other can join.
   public static final ClusterSettings ALONE =
       new ClusterSettings(Discovery.ALONE, true, null, null);
+
+  public ClusterSettings {
+    controllerListeners = List.copyOf(controllerListeners);
+    dialling = Map.copyOf(dialling);
+  }
+
+  /// For nodes that reach each other without TLS and logins.
+  public ClusterSettings(
+      Discovery discovery,
+      boolean broker,
+      NodeSettings.@Nullable Listener controllerListener,
+      @Nullable String interBrokerListener) {
+    this(
+        discovery,
+        broker,
+        controllerListener == null ? List.of() : List.of(controllerListener),
+        interBrokerListener,
+        "",
+        Map.of());
+  }
+
+  /// The one that other nodes are told of, null if this node has none.
+  public NodeSettings.@Nullable Listener controllerListener() {
+    return controllerListeners.isEmpty() ? null : controllerListeners.getFirst();
+  }
 }

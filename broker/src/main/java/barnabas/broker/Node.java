@@ -16,6 +16,7 @@ import barnabas.broker.session.Reception;
 import barnabas.broker.session.Requests;
 import barnabas.broker.session.WriterPool;
 import barnabas.coordinator.transaction.TransactionLink;
+import barnabas.link.Connector;
 import barnabas.link.Links;
 import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.ClusterImage;
@@ -39,6 +40,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +88,7 @@ public final class Node {
     this.failed = failed;
     this.id = settings.configs().nodeId();
     this.chance = new Chance(world.randomness().nextLong());
-    this.links = new Links(world.quorumLoop(), world.network(), id);
+    this.links = newLinks(world.quorumLoop(), settings.cluster().votersListener());
     this.quorum =
         new Quorum(
             links,
@@ -148,6 +150,16 @@ public final class Node {
                     ClusterImage.EMPTY, "controller.quota.window.size.seconds")));
   }
 
+  /// @param listener the one at which other nodes are usually dialled from that loop
+  private Links newLinks(Loop loop, @Nullable String listener) {
+    Links made = new Links(loop, world.network(), id);
+    var dialling = settings.cluster().dialling();
+    if (listener != null && !dialling.isEmpty()) {
+      made.secure(new Connector(dialling, listener, world.work(), world.randomness()));
+    }
+    return made;
+  }
+
   private Shard shard(int number, Placement placement) {
     Loop loop = world.loops().get(number);
     ShardLogs shardLogs = new ShardLogs(loop);
@@ -168,7 +180,7 @@ public final class Node {
     long budgetBytes = settings.requestBytesMax() / world.loops().size();
     return new Shard(
         number,
-        new Links(loop, world.network(), id),
+        newLinks(loop, settings.cluster().interBrokerListener()),
         settings.cluster().interBrokerListener(),
         settings.configs(),
         placement,

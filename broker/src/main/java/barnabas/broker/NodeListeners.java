@@ -1,6 +1,8 @@
 package barnabas.broker;
 
+import barnabas.auth.Audit;
 import barnabas.broker.session.Session;
+import barnabas.link.FirstBytes;
 import barnabas.metadata.Broker;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Loop;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +27,7 @@ final class NodeListeners {
   private final World world;
   private @Nullable ControllerDesk tools;
   private final Map<Integer, Network.Listener> listeners = new TreeMap<>();
-  private Network.@Nullable Listener controller;
+  private final List<Network.Listener> controllers = new ArrayList<>();
 
   NodeListeners(Node node) {
     this.node = node;
@@ -42,46 +45,49 @@ final class NodeListeners {
     Countdown all = new Countdown(wanted.size(), opened);
     for (int i = 0; i < wanted.size(); i++) {
       int number = i;
-      world
-          .network()
-          .listen(
-              world.quorumLoop(),
-              wanted.get(i).bind(),
-              world.loops(),
-              acceptor(number),
-              Outcome.of(
-                  listening -> {
-                    listeners.put(number, listening);
-                    all.arrived();
-                  },
-                  failed));
+      NodeSettings.Listener listener = wanted.get(i);
+      boolean forBrokers = listener.name().equals(node.settings().cluster().interBrokerListener());
+      var arrivals =
+          new Arrivals(
+              listener,
+              loop -> new Session(node.desks(shard(loop)).get(number)),
+              forBrokers ? new LinkEntrance(node, listener).toShards() : null);
+      arrivals.listen(
+          world.loops(),
+          Outcome.of(
+              listening -> {
+                listeners.put(number, listening);
+                all.arrived();
+              },
+              failed));
     }
   }
 
-  /// Opens the controller listener, if the node has one.
+  /// Opens the controller listeners, if the node has any. Other nodes are told of the first.
   void openController(Runnable opened, Consumer<IOException> failed) {
-    NodeSettings.Listener wanted = node.settings().cluster().controllerListener();
-    if (wanted == null) {
+    List<NodeSettings.Listener> wanted = node.settings().cluster().controllerListeners();
+    if (wanted.isEmpty()) {
       opened.run();
       return;
     }
     ControllerDesk desk = new ControllerDesk(node);
     tools = desk;
-    world
-        .network()
-        .listen(
-            world.quorumLoop(),
-            wanted.bind(),
-            List.of(world.quorumLoop()),
-            new ForNodes(
-                _ -> node.links().accept(() -> desk.session(wanted)), _ -> node.links().accept()),
-            Outcome.of(
-                listening -> {
-                  controller = listening;
-                  node.quorum().advertise(wanted.name(), advertised(wanted, listening));
-                  opened.run();
-                },
-                failed));
+    Countdown all = new Countdown(wanted.size(), opened);
+    for (NodeSettings.Listener listener : wanted) {
+      Network.Acceptor nodes = new LinkEntrance(node, listener).toQuorum();
+      var arrivals = new Arrivals(listener, _ -> desk.session(listener), nodes);
+      arrivals.listen(
+          List.of(world.quorumLoop()),
+          Outcome.of(
+              listening -> {
+                controllers.add(listening);
+                if (listener.name().equals(wanted.getFirst().name())) {
+                  node.quorum().advertise(listener.name(), advertised(listener, listening));
+                }
+                all.arrived();
+              },
+              failed));
+    }
   }
 
   /// What clients and other brokers are told.
@@ -104,23 +110,10 @@ final class NodeListeners {
   }
 
   void closeController() {
-    if (controller != null) {
-      controller.close();
-    }
+    controllers.forEach(Network.Listener::close);
     if (tools != null) {
       tools.close();
     }
-  }
-
-  private Network.Acceptor acceptor(int listener) {
-    Network.Acceptor clients = loop -> new Session(node.desks(shard(loop)).get(listener));
-    String name = node.settings().listeners().get(listener).name();
-    if (!name.equals(node.settings().cluster().interBrokerListener())) {
-      return clients;
-    }
-    return new ForNodes(
-        loop -> shard(loop).links().accept(() -> clients.accepted(loop)),
-        loop -> shard(loop).links().accept());
   }
 
   private Shard shard(Loop loop) {
@@ -134,12 +127,45 @@ final class NodeListeners {
     return told.port() == 0 ? new Network.Address(told.host(), listening.address().port()) : told;
   }
 
-  /// A listener that lets nodes in also when clients have taken all connections.
-  private record ForNodes(Network.Acceptor withinLimits, Network.Acceptor beyondLimits)
-      implements Network.Acceptor {
+  /// Gives each connection of one listener to a session or a link. Used on all of its loops.
+  private final class Arrivals implements Network.Acceptor {
+    private final NodeSettings.Listener listener;
+    private final Network.Acceptor clients;
+    private final Network.@Nullable Acceptor nodes;
+
+    /// @param nodes null if it takes no links
+    Arrivals(
+        NodeSettings.Listener listener,
+        Network.Acceptor clients,
+        Network.@Nullable Acceptor nodes) {
+      this.listener = listener;
+      this.clients = clients;
+      this.nodes = nodes;
+    }
+
+    void listen(List<Loop> loops, Outcome<Network.Listener> outcome) {
+      Objects.requireNonNullElse(listener.network(), world.network())
+          .listen(world.quorumLoop(), listener.bind(), loops, this, outcome);
+    }
+
     @Override
     public ConnectionHandler accepted(Loop loop) {
-      return withinLimits.accepted(loop);
+      Network.Acceptor links = nodes;
+      return links == null
+          ? clients.accepted(loop)
+          : new FirstBytes(loop, () -> links.accepted(loop), () -> clients.accepted(loop));
+    }
+
+    @Override
+    public void handshakeFailed(Loop loop, Network.Address remote, String reason) {
+      var who = new Audit.Who("", remote.toString(), listener.name(), null);
+      node.reception(loop).audit().loginFailed(who, "SSL", reason);
+    }
+
+    /// Nodes get in also when clients have taken all connections.
+    @Override
+    public Network.@Nullable Acceptor beyondLimits() {
+      return nodes;
     }
   }
 }

@@ -21,7 +21,6 @@ import barnabas.replica.Partitions;
 import barnabas.replica.Placement;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
-import barnabas.world.Network;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,14 +112,13 @@ public final class Shard {
     return interBrokerListener;
   }
 
-  /// Where another broker takes links; null if it is not registered with the inter-broker listener.
+  /// Where another broker takes links, or null. That is its own inter-broker listener, which
+  /// differs from this broker's while a cluster changes to another.
   public @Nullable Peer peer(int brokerId) {
     Broker broker = image.brokers().get(brokerId);
     Broker.Endpoint endpoint =
-        broker == null || interBrokerListener == null ? null : broker.endpoint(interBrokerListener);
-    return endpoint == null
-        ? null
-        : new Peer(brokerId, new Network.Address(endpoint.host(), endpoint.port()));
+        broker == null || interBrokerListener == null ? null : broker.interBrokerEndpoint();
+    return endpoint == null ? null : links.peer(brokerId, endpoint.listener(), endpoint.address());
   }
 
   public ExpectedFencings fencings() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tells a node from a Kafka client by the first bytes of a connection, and then hands everything
 /// on. Owned by the connection's loop.
-final class FirstBytes implements ConnectionHandler {
+public final class FirstBytes implements ConnectionHandler {
   /// Nodes speak at once. Whoever does not is treated as a client, with a client's time limits.
   private static final long WAIT_MS_MAX = 5_000;
 
@@ -22,7 +22,7 @@ final class FirstBytes implements ConnectionHandler {
   private @Nullable Connection connection;
   private @Nullable ConnectionHandler next;
 
-  FirstBytes(
+  public FirstBytes(
       Loop loop,
       Supplier<? extends ConnectionHandler> nodes,
       Supplier<? extends ConnectionHandler> clients) {
@@ -47,7 +47,7 @@ final class FirstBytes implements ConnectionHandler {
       next.received(count);
     } else if (!first.hasRemaining()) {
       timer.cancel();
-      handOver(first.getShort(Frame.LENGTH_BYTES) == Link.MAGIC ? nodes.get() : clients.get());
+      handOver(first.getShort(Frame.LENGTH_BYTES) == Frames.MAGIC ? nodes.get() : clients.get());
     }
   }
 

@@ -2,7 +2,6 @@ package barnabas.link;
 
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Payload;
-import barnabas.wire.Reader;
 import barnabas.wire.Writer;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
@@ -20,11 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// way are lost then. A link does not notice a peer that has vanished: its user watches
 /// [#silentMs].
 public final class Link {
-  /// Stands in a handshake where a Kafka request has its API key. No API has a negative one.
-  static final short MAGIC = (short) 0xBA4B;
-
   private static final int HANDSHAKE_BYTES_MAX = 4 << 10;
-  private static final long HANDSHAKE_MS_MAX = 3_000;
 
   /// So much may wait to be sent before the peer counts as stuck.
   private static final long QUEUED_BYTES_MAX = 256 << 20;
@@ -47,13 +42,14 @@ public final class Link {
   private boolean refused;
 
   /// @param hello what it says first, null at the end that accepts
-  Link(Links links, @Nullable Hello hello, LinkHandler handler) {
+  /// @param timeoutMs how long it may take to open
+  Link(Links links, @Nullable Hello hello, long timeoutMs, LinkHandler handler) {
     this.links = links;
     this.hello = hello;
     this.handler = handler;
     this.peerId = hello == null ? Peer.ANY : hello.expectedNodeId();
     this.heardNanos = links.loop().nanos();
-    this.handshake = links.loop().after(HANDSHAKE_MS_MAX, () -> close("no answer in time"));
+    this.handshake = links.loop().after(timeoutMs, () -> close("no answer in time"));
   }
 
   /// The node at the other end.
@@ -85,7 +81,7 @@ public final class Link {
   /// released in either case.
   public void send(Consumer<Writer> message) {
     links.loop().requireCurrent();
-    List<Payload> frame = frame(message);
+    List<Payload> frame = Frames.of(message);
     if (isOpen() && connection != null) {
       long bytes = 0;
       for (Payload piece : frame) {
@@ -118,15 +114,12 @@ public final class Link {
   }
 
   ConnectionHandler socket() {
-    return new Socket();
+    return new Socket(false);
   }
 
-  private static List<Payload> frame(Consumer<Writer> message) {
-    Writer out = new Writer();
-    int start = out.beginFrame();
-    message.accept(out);
-    out.endFrame(start);
-    return out.payloads();
+  /// In place of [#socket], for a link that says nothing: see [Links#probe].
+  ConnectionHandler muteSocket() {
+    return new Socket(true);
   }
 
   private @Nullable ByteBuffer memory(int bytes) {
@@ -134,25 +127,20 @@ public final class Link {
   }
 
   private void say(Handshake step) {
-    Objects.requireNonNull(connection)
-        .send(
-            frame(
-                out -> {
-                  out.int16(MAGIC);
-                  step.write(out);
-                }));
+    Objects.requireNonNull(connection).send(Frames.ofHandshake(step));
   }
 
-  private void shake(Reader in) {
-    Handshake step = in.int16() == MAGIC ? Handshake.read(in) : null;
+  private void shake(Handshake step) {
     if (hello == null && step instanceof Hello theirs) {
       greet(theirs);
+    } else if (hello == null && step instanceof Login) {
+      refuse("this listener expects no login; see listener.security.protocol.map");
     } else if (hello != null && step instanceof Welcome welcome) {
       welcomed(welcome, hello.service());
     } else if (hello != null && step instanceof Unwelcome unwelcome) {
       close(Links.legible(unwelcome.reason()));
     } else {
-      throw new MalformedMessageException("no handshake of a Barnabas node");
+      throw Frames.noHandshake();
     }
   }
 
@@ -163,10 +151,14 @@ public final class Link {
       say(links.welcome());
       open(theirs.nodeId(), theirs.level(), theirs.service());
     } else {
-      // Closing now would drop the reason. The peer closes, or the handshake's timer does.
-      state = State.UNWELCOME;
-      say(Unwelcome.DEFAULT.withReason(refusal));
+      refuse(refusal);
     }
+  }
+
+  /// Closing now would drop the reason. The peer closes, or the handshake's timer does.
+  private void refuse(String reason) {
+    state = State.UNWELCOME;
+    say(Unwelcome.DEFAULT.withReason(reason));
   }
 
   private void welcomed(Welcome welcome, byte service) {
@@ -189,7 +181,7 @@ public final class Link {
 
   private void take(ByteBuffer message) {
     switch (state) {
-      case HANDSHAKE -> shake(new Reader(message));
+      case HANDSHAKE -> shake(Frames.readHandshake(message));
       case OPEN -> handler.received(this, message);
       case UNWELCOME, CLOSED -> close("it was not welcome");
     }
@@ -211,11 +203,19 @@ public final class Link {
 
   /// The link's side of its connection.
   private final class Socket implements ConnectionHandler {
+    private final boolean mute;
+
+    Socket(boolean mute) {
+      this.mute = mute;
+    }
+
     @Override
     public void opened(Connection opened) {
       connection = opened;
       if (state == State.CLOSED) {
         opened.close("given up");
+      } else if (mute) {
+        handler.opened(Link.this);
       } else if (hello != null) {
         say(hello);
       }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ public final class Links {
   public static final long SILENT_MS_MAX = 60_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+  private static final long HANDSHAKE_MS_MAX = 3_000;
   private static final long WARNING_PAUSE_NANOS = 10_000_000_000L;
 
   private final Loop loop;
@@ -31,6 +33,7 @@ public final class Links {
   private final Map<Service, Supplier<? extends LinkHandler>> services =
       new EnumMap<>(Service.class);
   private final Set<Link> links = new LinkedHashSet<>();
+  private @Nullable Connector connector;
   private String clusterId = "";
   private short level = Hello.DEFAULT.level();
   private short levelMin;
@@ -51,6 +54,18 @@ public final class Links {
   /// This node's id.
   public int nodeId() {
     return nodeId;
+  }
+
+  /// Has listeners dialled with their TLS and login. To be called before the first link.
+  public void secure(Connector secured) {
+    connector = secured;
+  }
+
+  /// A node at one of its listeners. It equals one that is known by the address alone, unless it is
+  /// dialled in another way.
+  public Peer peer(int peerId, String listener, Network.Address address) {
+    boolean usual = connector == null || connector.isUsual(listener);
+    return new Peer(peerId, address, usual ? "" : listener);
   }
 
   /// Says which cluster this node belongs to. Until both ends know that, only [Service#QUORUM] is
@@ -102,25 +117,29 @@ public final class Links {
 
   /// Dials once. The handler hears later that the link opened or closed. See also [Dialer].
   public Link dial(Peer peer, Service service, LinkHandler handler) {
-    loop.requireCurrent();
-    Link link =
-        add(new Hello(clusterId, nodeId, peer.nodeId(), service.id(), level, List.of()), handler);
+    Connector secured = connector;
+    if (secured == null || secured.dialling(peer.listener()).isPlain()) {
+      return dialPlain(peer, service, handler, Link::socket);
+    }
+    Link link = add(hello(peer, service), DialledLogin.LIMITS.timeoutMs(), handler);
     if (!closed) {
-      network.connect(loop, peer.address(), link.socket());
+      secured.connect(loop, network, peer, link.socket());
     }
     return link;
   }
 
-  /// The handler for a new connection to a listener that is for nodes.
-  public ConnectionHandler accept() {
-    return add(null, (_, _) -> {}).socket();
+  /// Finds out whether a broker listens at its inter-broker address, which takes no credentials.
+  /// The handler hears `opened` if so, and then has to close the link.
+  ///
+  /// @param plain whether that listener is; else it is enough that the port accepts
+  public Link probe(Peer broker, boolean plain, LinkHandler handler) {
+    // Any service of that listener would do; this one keeps nothing for a link.
+    return dialPlain(broker, Service.REPAIR, handler, plain ? Link::socket : Link::muteSocket);
   }
 
-  /// The same for a listener that clients use too.
-  ///
-  /// @param clients gives the handler if a Kafka client turns out to be connected
-  public ConnectionHandler accept(Supplier<? extends ConnectionHandler> clients) {
-    return new FirstBytes(loop, this::accept, clients);
+  /// The handler for a connection of somebody who counts as a node. See also [Gate].
+  public ConnectionHandler accept() {
+    return add(null, HANDSHAKE_MS_MAX, (_, _) -> {}).socket();
   }
 
   /// Closes all links for good. Dialers stop.
@@ -133,8 +152,22 @@ public final class Links {
     return closed;
   }
 
-  private Link add(@Nullable Hello hello, LinkHandler handler) {
-    Link link = new Link(this, hello, handler);
+  private Link dialPlain(
+      Peer peer, Service service, LinkHandler handler, Function<Link, ConnectionHandler> socket) {
+    Link link = add(hello(peer, service), HANDSHAKE_MS_MAX, handler);
+    if (!closed) {
+      network.connect(loop, peer.address(), socket.apply(link));
+    }
+    return link;
+  }
+
+  private Hello hello(Peer peer, Service service) {
+    return new Hello(clusterId, nodeId, peer.nodeId(), service.id(), level, List.of());
+  }
+
+  private Link add(@Nullable Hello hello, long timeoutMs, LinkHandler handler) {
+    loop.requireCurrent();
+    Link link = new Link(this, hello, timeoutMs, handler);
     links.add(link);
     sweepLater();
     return link;

@@ -45,9 +45,8 @@ public record Broker(
   }
 
   /// Where other brokers reach it, or null.
-  public Network.@Nullable Address interBrokerAddress() {
-    Endpoint endpoint = interBrokerListener == null ? null : endpoint(interBrokerListener);
-    return endpoint == null ? null : new Network.Address(endpoint.host(), endpoint.port());
+  public @Nullable Endpoint interBrokerEndpoint() {
+    return interBrokerListener == null ? null : endpoint(interBrokerListener);
   }
 
   Broker withState(State next) {
@@ -113,5 +112,9 @@ public record Broker(
   ///
   /// @param listener the listener's name, such as `PLAINTEXT`
   /// @param securityProtocol 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL
-  public record Endpoint(String listener, String host, int port, short securityProtocol) {}
+  public record Endpoint(String listener, String host, int port, short securityProtocol) {
+    public Network.Address address() {
+      return new Network.Address(host, port);
+    }
+  }
 }

@@ -3,12 +3,10 @@ package barnabas.metadata;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
 import barnabas.link.Links;
-import barnabas.link.Peer;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
-import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -164,11 +162,11 @@ final class BrokerSessions implements LinkHandler {
     Watched(Broker broker) {
       this.broker = broker;
       this.session = new BrokerSession(timeoutMs(broker));
-      Network.Address address = broker.interBrokerAddress();
+      Broker.Endpoint endpoint = broker.interBrokerEndpoint();
       this.probe =
-          address == null || broker.id() == links.nodeId()
+          endpoint == null || broker.id() == links.nodeId()
               ? null
-              : new ProcessProbe(links, new Peer(broker.id(), address), this::judge);
+              : new ProcessProbe(links, broker.id(), endpoint, this::judge);
     }
 
     void become(Broker next) {

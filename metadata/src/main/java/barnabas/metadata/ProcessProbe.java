@@ -1,10 +1,10 @@
 package barnabas.metadata;
 
+import barnabas.auth.SecurityProtocol;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
 import barnabas.link.Links;
 import barnabas.link.Peer;
-import barnabas.link.Service;
 import barnabas.wire.MalformedMessageException;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
@@ -23,6 +23,7 @@ final class ProcessProbe implements LinkHandler {
 
   private final Links links;
   private final Peer peer;
+  private final boolean plain;
   private final Runnable onRefusal;
   private @Nullable Link heartbeats;
   private @Nullable Link attempt;
@@ -32,9 +33,10 @@ final class ProcessProbe implements LinkHandler {
   private int beatsSinceRefusal;
   private boolean trusted = true;
 
-  ProcessProbe(Links links, Peer peer, Runnable onRefusal) {
+  ProcessProbe(Links links, int brokerId, Broker.Endpoint endpoint, Runnable onRefusal) {
     this.links = links;
-    this.peer = peer;
+    this.peer = new Peer(brokerId, endpoint.address());
+    this.plain = endpoint.securityProtocol() == SecurityProtocol.PLAINTEXT.id();
     this.onRefusal = onRefusal;
   }
 
@@ -115,8 +117,7 @@ final class ProcessProbe implements LinkHandler {
     }
   }
 
-  /// Any service of that listener would do; this one keeps nothing for a link.
   private void dial() {
-    attempt = links.dial(peer, Service.REPAIR, this);
+    attempt = links.probe(peer, plain, this);
   }
 }

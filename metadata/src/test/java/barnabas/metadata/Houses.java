@@ -158,7 +158,7 @@ final class Houses {
             house.loop,
             new Network.Address(machine.name(), port),
             List.of(house.loop),
-            _ -> house.links.accept(() -> fail("a client")),
+            _ -> house.links.accept(),
             Outcome.of(_ -> {}, cause -> fail(cause.toString())));
   }
 }

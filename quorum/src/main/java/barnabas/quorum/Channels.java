@@ -71,6 +71,12 @@ final class Channels implements LinkHandler {
     return answers;
   }
 
+  /// Who has answered at an address of [#answers].
+  Peer peerAt(Network.Address address) {
+    Dial dial = Objects.requireNonNull(dials.get(address));
+    return new Peer(dial.nodeId, address, dial.dialer.peer().listener());
+  }
+
   /// Whether each address has answered or has failed to.
   boolean allWereTried() {
     Set<Network.Address> answered = answers().keySet();

@@ -2,7 +2,7 @@ package barnabas.quorum;
 
 import barnabas.quorum.raft.NodeKey;
 import barnabas.quorum.raft.RaftMessage;
-import barnabas.world.Network;
+import barnabas.quorum.raft.Voter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,7 +49,7 @@ final class Routes {
 
   /// A port that refuses means a dead process, unless the node has only moved away from there.
   void refused(int nodeId) {
-    if (addressOf(nodeId) == null) {
+    if (listening(nodeId) == null) {
       driver.input().died(nodeId);
     }
   }
@@ -75,11 +75,11 @@ final class Routes {
     }
   }
 
-  /// Where a node says that it listens, if there is a channel to it.
-  Network.@Nullable Address addressOf(int nodeId) {
+  /// A node as it has introduced itself, if it has an address and there is a channel to it.
+  @Nullable Voter listening(int nodeId) {
     for (Channel channel : routes.values()) {
       if (channel.peerId() == nodeId && channel.peer().sender().address() != null) {
-        return channel.peer().sender().address();
+        return channel.peer().sender();
       }
     }
     return null;

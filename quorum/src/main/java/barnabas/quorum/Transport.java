@@ -34,6 +34,7 @@ final class Transport implements Channel.Listener {
   /// Between two looks at the addresses, and two writes of nothing but peers' write counts.
   private static final int CHORE_TICKS = 10;
 
+  private final Links links;
   private final Discovery discovery;
   private final Owner owner;
   private final Channels channels;
@@ -60,6 +61,7 @@ final class Transport implements Channel.Listener {
 
   /// @param life differs at each start
   Transport(Links links, Discovery discovery, long life, Owner owner) {
+    this.links = links;
     this.discovery = discovery;
     this.owner = owner;
     this.life = life;
@@ -96,12 +98,12 @@ final class Transport implements Channel.Listener {
     }
     for (var answer : channels.answers().entrySet()) {
       if (answer.getValue().key().nodeId() == nodeId && belongs(answer.getValue())) {
-        return new Peer(nodeId, answer.getKey());
+        return channels.peerAt(answer.getKey());
       }
     }
-    Network.Address told = running == null ? null : running.routes.addressOf(nodeId);
+    Voter told = running == null ? null : running.routes.listening(nodeId);
     return told != null
-        ? new Peer(nodeId, told)
+        ? peerOf(told)
         : contacts().stream().filter(peer -> peer.nodeId() == nodeId).findFirst().orElse(null);
   }
 
@@ -286,12 +288,17 @@ final class Transport implements Channel.Listener {
     discovery.bootstrap().forEach(address -> contacts.add(new Peer(Peer.ANY, address)));
     for (Voter voter : known) {
       if (voter.address() != null) {
-        contacts.add(new Peer(voter.nodeId(), voter.address()));
+        contacts.add(peerOf(voter));
       }
     }
     contacts.removeIf(
         peer -> peer.nodeId() == self.nodeId() || peer.address().equals(self.address()));
     return contacts;
+  }
+
+  private Peer peerOf(Voter listening) {
+    return links.peer(
+        listening.nodeId(), listening.listener(), Objects.requireNonNull(listening.address()));
   }
 
   private void greet(Channel channel) {

@@ -66,11 +66,7 @@ final class Follower implements Consensus.Listener {
             loop,
             address,
             List.of(loop),
-            _ ->
-                links.accept(
-                    () -> {
-                      throw new AssertionError("a client");
-                    }),
+            _ -> links.accept(),
             Outcome.of(_ -> start(), cause -> failed(cause.toString())));
   }
 

@@ -1,0 +1,84 @@
+package barnabas.broker;
+
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.SecurityProtocol;
+import barnabas.broker.peer.ClusterTrust;
+import barnabas.link.Dialling;
+import barnabas.link.Gate;
+import barnabas.link.Links;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the acceptors by which other nodes come in at a listener. Used on the quorum's loop.
+record LinkEntrance(Node node, NodeSettings.Listener listener) {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkEntrance.class);
+
+  Network.Acceptor toQuorum() {
+    Supplier<ConnectionHandler> handlers = handlers(node.links(), this::quorumImage, true);
+    return _ -> handlers.get();
+  }
+
+  Network.Acceptor toShards() {
+    List<Supplier<ConnectionHandler>> handlers =
+        node.shards().stream()
+            .map(shard -> handlers(shard.links(), shard::image, shard.number() == 0))
+            .toList();
+    return loop -> handlers.get(node.world().loops().indexOf(loop)).get();
+  }
+
+  /// A log that is being replayed has users and ACLs that were deleted long ago.
+  private ClusterImage quorumImage() {
+    return node.metadata().hasCaughtUp() ? node.image() : ClusterImage.EMPTY;
+  }
+
+  /// @param warns whether this is the loop that speaks for the listener in the log
+  private Supplier<ConnectionHandler> handlers(
+      Links links, Supplier<ClusterImage> image, boolean warns) {
+    if (isPlain(listener) && !guardsClients()) {
+      return links::accept;
+    }
+    Gate gate = gate(links, image);
+    if (warns && gate.letsAnybodyIn()) {
+      LOG.warn(
+          "whoever reaches the listener {} at {} can act as a node, and so read and change everything; give it SASL or ssl.client.auth=required",
+          listener.name(),
+          listener.bind());
+    }
+    return gate::accept;
+  }
+
+  private boolean guardsClients() {
+    return AccessPolicy.of(node.settings().configs().fixed()) != null
+        || !node.settings().listeners().stream().allMatch(LinkEntrance::isPlain);
+  }
+
+  private Gate gate(Links links, Supplier<ClusterImage> image) {
+    Loop loop = links.loop();
+    String host = Objects.requireNonNullElse(listener.advertised(), listener.bind()).host();
+    return new Gate(
+        links,
+        new Gate.Listener(listener.name(), listener.security(), dialling()),
+        new ClusterTrust(node.settings().configs(), image),
+        node.reception(loop).audit(),
+        new ClientMechanism.Context(loop, node.world().work(), node.world().randomness(), host));
+  }
+
+  private Dialling dialling() {
+    return isPlain(listener)
+        ? Dialling.PLAIN
+        : Objects.requireNonNull(
+            node.settings().cluster().dialling().get(listener.name()), listener.name());
+  }
+
+  private static boolean isPlain(NodeSettings.Listener listener) {
+    return listener.security().protocol() == SecurityProtocol.PLAINTEXT;
+  }
+}

@@ -1,0 +1,185 @@
+package barnabas.link;
+
+import barnabas.auth.Audit;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.Principal;
+import barnabas.auth.SecurityProtocol;
+import barnabas.auth.ServerExchange;
+import barnabas.auth.ServerLogin;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A login at the end that has accepted: finds the peer's principal, and makes a link if that is a
+/// node's. Anybody else learns nothing of the cluster. Owned by the connection's loop.
+final class AcceptedLogin extends LoginPhase {
+  /// So often a link that rests on an ACL is asked for it again.
+  static final long REVIEW_MS = 5_000;
+
+  private final Gate gate;
+  private final ListenerSecurity security;
+  private String mechanism;
+  private @Nullable ServerLogin login;
+  private @Nullable ConnectionHandler link;
+  private Loop.@Nullable Timer timer;
+  private boolean refused;
+
+  AcceptedLogin(Gate gate) {
+    super(gate.loop(), gate.security().limits(), true);
+    this.gate = gate;
+    this.security = gate.security();
+    this.mechanism = security.protocol().name();
+  }
+
+  String host() {
+    return connection().remote().host();
+  }
+
+  @Override
+  void begin() {
+    gate.enter(this);
+    if (security.protocol() == SecurityProtocol.PLAINTEXT) {
+      admitIfNode(Principal.ANONYMOUS, null);
+    }
+  }
+
+  @Override
+  void take(Handshake step) {
+    if (refused) {
+      return;
+    }
+    if (!(step instanceof Login next)) {
+      failOpenly("this listener needs a login, for its protocol is " + security.protocol());
+    } else if (login != null) {
+      login.evaluate(bytes(next.token()), this::proceed);
+    } else if (!security.protocol().hasSasl() && next.mechanism().isEmpty()) {
+      takeCertificate();
+    } else {
+      beginSasl(next);
+    }
+  }
+
+  @Override
+  void abort(String reason) {
+    if (!refused) {
+      gate.audit().loginFailed(who(""), mechanism, reason);
+    }
+    close(reason);
+  }
+
+  @Override
+  void ended(String reason) {
+    gate.leave(this);
+    if (login != null) {
+      login.close();
+    }
+    if (timer != null) {
+      timer.cancel();
+    }
+    if (link != null) {
+      link.closed(reason);
+    }
+  }
+
+  private void takeCertificate() {
+    String subject = connection().peerSubject();
+    Principal principal = gate.principalOf(subject);
+    if (principal == null) {
+      failOpenly("no rule of ssl.principal.mapping.rules fits " + subject);
+    } else {
+      loggedIn(principal, new byte[0]);
+    }
+  }
+
+  private void beginSasl(Login first) {
+    ListenerSecurity.Offer offer = security.offer(first.mechanism());
+    if (offer == null) {
+      failOpenly("the SASL mechanisms of this listener are " + security.mechanismNames());
+      return;
+    }
+    mechanism = first.mechanism();
+    gate.beginLogin(
+        this,
+        offer.mechanism(),
+        begun -> {
+          login = begun;
+          begun.evaluate(bytes(first.token()), this::proceed);
+        });
+  }
+
+  private void proceed(ServerExchange.Step step) {
+    switch (step) {
+      case ServerExchange.Challenge challenge -> send(challenge.token());
+      case ServerExchange.Accepted accepted -> loggedIn(accepted.principal(), accepted.token());
+      case ServerExchange.Unavailable unavailable -> abort(unavailable.reason());
+      case ServerExchange.Refused refusal -> {
+        String claimed = refusal.user().isEmpty() ? "" : Principal.user(refusal.user()).toString();
+        gate.audit().loginFailed(who(claimed), mechanism, refusal.reason());
+        refuse("invalid credentials for " + mechanism);
+      }
+    }
+  }
+
+  private void loggedIn(Principal principal, byte[] lastToken) {
+    gate.audit().loggedIn(who(principal.toString()), mechanism);
+    admitIfNode(principal, lastToken);
+  }
+
+  /// @param lastToken null on a plain listener, where the peer awaits none
+  private void admitIfNode(Principal principal, byte @Nullable [] lastToken) {
+    if (!gate.isNodeBySettings(principal)) {
+      if (!gate.isNodeByAcl(principal, host())) {
+        refuse(auditNoNode(principal));
+        return;
+      }
+      reviewLater(principal);
+    }
+    if (lastToken != null) {
+      send(lastToken);
+    }
+    link = gate.admit(this);
+    handOver(link);
+  }
+
+  private void reviewLater(Principal principal) {
+    timer = gate.loop().after(REVIEW_MS, () -> review(principal));
+  }
+
+  private void review(Principal principal) {
+    if (gate.isNodeByAcl(principal, host())) {
+      reviewLater(principal);
+    } else {
+      close(auditNoNode(principal));
+    }
+  }
+
+  /// @return the reason
+  private String auditNoNode(Principal principal) {
+    String reason = principal + " may not act as a node; if it is one, add it to super.users";
+    gate.audit().refused(who(principal.toString()), "Link", "CLUSTER_ACTION", "cluster", reason);
+    return reason;
+  }
+
+  /// For a reason that the peer may know.
+  private void failOpenly(String reason) {
+    gate.audit().loginFailed(who(""), mechanism, reason);
+    refuse(reason);
+  }
+
+  /// Closing would drop the reason. The peer closes, or the deadline does.
+  private void refuse(String told) {
+    refused = true;
+    Unwelcome answer = Unwelcome.DEFAULT.withReason(told);
+    timer = gate.loop().after(security.limits().failureDelayMs(), () -> say(answer));
+  }
+
+  private void send(byte[] token) {
+    say(new Challenge(ByteBuffer.wrap(token), List.of()));
+  }
+
+  private Audit.Who who(String principal) {
+    return new Audit.Who(principal, connection().remote().toString(), gate.listener(), null);
+  }
+}

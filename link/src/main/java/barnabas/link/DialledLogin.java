@@ -1,0 +1,81 @@
+package barnabas.link;
+
+import barnabas.auth.ClientExchange;
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.ListenerSecurity;
+import barnabas.world.ConnectionHandler;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A login at the end that has dialled. Owned by the connection's loop.
+///
+/// The mechanism says when it is over, never the peer, which may have to prove itself too.
+final class DialledLogin extends LoginPhase {
+  static final ListenerSecurity.Limits LIMITS = ListenerSecurity.Limits.DEFAULT;
+
+  private final String mechanism;
+  private final @Nullable ClientExchange exchange;
+  private final ConnectionHandler link;
+
+  /// @param login null if the certificate is all that the node shows
+  DialledLogin(
+      @Nullable ClientMechanism login, ClientMechanism.Context context, ConnectionHandler link) {
+    super(context.loop(), LIMITS, false);
+    this.mechanism = login == null ? "" : login.name();
+    this.exchange = login == null ? null : login.begin(context);
+    this.link = link;
+  }
+
+  @Override
+  void begin() {
+    if (exchange == null) {
+      send(new byte[0]);
+    } else {
+      exchange.evaluate(new byte[0], this::proceed);
+    }
+  }
+
+  @Override
+  void take(Handshake step) {
+    switch (step) {
+      case Challenge challenge -> answer(challenge);
+      case Unwelcome unwelcome -> close("not let in: " + Links.legible(unwelcome.reason()));
+      case Hello _, Welcome _, Login _ -> throw Frames.noHandshake();
+    }
+  }
+
+  @Override
+  void abort(String reason) {
+    close(reason);
+  }
+
+  @Override
+  void ended(String reason) {
+    link.closed(reason);
+  }
+
+  private void answer(Challenge challenge) {
+    if (exchange == null) {
+      handOver(link);
+    } else {
+      exchange.evaluate(bytes(challenge.token()), this::proceed);
+    }
+  }
+
+  private void proceed(ClientExchange.Step step) {
+    if (isClosed()) {
+      return;
+    }
+    switch (step) {
+      case ClientExchange.Send next -> send(next.token());
+      case ClientExchange.Done _ -> handOver(link);
+      case ClientExchange.Failed failed ->
+          close("the login has failed: " + Links.legible(failed.reason()));
+    }
+  }
+
+  private void send(byte[] token) {
+    say(new Login(mechanism, ByteBuffer.wrap(token), List.of()));
+  }
+}

@@ -1,0 +1,149 @@
+package barnabas.link;
+
+import barnabas.auth.Audit;
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.Logins;
+import barnabas.auth.Principal;
+import barnabas.auth.ServerLogin;
+import barnabas.auth.ServerMechanism;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Lets only nodes make links on a listener. Owned by one of the listener's loops.
+///
+/// A node is who has this node's own principal, is a super user, or has `CLUSTER_ACTION` by an ACL.
+/// The first two need no metadata, so a quorum can form.
+public final class Gate {
+  /// Logins under way. Each may hold a message of the longest size.
+  static final int LOGINS_MAX = 64;
+
+  private final Links links;
+  private final Listener listener;
+  private final Trust trust;
+  private final Audit audit;
+  private final OwnUser own;
+  private final Logins logins;
+  private final List<AcceptedLogin> underWay = new ArrayList<>();
+  private final Map<AcceptedLogin, Runnable> awaitingOwnUser = new LinkedHashMap<>();
+
+  /// A listener of this node.
+  ///
+  /// @param dialling what this node shows at other nodes' listeners of that name
+  public record Listener(String name, ListenerSecurity security, Dialling dialling) {}
+
+  /// @param context for a login of this node at its own listener
+  public Gate(
+      Links links, Listener listener, Trust trust, Audit audit, ClientMechanism.Context context) {
+    this.links = links;
+    this.listener = listener;
+    this.trust = trust;
+    this.audit = audit;
+    this.own = new OwnUser(listener, context, this::resumeLogins);
+    this.logins =
+        new Logins(
+            links.loop(), context.work(), context.randomness(), () -> own.before(trust.users()));
+  }
+
+  /// The handler for a connection of somebody who speaks as a node.
+  public ConnectionHandler accept() {
+    return new AcceptedLogin(this);
+  }
+
+  /// Whether the listener asks nobody who they are, and that is enough.
+  public boolean letsAnybodyIn() {
+    return isOwn(Principal.ANONYMOUS) && isNodeBySettings(Principal.ANONYMOUS);
+  }
+
+  Loop loop() {
+    return links.loop();
+  }
+
+  String listener() {
+    return listener.name;
+  }
+
+  ListenerSecurity security() {
+    return listener.security;
+  }
+
+  Audit audit() {
+    return audit;
+  }
+
+  void enter(AcceptedLogin login) {
+    if (underWay.size() == LOGINS_MAX) {
+      oldestOfBusiestHost().abort("too many logins are under way");
+    }
+    underWay.add(login);
+  }
+
+  void leave(AcceptedLogin login) {
+    underWay.remove(login);
+    awaitingOwnUser.remove(login);
+  }
+
+  /// @param begun not called once the peer has left
+  void beginLogin(AcceptedLogin peer, ServerMechanism mechanism, Consumer<ServerLogin> begun) {
+    awaitingOwnUser.put(
+        peer, () -> begun.accept(logins.begin(mechanism, security().limits(), peer.host())));
+    own.find(logins);
+  }
+
+  /// The link for a peer that has turned out to be a node.
+  ConnectionHandler admit(AcceptedLogin login) {
+    leave(login);
+    return links.accept();
+  }
+
+  /// Null if no rule fits.
+  ///
+  /// @param subject of a certificate, null if none was shown
+  @Nullable Principal principalOf(@Nullable String subject) {
+    return subject == null ? Principal.ANONYMOUS : security().principalRules().principal(subject);
+  }
+
+  boolean isNodeBySettings(Principal principal) {
+    return trust.isSuperUser(principal) || (isOwn(principal) && !isAnybodys(principal));
+  }
+
+  boolean isNodeByAcl(Principal principal, String host) {
+    return trust.hasAcl(principal, host);
+  }
+
+  private boolean isOwn(Principal principal) {
+    return principal.equals(
+        security().protocol().hasSasl()
+            ? own.principal()
+            : principalOf(listener.dialling.subject().get()));
+  }
+
+  /// Certificates without a subject all have the same principal. And anonymous clients whom an
+  /// authorizer keeps out must not get around it as nodes.
+  private boolean isAnybodys(Principal principal) {
+    return principal.name().isEmpty()
+        || (principal.equals(Principal.ANONYMOUS) && trust.refusesByDefault());
+  }
+
+  private void resumeLogins() {
+    List<Runnable> waiting = List.copyOf(awaitingOwnUser.values());
+    awaitingOwnUser.clear();
+    waiting.forEach(Runnable::run);
+  }
+
+  /// So a flood from one address keeps no other out.
+  private AcceptedLogin oldestOfBusiestHost() {
+    Map<String, List<AcceptedLogin>> byHost = new TreeMap<>();
+    underWay.forEach(each -> byHost.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(each));
+    return Collections.max(byHost.values(), Comparator.comparingInt(List::size)).getFirst();
+  }
+}

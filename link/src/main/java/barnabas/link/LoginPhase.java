@@ -1,0 +1,124 @@
+package barnabas.link;
+
+import barnabas.auth.ListenerSecurity;
+import barnabas.wire.MalformedMessageException;
+import barnabas.world.Connection;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Has a connection until its login has succeeded, and then hands everything on to a [Link]. Owned
+/// by the connection's loop.
+///
+/// The two ends take turns, so nothing is under way at that moment.
+abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLogin, DialledLogin {
+  private final MessageReader reader = new MessageReader(_ -> null);
+  private final int messageBytesMax;
+  private final Loop.Timer deadline;
+  private @Nullable Connection connection;
+  private @Nullable ConnectionHandler link;
+  private boolean peersTurn;
+  private boolean closed;
+
+  LoginPhase(Loop loop, ListenerSecurity.Limits limits, boolean peerBegins) {
+    this.messageBytesMax = limits.frameBytesMax();
+    this.peersTurn = peerBegins;
+    this.deadline = loop.after(limits.timeoutMs(), () -> abort("no login in time"));
+  }
+
+  /// The connection stands.
+  abstract void begin();
+
+  /// Takes the peer's message. It may send the next one after [#say].
+  abstract void take(Handshake step);
+
+  /// Closes, because the peer does not follow the protocol.
+  abstract void abort(String reason);
+
+  /// The connection is gone. Called once, also after a hand-over.
+  abstract void ended(String reason);
+
+  final Connection connection() {
+    return Objects.requireNonNull(connection);
+  }
+
+  final boolean isClosed() {
+    return closed;
+  }
+
+  final void say(Handshake step) {
+    peersTurn = true;
+    connection().send(Frames.ofHandshake(step));
+  }
+
+  final void handOver(ConnectionHandler next) {
+    deadline.cancel();
+    link = next;
+    next.opened(connection());
+  }
+
+  final void close(String reason) {
+    if (connection != null && !closed) {
+      connection.close(reason);
+    }
+    closed(reason);
+  }
+
+  @Override
+  public final void opened(Connection opened) {
+    connection = opened;
+    if (closed) {
+      opened.close("given up");
+    } else {
+      begin();
+    }
+  }
+
+  @Override
+  public final ByteBuffer readBuffer() {
+    return link == null ? reader.room() : link.readBuffer();
+  }
+
+  @Override
+  public final void received(int count) {
+    if (link != null) {
+      link.received(count);
+      return;
+    }
+    try {
+      for (ByteBuffer message; !closed && (message = reader.next(messageBytesMax)) != null; ) {
+        if (!peersTurn || link != null) {
+          throw new MalformedMessageException("a message out of turn");
+        }
+        peersTurn = false;
+        take(Frames.readHandshake(message));
+      }
+    } catch (MalformedMessageException e) {
+      abort("it sent what can't be read: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public final void drained() {
+    if (link != null) {
+      link.drained();
+    }
+  }
+
+  @Override
+  public final void closed(String reason) {
+    if (!closed) {
+      closed = true;
+      deadline.cancel();
+      ended(reason);
+    }
+  }
+
+  static byte[] bytes(ByteBuffer token) {
+    byte[] bytes = new byte[token.remaining()];
+    token.get(token.position(), bytes);
+    return bytes;
+  }
+}

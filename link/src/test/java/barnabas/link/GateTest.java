@@ -1,0 +1,283 @@
+package barnabas.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.auth.Audit;
+import barnabas.auth.ClientExchange;
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.PlainClient;
+import barnabas.auth.PlainServer;
+import barnabas.auth.Principal;
+import barnabas.auth.PrincipalRules;
+import barnabas.auth.Scram;
+import barnabas.auth.ScramClient;
+import barnabas.auth.ScramServer;
+import barnabas.auth.ScramUsers;
+import barnabas.auth.Secret;
+import barnabas.auth.SecurityProtocol;
+import barnabas.auth.ServerMechanism;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimWorld;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Network;
+import barnabas.world.Outcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class GateTest {
+  private static final Peer TWO = new Peer(2, new Network.Address("two", 9093));
+  private static final Secret PASSWORD = Secret.of("correct horse");
+  private static final ScramClient NODE = new ScramClient(Scram.SHA_256, "node", PASSWORD);
+  private static final PlainClient ALICE = new PlainClient("alice", PASSWORD);
+  private static final PlainClient BOB = new PlainClient("bob", PASSWORD);
+  private static final ListenerSecurity SASL =
+      security(
+          SecurityProtocol.SASL_PLAINTEXT,
+          new ScramServer(Scram.SHA_256),
+          new PlainServer(Map.of("alice", PASSWORD, "bob", PASSWORD)));
+
+  private final SimWorld world = new SimWorld(1);
+  private final SimNode server = world.node("two");
+  private final Links two = new Links(server.loop("loop"), server.network(), 2);
+  private final Rights rights = new Rights();
+  private final List<String> heard = new ArrayList<>();
+  private final List<String> audited = new ArrayList<>();
+
+  @Test
+  void aNodeKnowsItsOwnUserWithoutMetadata() {
+    listen(SASL, NODE);
+
+    assertThat(dial(NODE).isOpen()).isTrue();
+    assertThat(audited).singleElement().asString().contains("User:node");
+  }
+
+  @Test
+  void alsoWherePlainIsCheckedAgainstScramUsers() {
+    listen(security(SecurityProtocol.SASL_PLAINTEXT, new PlainServer(Map.of())), ALICE);
+
+    assertThat(dial(ALICE).isOpen()).isTrue();
+    assertThat(dial(BOB).isOpen()).isFalse();
+  }
+
+  @Test
+  void aWrongPasswordIsAuditedAtOnceAndAnsweredLater() {
+    listen(SASL, NODE);
+
+    dial(new ScramClient(Scram.SHA_256, "node", Secret.of("guess")));
+
+    assertThat(audited).singleElement().asString().contains("wrong password");
+    assertThat(heard).isEmpty();
+    assertThat(refusal()).endsWith("invalid credentials for SCRAM-SHA-256");
+  }
+
+  @Test
+  void aUserIsANodeOnlyAsASuperUser() {
+    rights.superUser = "bob";
+    listen(SASL, NODE);
+
+    assertThat(dial(BOB).isOpen()).isTrue();
+    assertThat(dial(ALICE).isOpen()).isFalse();
+    assertThat(refusal()).contains("User:alice may not act as a node");
+  }
+
+  @Test
+  void aLinkThatRestsOnAnAclEndsWithIt() {
+    rights.withAcl = "alice";
+    listen(SASL, NODE);
+    Link link = dial(ALICE);
+    world.runFor(3 * AcceptedLogin.REVIEW_MS);
+    assertThat(link.isOpen()).isTrue();
+
+    rights.withAcl = null;
+    world.runFor(AcceptedLogin.REVIEW_MS);
+
+    assertThat(link.isOpen()).isFalse();
+  }
+
+  @Test
+  void whoSkipsTheLoginHearsOnlyThatOneIsNeeded() {
+    listen(SASL, NODE);
+
+    dial(null);
+
+    assertThat(refusal())
+        .isEqualTo("this listener needs a login, for its protocol is SASL_PLAINTEXT");
+  }
+
+  @Test
+  void aNodeWithAnotherMechanismHearsWhichThereAre() {
+    listen(SASL, NODE);
+
+    dial(new ScramClient(Scram.SHA_512, "node", PASSWORD));
+
+    assertThat(refusal()).endsWith("[SCRAM-SHA-256, PLAIN]");
+  }
+
+  @Test
+  void aNodeThatLogsInDoesNotFallBackToAPlainLink() {
+    listen(two::accept);
+
+    assertThat(dial(NODE).isOpen()).isFalse();
+    assertThat(refusal()).contains("expects no login");
+  }
+
+  @Test
+  void thePrincipalOfATokenIsFoundOnceItsProviderAnswers() {
+    ClientExchange down = (_, then) -> then.accept(new ClientExchange.Failed("down", true));
+    listen(SASL, new Opaque(context -> heard.isEmpty() ? down : ALICE.begin(context)));
+    assertThat(dial(ALICE).isOpen()).isFalse();
+
+    world.runFor(3_000);
+
+    assertThat(dial(ALICE).isOpen()).isTrue();
+    assertThat(dial(BOB).isOpen()).isFalse();
+  }
+
+  @Test
+  void anonymousClientsDoNotGetAroundAnAuthorizer() {
+    listen(ListenerSecurity.PLAINTEXT, null);
+    assertThat(dial(null).isOpen()).isFalse();
+    assertThat(refusal()).startsWith("User:ANONYMOUS may not");
+
+    rights.superUser = "ANONYMOUS";
+
+    assertThat(dial(null).isOpen()).isTrue();
+  }
+
+  @Test
+  void onlyACertificateWithTheNodesOwnSubjectIsANodes() {
+    Gate named = gate(security(SecurityProtocol.SSL), null, "CN=node");
+    Gate unnamed = gate(security(SecurityProtocol.SSL), null, "");
+
+    assertThat(named.isNodeBySettings(Principal.user("CN=node"))).isTrue();
+    assertThat(named.isNodeBySettings(Principal.user("CN=alice"))).isFalse();
+    assertThat(named.isNodeBySettings(Principal.ANONYMOUS)).isFalse();
+    assertThat(unnamed.isNodeBySettings(Principal.user(""))).isFalse();
+  }
+
+  @Test
+  void silentConnectionsAreBoundedAndKeepNoNodeOut() {
+    listen(SASL, NODE);
+    for (int i = 0; i < Gate.LOGINS_MAX + 3; i++) {
+      dial(new Opaque(_ -> (_, _) -> {}));
+    }
+
+    assertThat(heard).hasSize(3);
+    assertThat(dial(NODE).isOpen()).isTrue();
+  }
+
+  @Test
+  void aDeadPeerIsStillKnownByItsPort() {
+    listen(SASL, NODE);
+
+    server.kill();
+
+    assertThat(dial(NODE).wasRefused()).isTrue();
+  }
+
+  private static ListenerSecurity security(SecurityProtocol protocol, ServerMechanism... offered) {
+    return new ListenerSecurity(
+        protocol,
+        Stream.of(offered).map(each -> new ListenerSecurity.Offer(each, 0)).toList(),
+        PrincipalRules.DEFAULT,
+        ListenerSecurity.Limits.DEFAULT);
+  }
+
+  private Gate gate(ListenerSecurity security, ClientMechanism own, String subject) {
+    return new Gate(
+        two,
+        new Gate.Listener("NODES", security, new Dialling(null, own, () -> subject)),
+        rights,
+        new Audit(two.loop(), server.meter(), event -> audited.add(event.toString())),
+        new ClientMechanism.Context(two.loop(), server.work(), server.randomness(), "two"));
+  }
+
+  private void listen(ListenerSecurity security, ClientMechanism own) {
+    listen(gate(security, own, null)::accept);
+  }
+
+  private void listen(Supplier<ConnectionHandler> handlers) {
+    two.serve(Service.QUORUM, () -> (_, _) -> {});
+    server
+        .network()
+        .listen(
+            two.loop(),
+            TWO.address(),
+            List.of(two.loop()),
+            _ -> handlers.get(),
+            Outcome.of(_ -> {}, cause -> heard.add(cause.getMessage())));
+  }
+
+  private Link dial(ClientMechanism login) {
+    SimNode machine = world.node("one");
+    Links one = new Links(machine.loop("loop"), machine.network(), 1);
+    Map<String, Dialling> dialling = Map.of("NODES", new Dialling(null, login, () -> null));
+    one.secure(new Connector(dialling, "NODES", machine.work(), machine.randomness()));
+    List<Link> made = new ArrayList<>();
+    one.loop().post(() -> made.add(one.dial(TWO, Service.QUORUM, new Hearing())));
+    world.runFor(50);
+    return made.getFirst();
+  }
+
+  private String refusal() {
+    world.runFor(ListenerSecurity.Limits.DEFAULT.failureDelayMs());
+    return heard.getLast();
+  }
+
+  /// A mechanism whose settings don't show the user, as with tokens and tickets.
+  private record Opaque(Function<Context, ClientExchange> exchanges) implements ClientMechanism {
+    @Override
+    public String name() {
+      return PlainServer.NAME;
+    }
+
+    @Override
+    public ClientExchange begin(Context context) {
+      return exchanges.apply(context);
+    }
+  }
+
+  private static final class Rights implements Trust {
+    private String superUser;
+    private String withAcl;
+
+    @Override
+    public ScramUsers users() {
+      return ScramUsers.none();
+    }
+
+    @Override
+    public boolean isSuperUser(Principal principal) {
+      return principal.name().equals(superUser);
+    }
+
+    @Override
+    public boolean hasAcl(Principal principal, String host) {
+      return principal.name().equals(withAcl);
+    }
+
+    @Override
+    public boolean refusesByDefault() {
+      return true;
+    }
+  }
+
+  private final class Hearing implements LinkHandler {
+    @Override
+    public void received(Link link, ByteBuffer message) {
+      heard.add("a message");
+    }
+
+    @Override
+    public void closed(Link link, String reason) {
+      heard.add(reason);
+    }
+  }
+}
