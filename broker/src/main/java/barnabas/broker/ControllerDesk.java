@@ -2,7 +2,6 @@ package barnabas.broker;
 
 import barnabas.broker.api.ApiTable;
 import barnabas.broker.measure.RequestCounts;
-import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Cost;
 import barnabas.broker.session.Desk;
@@ -68,7 +67,7 @@ final class ControllerDesk {
         new BufferPool(MEMORY_BYTES),
         new WriterPool(MEMORY_BYTES),
         apis,
-        Authorizer.ALLOW_ALL,
+        AclAuthorizer.of(node.settings().configs(), node::image, node.metadata()::hasCaughtUp),
         new RefusalLog(loop),
         new NoQuotas(),
         new RequestCounts());

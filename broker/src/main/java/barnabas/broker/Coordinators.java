@@ -21,6 +21,7 @@ import barnabas.metadata.PartitionId;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.AccessPolicy;
 import barnabas.replica.Partition;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
@@ -63,7 +64,7 @@ public final class Coordinators {
     groupMemory = new GroupMemory(shard.heap().memberBytes(), shard.heap().storedBytes());
     transactionMemory = new TransactionMemory(shard.heap().transactionBytes());
     clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
-    topics = new ClusterTopics(shard.image());
+    topics = new ClusterTopics(shard.image(), AccessPolicy.of(configs.fixed()));
     groups =
         new TopicCoordinators<>(
             shard,

@@ -8,7 +8,6 @@ import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.Watches;
 import barnabas.broker.quota.Quotas;
 import barnabas.broker.quota.RateWindows;
-import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Desk;
 import barnabas.broker.session.Interception;
@@ -217,7 +216,7 @@ public final class Node {
               shard.buffers(),
               shard.writers(),
               requests,
-              interception.authorizer(Authorizer.ALLOW_ALL),
+              AclAuthorizer.of(settings.configs(), shard::image, () -> shard.imageIndex() >= 0),
               shard.refusals(),
               quotas,
               shard.requests()));

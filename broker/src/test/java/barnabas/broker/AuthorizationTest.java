@@ -1,19 +1,18 @@
 package barnabas.broker;
 
+import static barnabas.broker.GuardedNode.NAME;
+import static barnabas.broker.GuardedNode.errors;
 import static barnabas.wire.ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
 import static barnabas.wire.ErrorCode.GROUP_AUTHORIZATION_FAILED;
 import static barnabas.wire.ErrorCode.TOPIC_AUTHORIZATION_FAILED;
 import static barnabas.wire.ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.session.Authorizer;
-import barnabas.broker.session.Interception;
-import barnabas.broker.session.Requests;
 import barnabas.metadata.acl.Operation;
-import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ConsumerGroupDescribeRequest;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
+import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DeleteTopicsRequest;
@@ -21,10 +20,8 @@ import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeGroupsRequest;
 import barnabas.wire.DescribeGroupsResponse;
-import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.DescribeTopicPartitionsRequest;
 import barnabas.wire.DescribeTransactionsRequest;
-import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.IncrementalAlterConfigsRequest;
@@ -35,143 +32,26 @@ import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetFetchRequest;
+import barnabas.wire.RebalanceTag;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
-import barnabas.world.Loop;
-import java.util.ArrayList;
+import barnabas.wire.Uuid;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every handler asks for the rights that Kafka wants for its API, and acts on a no.
+/// What ACLs do beyond the plain cases of [ApiRightsTest].
 class AuthorizationTest {
-  private static final String NAME = "flights";
-
-  /// These come before a client has said who it is.
-  private static final List<ApiKey> FREE =
-      List.of(ApiKey.API_VERSIONS, ApiKey.SASL_HANDSHAKE, ApiKey.SASL_AUTHENTICATE);
-
-  /// These never refuse, and leave out what the client may not see. Each has its own test.
-  private static final List<ApiKey> FILTERED =
-      List.of(ApiKey.LIST_GROUPS, ApiKey.LIST_TRANSACTIONS, ApiKey.DESCRIBE_CLUSTER);
-
-  private Authorizer authorizer = Authorizer.ALLOW_ALL;
-  private final OneNode node =
-      new OneNode(
-          new SimWorld(1),
-          new Authorizing(),
-          Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
+  private final GuardedNode guarded = new GuardedNode();
+  private final OneNode node = guarded.node;
   private final PlainRequests plain = new PlainRequests(NAME, node.createTopic(NAME, 1));
   private final TransactionalCaller producer = new TransactionalCaller(node, "t", true);
-  private final Caller caller = node.caller();
-
-  /// The rights that a plain request needs, all of them.
-  private static List<String> needs(ApiKey key, int version) {
-    return switch (key) {
-      case PRODUCE -> List.of("WRITE TOPIC");
-      case FETCH, DESCRIBE_PRODUCERS -> List.of("READ TOPIC");
-      case LIST_OFFSETS, METADATA, DESCRIBE_TOPIC_PARTITIONS, OFFSET_FOR_LEADER_EPOCH ->
-          List.of("DESCRIBE TOPIC");
-      case CREATE_TOPICS -> List.of("CREATE TOPIC");
-      case DELETE_TOPICS, DELETE_RECORDS -> List.of("DELETE TOPIC");
-      case CREATE_PARTITIONS -> List.of("ALTER TOPIC");
-      case DESCRIBE_CONFIGS -> List.of("DESCRIBE_CONFIGS TOPIC");
-      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> List.of("ALTER_CONFIGS TOPIC");
-      case JOIN_GROUP, SYNC_GROUP, HEARTBEAT, LEAVE_GROUP -> List.of("READ GROUP");
-      case CONSUMER_GROUP_HEARTBEAT -> List.of("READ GROUP", "DESCRIBE TOPIC");
-      case FIND_COORDINATOR, DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE -> List.of("DESCRIBE GROUP");
-      case DELETE_GROUPS -> List.of("DELETE GROUP");
-      case OFFSET_COMMIT -> List.of("READ GROUP", "READ TOPIC");
-      case OFFSET_FETCH -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
-      case OFFSET_DELETE -> List.of("DELETE GROUP", "READ TOPIC");
-      case INIT_PRODUCER_ID, END_TXN -> List.of("WRITE TRANSACTIONAL_ID");
-      case ADD_PARTITIONS_TO_TXN ->
-          version < 4
-              ? List.of("WRITE TRANSACTIONAL_ID", "WRITE TOPIC")
-              : List.of("CLUSTER_ACTION CLUSTER");
-      case ADD_OFFSETS_TO_TXN -> List.of("WRITE TRANSACTIONAL_ID", "READ GROUP");
-      case TXN_OFFSET_COMMIT -> List.of("WRITE TRANSACTIONAL_ID", "READ GROUP", "READ TOPIC");
-      case DESCRIBE_TRANSACTIONS -> List.of("DESCRIBE TRANSACTIONAL_ID");
-      case WRITE_TXN_MARKERS,
-          ELECT_LEADERS,
-          ALTER_PARTITION_REASSIGNMENTS,
-          UPDATE_FEATURES,
-          RESTART_NODE,
-          ALTER_REPLICA_LOG_DIRS,
-          ADD_RAFT_VOTER,
-          REMOVE_RAFT_VOTER,
-          UNREGISTER_BROKER ->
-          List.of("ALTER CLUSTER");
-      case DESCRIBE_ACLS,
-          DESCRIBE_LOG_DIRS,
-          DESCRIBE_NODE,
-          DESCRIBE_QUORUM,
-          DESCRIBE_USER_SCRAM_CREDENTIALS,
-          LIST_PARTITION_REASSIGNMENTS ->
-          List.of("DESCRIBE CLUSTER");
-      case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> List.of("DESCRIBE_CONFIGS CLUSTER");
-      case ALTER_CLIENT_QUOTAS -> List.of("ALTER_CONFIGS CLUSTER");
-      default ->
-          throw new AssertionError(
-              "Say here which rights " + key + " needs, and have its handler ask for them.");
-    };
-  }
-
-  static Stream<ApiKey> served() {
-    return Apis.advertised().stream()
-        .map(line -> ApiKey.of(Short.parseShort(line.substring(0, line.indexOf(':')))))
-        .filter(key -> !FREE.contains(key) && !FILTERED.contains(key));
-  }
+  private final Caller caller = guarded.caller;
 
   @AfterEach
   void noBugWasMet() {
     assertThat(node.bugs()).isZero();
-  }
-
-  @ParameterizedTest
-  @MethodSource("served")
-  void everyApiNeedsEachOfItsRightsAndNoOther(ApiKey key) {
-    List<Object> before = stored();
-
-    for (int version = key.lowestVersion(); version <= key.highestVersion(); version++) {
-      for (String lacking : needs(key, version)) {
-        grant(
-            needs(key, version).stream()
-                .filter(right -> !right.equals(lacking))
-                .toArray(String[]::new));
-        ResponseMessage answer = caller.call(plain.request(key), version, ResponseMessage.class);
-        if (key == ApiKey.DESCRIBE_LOG_DIRS && version < 3) {
-          assertThat(answer)
-              .as("has no place for an error")
-              .isEqualTo(DescribeLogDirsResponse.DEFAULT);
-        } else {
-          ErrorCode error = ErrorCode.valueOf(lacking.split(" ", -1)[1] + "_AUTHORIZATION_FAILED");
-          assertThat(errors(answer)).as("%s v%d without %s", key, version, lacking).contains(error);
-        }
-      }
-    }
-
-    assertThat(stored()).isEqualTo(before);
-    grant(needs(key, key.highestVersion()).toArray(String[]::new));
-    assertThat(errors(call(plain.request(key))))
-        .noneMatch(error -> error.name().contains("AUTHORIZATION"));
-  }
-
-  @ParameterizedTest
-  @MethodSource("served")
-  void aRefusalDoesNotTellWhetherTheTopicExists(ApiKey key) {
-    RequestMessage absent = new PlainRequests("absent", plain.topicId()).request(key);
-    grant("READ GROUP", "DESCRIBE GROUP", "DELETE GROUP", "WRITE TRANSACTIONAL_ID");
-
-    ResponseMessage there =
-        caller.call(plain.request(key), key.lowestVersion(), ResponseMessage.class);
-    ResponseMessage notThere = caller.call(absent, key.lowestVersion(), ResponseMessage.class);
-
-    assertThat(errors(notThere)).isEqualTo(errors(there));
   }
 
   @Test
@@ -179,7 +59,7 @@ class AuthorizationTest {
     producer.init();
     producer.send(0, 0);
     var commit = (OffsetCommitRequest) plain.request(ApiKey.OFFSET_COMMIT);
-    call(commit.withMemberId("").withGroupInstanceId(null));
+    guarded.call(commit.withMemberId("").withGroupInstanceId(null));
     var allOffsets =
         OffsetFetchRequest.OffsetFetchRequestGroup.DEFAULT.withGroupId(NAME).withTopics(null);
 
@@ -216,7 +96,7 @@ class AuthorizationTest {
 
   @Test
   void aGroupsDescriptionDoesNotGiveItsTopicsAway() {
-    call(
+    guarded.call(
         ConsumerGroupHeartbeatRequest.DEFAULT
             .withGroupId("g")
             .withMemberId("m")
@@ -228,6 +108,11 @@ class AuthorizationTest {
         "DESCRIBE TOPIC",
         NAME,
         ConsumerGroupDescribeRequest.DEFAULT.withGroupIds(List.of("g")),
+        "DESCRIBE GROUP");
+    showsOnlyWith(
+        "DESCRIBE CLUSTER",
+        "UnknownTag[",
+        RebalanceTag.asking(DescribeGroupsRequest.DEFAULT.withGroups(List.of("g"))),
         "DESCRIBE GROUP");
   }
 
@@ -242,7 +127,8 @@ class AuthorizationTest {
             .withIncludeAuthorizedOperations(true);
     int describe = Operation.DESCRIBE.bit();
 
-    grant("DESCRIBE CLUSTER", "ALTER CLUSTER", "DESCRIBE TOPIC", "READ TOPIC", "DESCRIBE GROUP");
+    guarded.grant(
+        "DESCRIBE CLUSTER", "ALTER CLUSTER", "DESCRIBE TOPIC", "READ TOPIC", "DESCRIBE GROUP");
 
     assertThat(caller.call(cluster, DescribeClusterResponse.class).clusterAuthorizedOperations())
         .isEqualTo(describe | Operation.ALTER.bit());
@@ -264,8 +150,7 @@ class AuthorizationTest {
 
   @Test
   void oneTopicIsRefusedAndTheOtherIsCreatedWithoutShowingItsConfigs() {
-    authorizer =
-        (_, operation, resource) -> operation == Operation.CREATE && resource.name().equals("mine");
+    guarded.grant("CREATE TOPIC mine");
     var topic =
         CreateTopicsRequest.CreatableTopic.DEFAULT
             .withNumPartitions(1)
@@ -289,22 +174,22 @@ class AuthorizationTest {
     RequestMessage request = new PlainRequests("new", plain.topicId()).request(ApiKey.METADATA);
 
     for (String alone : List.of("DESCRIBE TOPIC", "CREATE CLUSTER")) {
-      grant(alone);
-      assertThat(errors(call(request))).containsExactly(TOPIC_AUTHORIZATION_FAILED);
+      guarded.grant(alone);
+      assertThat(errors(guarded.call(request))).containsExactly(TOPIC_AUTHORIZATION_FAILED);
       assertThat(node.image().topic("new")).isNull();
     }
 
-    grant("DESCRIBE TOPIC", "CREATE CLUSTER");
-    assertThat(errors(call(request))).isEmpty();
+    guarded.grant("DESCRIBE TOPIC", "CREATE CLUSTER");
+    assertThat(errors(guarded.call(request))).isEmpty();
   }
 
   @Test
   void configsOfBrokersLoggersAndGroupsNeedRightsOfTheirOwn() {
-    grant("ALTER_CONFIGS TOPIC");
+    guarded.grant("ALTER_CONFIGS TOPIC");
     var one = IncrementalAlterConfigsRequest.AlterConfigsResource.DEFAULT.withResourceName("1");
 
     ResponseMessage answer =
-        call(
+        guarded.call(
             IncrementalAlterConfigsRequest.DEFAULT.withResources(
                 Stream.of(4, 8, 32).map(type -> one.withResourceType(type.byteValue())).toList()));
 
@@ -320,13 +205,14 @@ class AuthorizationTest {
     var find =
         FindCoordinatorRequest.DEFAULT.withKeyType((byte) 1).withCoordinatorKeys(List.of("t"));
 
-    grant("WRITE TOPIC", "DESCRIBE GROUP");
+    guarded.grant("WRITE TOPIC", "DESCRIBE GROUP");
 
     assertThat(producer.send(0, 0)).isEqualTo(TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-    assertThat(errors(call(find))).containsExactly(TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-    assertThat(errors(call(idempotent))).containsExactly(CLUSTER_AUTHORIZATION_FAILED);
-    grant("WRITE ANY_TOPIC");
-    assertThat(errors(call(idempotent))).isEmpty();
+    assertThat(errors(guarded.call(find))).containsExactly(TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    guarded.grant("READ TOPIC");
+    assertThat(errors(guarded.call(idempotent))).containsExactly(CLUSTER_AUTHORIZATION_FAILED);
+    guarded.grant("WRITE TOPIC absent");
+    assertThat(errors(guarded.call(idempotent))).isEmpty();
   }
 
   @Test
@@ -335,9 +221,9 @@ class AuthorizationTest {
         caller
             .call(OneNode.fetch(NAME, 0, 0).withSessionEpoch(0), 12, FetchResponse.class)
             .sessionId();
-    call(plain.request(ApiKey.PRODUCE));
+    guarded.call(plain.request(ApiKey.PRODUCE));
 
-    grant();
+    guarded.grant();
     var next =
         OneNode.fetch(NAME, 0, 0).withTopics(List.of()).withSessionId(session).withSessionEpoch(1);
 
@@ -345,46 +231,65 @@ class AuthorizationTest {
         .containsExactly(TOPIC_AUTHORIZATION_FAILED);
   }
 
+  @Test
+  void aWaitingFetchGetsNothingThatIsWrittenAfterItsRightIsRevoked() {
+    Caller reader = node.caller();
+    int waiting = reader.send(OneNode.fetch(NAME, 0, 0).withMaxWaitMs(10_000), 12);
+    node.world.runFor(100);
+
+    guarded.grant("WRITE TOPIC");
+    guarded.call(plain.request(ApiKey.PRODUCE));
+
+    assertThat(errors(reader.await(ApiKey.FETCH, 12, waiting)))
+        .containsExactly(TOPIC_AUTHORIZATION_FAILED);
+  }
+
+  @Test
+  void aRegularExpressionMatchesWhatItsMemberMayDescribeAtTheTime() {
+    Uuid fares = node.createTopic("fares", 1);
+    var stay =
+        ConsumerGroupHeartbeatRequest.DEFAULT.withGroupId("g").withMemberId("m").withMemberEpoch(1);
+    var join =
+        stay.withMemberEpoch(0)
+            .withRebalanceTimeoutMs(10_000)
+            .withSubscribedTopicRegex("f.*")
+            .withTopicPartitions(List.of());
+
+    guarded.grant("READ GROUP", "READ TOPIC fares");
+    assertThat(assigned(join)).containsExactly(fares);
+
+    guarded.grant("READ GROUP", "READ TOPIC");
+    assertThat(assigned(stay)).containsExactlyInAnyOrder(fares, plain.topicId());
+
+    guarded.grant("READ GROUP", "READ TOPIC flights");
+    assertThat(assigned(stay.withMemberEpoch(2))).containsExactly(plain.topicId());
+  }
+
+  @Test
+  void aCollisionDoesNotNameAHiddenTopic() {
+    node.createTopic("a_b", 1);
+
+    showsOnlyWith(
+        "DESCRIBE TOPIC",
+        "a_b",
+        new PlainRequests("a.b", Uuid.ZERO).request(ApiKey.CREATE_TOPICS),
+        "CREATE TOPIC a.b");
+  }
+
   private void showsOnlyWith(String right, String shown, RequestMessage request, String... others) {
-    grant(others);
-    assertThat(call(request).toString()).doesNotContain(shown);
-    grant(Stream.concat(Stream.of(others), Stream.of(right)).toArray(String[]::new));
-    assertThat(call(request).toString()).contains(shown);
+    guarded.grant(others);
+    assertThat(guarded.call(request).toString()).doesNotContain(shown);
+    guarded.grant(Stream.concat(Stream.of(others), Stream.of(right)).toArray(String[]::new));
+    assertThat(guarded.call(request).toString()).contains(shown);
   }
 
-  /// Denies everything else.
-  private void grant(String... rights) {
-    authorizer =
-        (_, operation, resource) -> List.of(rights).contains(operation + " " + resource.type());
-  }
-
-  private ResponseMessage call(RequestMessage request) {
-    return caller.call(request, ResponseMessage.class);
-  }
-
-  /// The metadata, and how every log stands.
-  private List<Object> stored() {
-    node.world.runFor(1_000);
-    return List.of(
-        node.image(),
-        node.survey().shards().stream().flatMap(shard -> shard.partitions().stream()).toList());
-  }
-
-  private static List<ErrorCode> errors(ResponseMessage answer) {
-    List<ErrorCode> errors = new ArrayList<>();
-    answer.errors(code -> errors.add(ErrorCode.of(code)));
-    return errors;
-  }
-
-  private final class Authorizing implements Interception {
-    @Override
-    public Requests before(Loop loop, Requests handlers) {
-      return handlers;
-    }
-
-    @Override
-    public Authorizer authorizer(Authorizer own) {
-      return (request, operation, resource) -> authorizer.allows(request, operation, resource);
-    }
+  private List<Uuid> assigned(ConsumerGroupHeartbeatRequest heartbeat) {
+    return caller
+        .call(heartbeat, ConsumerGroupHeartbeatResponse.class)
+        .assignment()
+        .topicPartitions()
+        .stream()
+        .map(topic -> topic.topicId())
+        .toList();
   }
 }

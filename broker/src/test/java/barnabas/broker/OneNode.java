@@ -5,6 +5,7 @@ import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Command;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Configs;
 import barnabas.quorum.QuorumSettings;
@@ -178,6 +179,15 @@ final class OneNode {
   /// The metadata that the broker knows.
   ClusterImage image() {
     return node.image();
+  }
+
+  /// Changes the metadata without a request.
+  void submit(Command<?> command) {
+    List<Object> answers = new ArrayList<>(1);
+    node.submit(command, 10_000, answers::add);
+    if (!world.runUntil(() -> !answers.isEmpty(), 60_000)) {
+      throw new AssertionError("no answer to " + command);
+    }
   }
 
   /// What the broker tells of itself.

@@ -34,7 +34,8 @@ record PlainRequests(String name, Uuid topicId) {
             case "unknownTags", "forgottenTopicsData" -> usual;
             case "topicId" -> type.getName().contains("Metadata") ? usual : topicId;
             case "acks" -> (short) -1;
-            case "resourceType" -> (byte) 2;
+            case "resourceType", "resourceTypeFilter", "operation", "permissionType" -> (byte) 2;
+            case "principal" -> "User:" + name;
             default -> value(fields[i].getGenericType(), usual);
           };
     }

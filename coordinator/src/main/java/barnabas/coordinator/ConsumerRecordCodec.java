@@ -128,6 +128,7 @@ final class ConsumerRecordCodec {
             read.clientHost(),
             new TreeSet<>(read.subscribedTopicNames()),
             regex == null ? "" : regex,
+            read.principal(),
             read.rebalanceTimeoutMs(),
             read.serverAssignor(),
             classic(read.classicMemberMetadata()));
@@ -226,6 +227,7 @@ final class ConsumerRecordCodec {
         .withClientHost(member.clientHost())
         .withSubscribedTopicNames(List.copyOf(member.topics()))
         .withSubscribedTopicRegex(member.regex().isEmpty() ? null : member.regex())
+        .withPrincipal(member.principal())
         .withRebalanceTimeoutMs(member.rebalanceTimeoutMs())
         .withServerAssignor(member.assignor())
         .withClassicMemberMetadata(value(member.classic()));

@@ -228,6 +228,7 @@ class ConsumerRecordCodecTest {
         "/127.0.0.1",
         topics,
         chance.chance(30) ? "a.*" : "",
+        chance.chance(30) ? "User:alice" : "",
         chance.nextInt(100_000),
         chance.chance(30) ? "range" : null,
         chance.chance(30)

@@ -130,7 +130,7 @@ final class Crowd {
             GroupSettings.DEFAULT,
             new GroupMemory(1 << 24, 1 << 24),
             new TrustedClock(node.loop("loop").wallMs(), node.loop("loop").nanos()),
-            new ClusterTopics(ClusterImage.EMPTY),
+            new ClusterTopics(ClusterImage.EMPTY, null),
             log);
     coordinator.load(refusal -> assertThat(refusal).isNull());
     GROUPS.forEach(this::checkOffset);

@@ -30,7 +30,7 @@ class OwnLoopTest {
             GroupSettings.DEFAULT,
             new GroupMemory(1 << 24, 1 << 24),
             new TrustedClock(loop.wallMs(), loop.nanos()),
-            new ClusterTopics(ClusterImage.EMPTY),
+            new ClusterTopics(ClusterImage.EMPTY, null),
             new MemoryLog());
 
     List<String> reasons = new ArrayList<>();

@@ -78,7 +78,7 @@ final class Script {
             settings,
             new GroupMemory(1 << 24, 1 << 24),
             new TrustedClock(loop.wallMs(), loop.nanos()),
-            new ClusterTopics(ClusterImage.EMPTY),
+            new ClusterTopics(ClusterImage.EMPTY, null),
             log);
   }
 

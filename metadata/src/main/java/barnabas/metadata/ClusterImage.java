@@ -97,6 +97,12 @@ public record ClusterImage(
     return topicsById.get(id);
   }
 
+  /// The name of a topic that differs from this name only in `.` and `_`, or null.
+  public @Nullable String collidingTopic(String name) {
+    String like = TopicNames.mayCollide(name) ? legibleNames.get(TopicNames.legible(name)) : null;
+    return name.equals(like) ? null : like;
+  }
+
   /// The partition with that id, or null.
   public @Nullable PartitionState partition(PartitionId id) {
     Topic topic = topicsById.get(id.topicId());

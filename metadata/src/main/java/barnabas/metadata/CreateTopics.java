@@ -147,8 +147,7 @@ public record CreateTopics(List<Wanted> topics, boolean validateOnly)
       if (image.topic(name) != null) {
         return Verdict.of(TOPIC_ALREADY_EXISTS, "Topic '%s' already exists.", name);
       }
-      String like =
-          TopicNames.mayCollide(name) ? image.legibleNames().get(TopicNames.legible(name)) : null;
+      String like = image.collidingTopic(name);
       return like == null
           ? Verdict.NONE
           : Verdict.of(

@@ -12,6 +12,7 @@ import barnabas.coordinator.transaction.ProducerIds;
 import barnabas.coordinator.transaction.TransactionCoordinator;
 import barnabas.metadata.Command;
 import barnabas.metadata.Configs;
+import barnabas.metadata.Verdict;
 import barnabas.world.Disk;
 import barnabas.world.LogLevels;
 import java.util.List;
@@ -39,6 +40,23 @@ public record ApiParts(
   /// @param answer called on this loop, after the change that it speaks of is known here
   <A> void submit(RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
     quorum().submit(context, command, timeoutMs, answer);
+  }
+
+  /// The same for a command about several things. If all of them were refused here, the controller
+  /// is left alone, so that a stranger can't keep it busy.
+  ///
+  /// @param things those that the command has
+  <A> void submitIfAny(
+      RequestContext context,
+      List<?> things,
+      Command<A> command,
+      int timeoutMs,
+      Consumer<A> answer) {
+    if (things.isEmpty()) {
+      answer.accept(command.refused(Verdict.NONE));
+    } else {
+      submit(context, command, timeoutMs, answer);
+    }
   }
 
   QuorumCalls quorum() {

@@ -7,6 +7,7 @@ import barnabas.broker.NodeProcess;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Requests;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Configs;
 import barnabas.metadata.Metadata;
 import barnabas.wire.ApiKey;
@@ -36,6 +37,7 @@ public final class ApiTable implements Requests {
           ApiKey.DESCRIBE_CLUSTER,
           ApiKey.DESCRIBE_TOPIC_PARTITIONS,
           ApiKey.DESCRIBE_CONFIGS,
+          ApiKey.DESCRIBE_ACLS,
           ApiKey.LIST_CONFIG_RESOURCES,
           ApiKey.DESCRIBE_CLIENT_QUOTAS,
           ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS,
@@ -44,11 +46,13 @@ public final class ApiTable implements Requests {
   private final Map<ApiKey, Handler> handlers = new EnumMap<>(ApiKey.class);
   private final ApiVersionsHandler versions;
   private final Bugs bugs;
+  private final ConfigCatalogue catalogue;
   private final @Nullable CatchUp catchUp;
 
   /// @param parts what the handlers work with
   public ApiTable(ApiParts parts) {
     bugs = parts.shard().bugs();
+    catalogue = parts.configs().catalogue();
     catchUp = new CatchUp(parts.shard(), parts.control());
     versions =
         new ApiVersionsHandler(
@@ -86,7 +90,7 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.LIST_GROUPS, new ListGroupsHandler(parts));
     handlers.put(ApiKey.DELETE_GROUPS, new DeleteGroupsHandler(parts));
     handlers.put(ApiKey.OFFSET_DELETE, new OffsetDeleteHandler(parts));
-    handlers.put(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler());
+    serveAcls(parts);
     handlers.put(ApiKey.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(parts));
     handlers.put(ApiKey.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(parts));
     serveQuorum(parts.quorum());
@@ -117,6 +121,7 @@ public final class ApiTable implements Requests {
       Control control,
       Bugs bugs) {
     this.bugs = bugs;
+    catalogue = configs.catalogue();
     catchUp = null;
     versions = new ApiVersionsHandler(configs, metadata::image, metadata::index, handlers.keySet());
     QuorumCalls calls = new QuorumCalls(loop, control);
@@ -145,6 +150,12 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.RESTART_NODE, new RestartNodeHandler(nodeId, process, calls.loop(), image));
   }
 
+  private void serveAcls(ApiParts parts) {
+    handlers.put(ApiKey.DESCRIBE_ACLS, new DescribeAclsHandler(parts));
+    handlers.put(ApiKey.CREATE_ACLS, new CreateAclsHandler(parts));
+    handlers.put(ApiKey.DELETE_ACLS, new DeleteAclsHandler(parts));
+  }
+
   private void serveQuorum(QuorumCalls calls) {
     handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(calls));
     handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(calls));
@@ -165,6 +176,7 @@ public final class ApiTable implements Requests {
 
   private void serve(Handler handler, RequestContext context) {
     try {
+      AdminAudit.watch(context, catalogue);
       handler.handle(context);
     } catch (MalformedMessageException malformed) {
       context.refuse(String.valueOf(malformed.getMessage()));

@@ -71,8 +71,9 @@ final class ConfigChanges {
 
   /// Has the controller make them, and hands on what became of them.
   void submit(boolean replaceAll, boolean validateOnly, Consumer<List<Altered>> done) {
-    parts.submit(
+    parts.submitIfAny(
         context,
+        changes,
         new AlterConfigs(changes, replaceAll, validateOnly),
         TIMEOUT_MS,
         answer -> done.accept(altered(answer)));

@@ -40,7 +40,7 @@ final class ConsumerGroupDescribeHandler implements Handler {
       return;
     }
     boolean operations = request.includeAuthorizedOperations();
-    boolean rebalances = RebalanceTag.asks(request.unknownTags());
+    boolean rebalances = Operations.tellsRebalances(context, request.unknownTags());
     groups.<DescribedGroup>askEach(
         context,
         DESCRIBE,
@@ -81,9 +81,9 @@ final class ConsumerGroupDescribeHandler implements Handler {
       RequestContext context, DescribedGroup group, boolean operations) {
     boolean showsHiddenTopic =
         group.members().stream()
-            .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
-            .flatMap(assignment -> assignment.topicPartitions().stream())
-            .anyMatch(topic -> !context.allows(DESCRIBE, Resource.topic(topic.topicName())));
+            .flatMap(ConsumerGroupDescribeHandler::topics)
+            .distinct()
+            .anyMatch(topic -> !context.allows(DESCRIBE, Resource.topic(topic)));
     if (showsHiddenTopic) {
       return refused(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED)
           .withErrorMessage("The group reads topics that the client may not describe.");
@@ -92,5 +92,13 @@ final class ConsumerGroupDescribeHandler implements Handler {
     return operations && there
         ? group.withAuthorizedOperations(Operations.onGroup(context, group.groupId()))
         : group;
+  }
+
+  private static Stream<String> topics(ConsumerGroupDescribeResponse.Member member) {
+    return Stream.concat(
+        member.subscribedTopicNames().stream(),
+        Stream.of(member.assignment(), member.targetAssignment())
+            .flatMap(assignment -> assignment.topicPartitions().stream())
+            .map(assigned -> assigned.topicName()));
   }
 }

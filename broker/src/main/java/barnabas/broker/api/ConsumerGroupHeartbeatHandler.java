@@ -4,6 +4,7 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 import static barnabas.metadata.acl.Operation.READ;
 
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Session;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.metadata.Features;
 import barnabas.metadata.acl.Resource;
@@ -50,7 +51,9 @@ final class ConsumerGroupHeartbeatHandler implements Handler {
         return;
       }
     }
-    ClientIdentity client = new ClientIdentity(context.clientId(), context.session().clientHost());
+    Session session = context.session();
+    String principal = context.authorizer().enforcesAcls() ? session.principal().toString() : "";
+    ClientIdentity client = new ClientIdentity(context.clientId(), session.clientHost(), principal);
     groups.<ConsumerGroupHeartbeatResponse>ask(
         context,
         request.groupId(),

@@ -50,8 +50,9 @@ final class CreatePartitionsHandler implements Handler {
         request.validateOnly() ? 0 : added(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.submit(
+            parts.submitIfAny(
                 context,
+                wanted,
                 new CreatePartitions(wanted, request.validateOnly()),
                 request.timeoutMs(),
                 answer -> context.answer(response(denied, answer))));

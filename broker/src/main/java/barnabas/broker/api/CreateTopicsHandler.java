@@ -5,6 +5,7 @@ import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ConfigEntry;
 import barnabas.metadata.CreateTopics;
+import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.CreateTopicsRequest.CreatableReplicaAssignment;
@@ -51,6 +52,9 @@ final class CreateTopicsHandler implements Handler {
     for (CreatableTopic topic : request.topics()) {
       if (!Operations.mayCreate(context, topic.name())) {
         refused.add(refused(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED, Resource.DENIED));
+      } else if (collidesWithHidden(context, topic.name())) {
+        refused.add(
+            refused(topic, ErrorCode.INVALID_TOPIC_EXCEPTION, "This name is not available."));
       } else if (hasRepeatedPartition(topic)) {
         refused.add(
             refused(
@@ -67,8 +71,9 @@ final class CreateTopicsHandler implements Handler {
         request.validateOnly() ? 0 : partitions(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.submit(
+            parts.submitIfAny(
                 context,
+                wanted,
                 new CreateTopics(wanted, request.validateOnly()),
                 request.timeoutMs(),
                 answer -> {
@@ -85,6 +90,12 @@ final class CreateTopicsHandler implements Handler {
         CreateTopicsRequest.read(body, version).topics().stream()
             .map(topic -> refused(topic, error, message))
             .toList());
+  }
+
+  /// The controller's refusal would name the other topic.
+  private boolean collidesWithHidden(RequestContext context, String name) {
+    String other = parts.shard().image().collidingTopic(name);
+    return other != null && !context.may(Operation.DESCRIBE, Resource.topic(other));
   }
 
   private int partitions(List<CreateTopics.Wanted> wanted) {
@@ -139,7 +150,7 @@ final class CreateTopicsHandler implements Handler {
     if (made.refusal().refused()) {
       return result;
     }
-    if (!context.allows(DESCRIBE_CONFIGS, Resource.topic(made.name()))) {
+    if (!context.may(DESCRIBE_CONFIGS, Resource.topic(made.name()))) {
       return result
           .withTopicId(made.topicId())
           .withTopicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());

@@ -6,6 +6,7 @@ import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.DeleteTopics;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.DeleteTopicsRequest;
 import barnabas.wire.DeleteTopicsRequest.DeleteTopicState;
@@ -55,8 +56,9 @@ final class DeleteTopicsHandler implements Handler {
         partitions(wanted),
         REFUSABLE_SINCE,
         () ->
-            parts.submit(
+            parts.submitIfAny(
                 context,
+                wanted,
                 new DeleteTopics(wanted),
                 request.timeoutMs(),
                 answer -> context.answer(response(refused, answer, context.version()))));
@@ -77,7 +79,7 @@ final class DeleteTopicsHandler implements Handler {
   /// goes no further: the controller may know it already.
   private @Nullable DeletableTopicResult refusal(
       RequestContext context, DeleteTopics.Wanted topic) {
-    if (context.allows(DELETE, Resource.CLUSTER)) {
+    if (context.may(DELETE, Resource.CLUSTER)) {
       return null;
     }
     DeletableTopicResult result =
@@ -87,9 +89,14 @@ final class DeleteTopicsHandler implements Handler {
     if (name == null) {
       return result.withErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
     }
-    return context.allows(DELETE, Resource.topic(name))
-        ? null
+    if (context.allows(DELETE, Resource.topic(name))) {
+      return null;
+    }
+    boolean visible = context.may(Operation.DESCRIBE, Resource.topic(name));
+    return visible && parts.shard().image().topic(name) == null
+        ? result.withErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
         : result
+            .withName(visible ? name : topic.name())
             .withErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
             .withErrorMessage(Resource.DENIED);
   }

@@ -1,36 +1,92 @@
 package barnabas.broker.api;
 
-import static barnabas.metadata.acl.Operation.DESCRIBE;
-
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.acl.Resource;
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.AclFilter;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.ResourcePattern;
+import barnabas.wire.DescribeAclsRequest;
 import barnabas.wire.DescribeAclsResponse;
+import barnabas.wire.DescribeAclsResponse.AclDescription;
+import barnabas.wire.DescribeAclsResponse.DescribeAclsResource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// DescribeAcls, key 29, versions 1 to 3: lists ACLs (KIP-140).
 ///
 /// - 2 is flexible.
 /// - 3 knows users as resources.
 ///
-/// There are no ACLs yet. The answer is that of an Apache Kafka without an authorizer, because
-/// MirrorMaker asks every ten minutes and logs an error otherwise.
+/// Without `authorizer.class.name`, the three APIs for ACLs answer SECURITY_DISABLED.
 final class DescribeAclsHandler implements Handler {
+  private final ApiParts parts;
+
+  DescribeAclsHandler(ApiParts parts) {
+    this.parts = parts;
+  }
 
   @Override
   public void handle(RequestContext context) {
-    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+    DescribeAclsRequest request = DescribeAclsRequest.read(context.body(), context.version());
+    if (Operations.refusedAcls(context, Operation.DESCRIBE)) {
       return;
     }
-    context.answer(
-        DescribeAclsResponse.DEFAULT
-            .withErrorCode(ErrorCode.SECURITY_DISABLED.code())
-            .withErrorMessage("No Authorizer is configured on the broker"));
+    AclFilter filter;
+    try {
+      filter = filter(request);
+    } catch (IllegalArgumentException unknownCode) {
+      context.answer(refused(ErrorCode.INVALID_REQUEST, unknownCode.getMessage()));
+      return;
+    }
+    context.answer(response(parts.shard().image().acls().matching(filter)));
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return refused(error, message);
+  }
+
+  private static DescribeAclsResponse refused(ErrorCode error, @Nullable String message) {
     return DescribeAclsResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+
+  private static AclFilter filter(DescribeAclsRequest asked) {
+    return AclFilter.of(
+        asked.resourceTypeFilter(),
+        asked.resourceNameFilter(),
+        asked.patternTypeFilter(),
+        asked.principalFilter(),
+        asked.hostFilter(),
+        asked.operation(),
+        asked.permissionType());
+  }
+
+  private static DescribeAclsResponse response(List<Acl> acls) {
+    Map<ResourcePattern, List<AclDescription>> byPattern = new LinkedHashMap<>();
+    for (Acl acl : acls) {
+      byPattern.computeIfAbsent(acl.pattern(), _ -> new ArrayList<>(1)).add(described(acl));
+    }
+    List<DescribeAclsResource> resources = new ArrayList<>();
+    byPattern.forEach(
+        (pattern, its) ->
+            resources.add(
+                new DescribeAclsResource(
+                    pattern.type().code(),
+                    pattern.name(),
+                    pattern.patternType().code(),
+                    its,
+                    List.of())));
+    return DescribeAclsResponse.DEFAULT.withResources(resources);
+  }
+
+  private static AclDescription described(Acl acl) {
+    return new AclDescription(
+        acl.principal(), acl.host(), acl.operation().code(), acl.permission().code(), List.of());
   }
 }

@@ -3,6 +3,8 @@ package barnabas.broker.api;
 import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.quorum.QuorumStatus;
 import barnabas.wire.DescribeClusterRequest;
 import barnabas.wire.DescribeClusterResponse;
@@ -47,9 +49,12 @@ final class DescribeClusterHandler implements Handler {
   static Handler ofControllers(QuorumCalls calls) {
     return new DescribeClusterHandler(
         CONTROLLERS,
-        (context, request) ->
+        (context, request) -> {
+          if (!context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
             calls.describe(
-                context, (quorum, image) -> controllers(common(context, request, image), quorum)));
+                context, (quorum, image) -> controllers(common(context, request, image), quorum));
+          }
+        });
   }
 
   @Override

@@ -30,7 +30,7 @@ final class DescribeGroupsHandler implements Handler {
     short version = context.version();
     DescribeGroupsRequest request = DescribeGroupsRequest.read(context.body(), version);
     boolean operations = request.includeAuthorizedOperations();
-    boolean rebalances = RebalanceTag.asks(request.unknownTags());
+    boolean rebalances = Operations.tellsRebalances(context, request.unknownTags());
     groups.<DescribedGroup>askEach(
         context,
         DESCRIBE,

@@ -1,12 +1,9 @@
 package barnabas.broker.api;
 
-import static barnabas.metadata.acl.Operation.DESCRIBE;
-
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;
 import barnabas.metadata.TopicNames;
-import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeTopicPartitionsRequest;
 import barnabas.wire.DescribeTopicPartitionsRequest.TopicRequest;
 import barnabas.wire.DescribeTopicPartitionsResponse;
@@ -47,7 +44,7 @@ final class DescribeTopicPartitionsHandler implements Handler {
         Math.min(request.responsePartitionLimit(), parts.settings().describedPartitionsMax());
     Page page = new Page(context, BrokerView.of(parts.shard(), context), Math.max(1, most));
     for (String name : names(request).tailSet(firstTopic, true)) {
-      if (context.allows(DESCRIBE, Resource.topic(name))) {
+      if (Operations.mayDescribe(context, name, !request.topics().isEmpty())) {
         page.add(name, name.equals(firstTopic) ? firstPartition : 0);
       } else if (!request.topics().isEmpty()) {
         page.topics.add(refused(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));

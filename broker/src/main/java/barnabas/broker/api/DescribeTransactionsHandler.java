@@ -60,7 +60,7 @@ final class DescribeTransactionsHandler implements Handler {
   private static TransactionState visible(RequestContext context, TransactionState state) {
     return state.withTopics(
         state.topics().stream()
-            .filter(each -> context.allows(Operation.DESCRIBE, Resource.topic(each.topic())))
+            .filter(each -> context.may(Operation.DESCRIBE, Resource.topic(each.topic())))
             .toList());
   }
 }

@@ -2,6 +2,8 @@ package barnabas.broker.api;
 
 import barnabas.broker.CatchUp;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.replica.ReadAnswer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FetchRequest;
@@ -159,6 +161,8 @@ final class FetchHandler implements Handler {
   }
 
   private static void refuseReplica(RequestContext context, FetchRequest request) {
+    context.auditRefusal(
+        Operation.CLUSTER_ACTION, Resource.CLUSTER, "no client may fetch as a replica");
     ErrorCode error = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     context.answer(refused(request, error).withErrorCode(error.code()));
   }

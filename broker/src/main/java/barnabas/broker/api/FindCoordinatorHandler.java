@@ -52,7 +52,7 @@ final class FindCoordinatorHandler implements Handler {
     }
 
     boolean allows(RequestContext context, String key) {
-      return context.allows(Operation.DESCRIBE, resource.apply(key));
+      return context.may(Operation.DESCRIBE, resource.apply(key));
     }
   }
 
@@ -123,7 +123,7 @@ final class FindCoordinatorHandler implements Handler {
       return refused(
           key, ErrorCode.INVALID_REQUEST, "There are no coordinators of type " + keyType + ".");
     }
-    if (!kind.allows(context, key)) {
+    if (!context.allows(Operation.DESCRIBE, kind.resource.apply(key))) {
       return refused(key, kind.resource.apply(key).denied(), Resource.DENIED);
     }
     PartitionState partition = kind.coordinators.stateOf(key);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 interface Handler {
 
   /// Answers the request, now or later, exactly once. Asks [RequestContext#allows] before it does
-  /// or tells anything: `AuthorizationTest` fails for an API that does not.
+  /// or tells anything: `ApiRightsTest` fails for an API that does not.
   void handle(RequestContext context);
 
   /// The answer to a request that failed as a whole: the error in the places that the API has for

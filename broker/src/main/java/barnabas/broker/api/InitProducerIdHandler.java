@@ -5,6 +5,7 @@ import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.transaction.ProducerAnswer;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.acl.ResourceType;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.InitProducerIdRequest;
 import barnabas.wire.InitProducerIdResponse;
@@ -66,8 +67,8 @@ final class InitProducerIdHandler implements Handler {
       return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
     if (id == null
-        && !context.allows(Operation.IDEMPOTENT_WRITE, Resource.CLUSTER)
-        && !context.allows(Operation.WRITE, Resource.topic(""))) {
+        && !context.authorizer().allowsAny(context, Operation.WRITE, ResourceType.TOPIC)
+        && !context.allows(Operation.IDEMPOTENT_WRITE, Resource.CLUSTER)) {
       return ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     }
     return (request.producerId() < 0) == (request.producerEpoch() < 0)

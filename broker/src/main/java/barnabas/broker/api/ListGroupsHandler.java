@@ -51,9 +51,8 @@ final class ListGroupsHandler implements Handler {
       }
       groups.addAll(answer.groups());
     }
-    if (!context.allows(Operation.DESCRIBE, Resource.CLUSTER)) {
-      groups.removeIf(
-          group -> !context.allows(Operation.DESCRIBE, Resource.group(group.groupId())));
+    if (!context.may(Operation.DESCRIBE, Resource.CLUSTER)) {
+      groups.removeIf(group -> !context.may(Operation.DESCRIBE, Resource.group(group.groupId())));
     }
     return ListGroupsResponse.DEFAULT.withGroups(groups);
   }

@@ -62,8 +62,7 @@ final class ListTransactionsHandler implements Handler {
       states.addAll(answer.transactionStates());
     }
     states.removeIf(
-        each ->
-            !context.allows(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId())));
+        each -> !context.may(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId())));
     return ListTransactionsResponse.DEFAULT.withTransactionStates(states);
   }
 }

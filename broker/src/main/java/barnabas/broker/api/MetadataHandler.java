@@ -75,7 +75,7 @@ final class MetadataHandler implements Handler {
     List<CreateTopics.Wanted> wanted = new ArrayList<>();
     Map<String, ErrorCode> refusals = new HashMap<>();
     for (String name : create ? missing(asked) : Set.<String>of()) {
-      if (context.allows(DESCRIBE, Resource.topic(name)) && Operations.mayCreate(context, name)) {
+      if (context.may(DESCRIBE, Resource.topic(name)) && Operations.mayCreate(context, name)) {
         wanted.add(wanted(name));
       } else {
         refusals.put(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
@@ -90,6 +90,7 @@ final class MetadataHandler implements Handler {
         new CreateTopics(wanted, false),
         CREATE_TIMEOUT_MS,
         answer -> {
+          AdminAudit.createdOnDemand(context, answer);
           refusals.putAll(refusals(answer));
           answer(context, response(context, request, named(context, asked, request, refusals)));
         });
@@ -161,7 +162,7 @@ final class MetadataHandler implements Handler {
   private List<MetadataResponseTopic> all(RequestContext context, MetadataRequest request) {
     List<MetadataResponseTopic> topics = new ArrayList<>();
     for (Topic topic : parts.shard().image().topics().values()) {
-      if (context.allows(DESCRIBE, Resource.topic(topic.name()))) {
+      if (context.may(DESCRIBE, Resource.topic(topic.name()))) {
         topics.add(described(context, topic, request));
       }
     }

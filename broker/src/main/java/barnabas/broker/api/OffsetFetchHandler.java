@@ -130,7 +130,7 @@ final class OffsetFetchHandler implements Handler {
       RequestContext context, OffsetFetchResponseGroup given, boolean named) {
     List<OffsetFetchResponseTopics> topics = new ArrayList<>();
     for (OffsetFetchResponseTopics topic : given.topics()) {
-      if (context.allows(Operation.DESCRIBE, Resource.topic(topic.name()))) {
+      if (Operations.mayDescribe(context, topic.name(), named)) {
         topics.add(topic);
       } else if (named) {
         topics.add(withError(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));

@@ -44,7 +44,7 @@ final class OffsetForLeaderEpochHandler implements Handler {
             answers -> context.answer(response(request, answers)));
     for (OffsetForLeaderTopic topic : request.topics()) {
       boolean allowed =
-          context.allows(CLUSTER_ACTION, Resource.CLUSTER)
+          context.may(CLUSTER_ACTION, Resource.CLUSTER)
               || context.allows(DESCRIBE, Resource.topic(topic.topic()));
       Topic known = parts.shard().image().topic(topic.topic());
       for (OffsetForLeaderPartition partition : topic.partitions()) {

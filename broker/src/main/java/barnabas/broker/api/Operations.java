@@ -1,21 +1,17 @@
 package barnabas.broker.api;
 
-import static barnabas.metadata.acl.Operation.ALTER;
-import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
 import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
 import static barnabas.metadata.acl.Operation.CREATE;
-import static barnabas.metadata.acl.Operation.DELETE;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
-import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
-import static barnabas.metadata.acl.Operation.IDEMPOTENT_WRITE;
-import static barnabas.metadata.acl.Operation.READ;
-import static barnabas.metadata.acl.Operation.WRITE;
 
 import barnabas.broker.Shard;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.RebalanceTag;
+import barnabas.wire.UnknownTag;
 import java.util.List;
 
 /// What a client may do: the questions that several handlers ask, and the bits of the fields of
@@ -24,41 +20,37 @@ final class Operations {
   /// The client did not ask.
   static final int NOT_ASKED = Integer.MIN_VALUE;
 
-  private static final List<Operation> ON_TOPIC =
-      List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
-  private static final List<Operation> ON_GROUP =
-      List.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
-  private static final List<Operation> ON_CLUSTER =
-      List.of(
-          CREATE,
-          ALTER,
-          DESCRIBE,
-          CLUSTER_ACTION,
-          DESCRIBE_CONFIGS,
-          ALTER_CONFIGS,
-          IDEMPOTENT_WRITE);
-
   private Operations() {}
 
   static int onTopic(RequestContext context, String name) {
-    return bits(context, ON_TOPIC, Resource.topic(name));
+    return bits(context, Resource.topic(name));
   }
 
   static int onGroup(RequestContext context, String id) {
-    return bits(context, ON_GROUP, Resource.group(id));
+    return bits(context, Resource.group(id));
   }
 
   /// None for a client that may not describe the cluster.
   static int onCluster(RequestContext context) {
-    return context.allows(DESCRIBE, Resource.CLUSTER)
-        ? bits(context, ON_CLUSTER, Resource.CLUSTER)
-        : 0;
+    return context.may(DESCRIBE, Resource.CLUSTER) ? bits(context, Resource.CLUSTER) : 0;
+  }
+
+  /// Whether the client may see a topic. Leaving out one that it has not named is no refusal.
+  static boolean mayDescribe(RequestContext context, String topic, boolean named) {
+    return named
+        ? context.allows(DESCRIBE, Resource.topic(topic))
+        : context.may(DESCRIBE, Resource.topic(topic));
   }
 
   /// Whether the client may create all topics, or this one (KIP-277).
   static boolean mayCreate(RequestContext context, String topic) {
-    return context.allows(CREATE, Resource.CLUSTER)
-        || context.allows(CREATE, Resource.topic(topic));
+    return context.may(CREATE, Resource.CLUSTER) || context.allows(CREATE, Resource.topic(topic));
+  }
+
+  /// Whether a group's last rebalances are asked for and may be told. They may name any topic, and
+  /// the right to describe the cluster reveals all topics anyway.
+  static boolean tellsRebalances(RequestContext context, List<UnknownTag> tags) {
+    return RebalanceTag.asks(tags) && context.may(DESCRIBE, Resource.CLUSTER);
   }
 
   /// What a right is needed for to see or change configs: a topic, a group, or else the cluster.
@@ -72,10 +64,10 @@ final class Operations {
     return kind == ConfigResource.Kind.GROUP ? Resource.group(name) : Resource.CLUSTER;
   }
 
-  private static int bits(RequestContext context, List<Operation> operations, Resource resource) {
+  private static int bits(RequestContext context, Resource resource) {
     int bits = 0;
-    for (Operation operation : operations) {
-      bits |= context.allows(operation, resource) ? operation.bit() : 0;
+    for (Operation operation : resource.type().operations()) {
+      bits |= context.may(operation, resource) ? operation.bit() : 0;
     }
     return bits;
   }
@@ -85,11 +77,34 @@ final class Operations {
   /// @return whether it is refused, and thereby answered
   static boolean refusedUnlessBroker(RequestContext context, Shard shard) {
     String forBrokers = shard.interBrokerListener();
-    if (forBrokers == null || forBrokers.equals(context.session().listener())) {
-      return context.refusedWithout(Operation.CLUSTER_ACTION, Resource.CLUSTER);
+    if (forBrokers != null && !forBrokers.equals(context.session().listener())) {
+      String reason = "only brokers may ask this, on listener " + forBrokers;
+      context.noteRefusal(reason);
+      context.auditRefusal(CLUSTER_ACTION, Resource.CLUSTER, reason);
+    } else if (context.authorizer().allowsAsBroker(context)) {
+      return context.refusedWithout(CLUSTER_ACTION, Resource.CLUSTER);
+    } else {
+      context.auditRefusal(
+          CLUSTER_ACTION,
+          Resource.CLUSTER,
+          "only super.users or an ACL can allow it, and neither does");
     }
-    context.noteRefusal("only brokers may ask this, on listener " + forBrokers);
-    context.deny(Resource.CLUSTER);
+    context.fail(Resource.CLUSTER.denied(), Resource.DENIED);
     return true;
+  }
+
+  /// Refuses a request about ACLs unless the client has that right to the cluster and the node
+  /// enforces ACLs.
+  ///
+  /// @return whether it is refused, and thereby answered
+  static boolean refusedAcls(RequestContext context, Operation needed) {
+    if (context.refusedWithout(needed, Resource.CLUSTER)) {
+      return true;
+    }
+    boolean disabled = !context.authorizer().enforcesAcls();
+    if (disabled) {
+      context.fail(ErrorCode.SECURITY_DISABLED, "No Authorizer is configured on the broker");
+    }
+    return disabled;
   }
 }

@@ -43,7 +43,7 @@ final class WriteTxnMarkersHandler implements Handler {
   public void handle(RequestContext context) {
     WriteTxnMarkersRequest request = WriteTxnMarkersRequest.read(context.body(), context.version());
     boolean onlyAborts = request.markers().stream().noneMatch(WritableTxnMarker::transactionResult);
-    if (!(context.allows(Operation.ALTER, Resource.CLUSTER) && onlyAborts)
+    if (!(context.may(Operation.ALTER, Resource.CLUSTER) && onlyAborts)
         && Operations.refusedUnlessBroker(context, shard)) {
       return;
     }

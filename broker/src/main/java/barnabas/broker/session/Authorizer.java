@@ -1,9 +1,13 @@
 package barnabas.broker.session;
 
+import barnabas.auth.Principal;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.acl.ResourceType;
 
-/// Decides what a client may do. Asked on the loops of all connections, and answers at once.
+/// Decides what a client may do. Asked on the connection's loop, and answers at once. The default
+/// methods are those of a node without ACLs.
 public interface Authorizer {
 
   /// Everybody may do everything.
@@ -11,4 +15,25 @@ public interface Authorizer {
 
   /// @param request says who asks, and from where
   boolean allows(RequestContext request, Operation operation, Resource resource);
+
+  /// Whether the client may do this with at least one resource of the type (KIP-679).
+  default boolean allowsAny(RequestContext request, Operation operation, ResourceType type) {
+    return allows(request, operation, new Resource(type, ResourcePattern.WILDCARD));
+  }
+
+  /// Whether the client may do what only brokers do. Where clients are known, being one is not
+  /// enough.
+  default boolean allowsAsBroker(RequestContext request) {
+    return request.session().principal().equals(Principal.ANONYMOUS)
+        && allows(request, Operation.CLUSTER_ACTION, Resource.CLUSTER);
+  }
+
+  /// Why [#allows] says no, for the audit log.
+  default String reason(RequestContext request, Operation operation, Resource resource) {
+    return "the authorizer does not allow it";
+  }
+
+  default boolean enforcesAcls() {
+    return false;
+  }
 }

@@ -13,9 +13,4 @@ public interface Interception {
   ///
   /// @param loop where the requests come, and where it is called
   Requests before(Loop loop, Requests handlers);
-
-  /// Who decides what clients may do, in place of the node's `own` authorizer.
-  default Authorizer authorizer(Authorizer own) {
-    return own;
-  }
 }

@@ -49,6 +49,8 @@ public final class RequestContext implements Consumer<ByteBuffer> {
   private @Nullable List<Payload> response;
   private @Nullable Runnable onClosed;
   private @Nullable Runnable onHurry;
+  private @Nullable Consumer<ResponseMessage> onAllowedAnswer;
+  private boolean anyAllowed;
   private boolean dropped;
   private boolean last;
   private boolean bytesReleased;
@@ -141,10 +143,30 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     return session.principal().name();
   }
 
-  /// Whether the client may do this. Every handler asks, on the connection's loop, before it acts
-  /// or tells whether the resource exists.
+  /// Whether the client may do this; if not, the audit log is told. Every handler asks, on the
+  /// connection's loop, before it acts or tells whether the resource exists.
   public boolean allows(Operation operation, Resource resource) {
-    return session.desk().authorizer().allows(this, operation, resource);
+    boolean allowed = may(operation, resource);
+    if (!allowed) {
+      auditRefusal(operation, resource, authorizer().reason(this, operation, resource));
+    }
+    return allowed;
+  }
+
+  /// The same where a no is no refusal: a list gets shorter, or another right will do.
+  public boolean may(Operation operation, Resource resource) {
+    boolean allowed = authorizer().allows(this, operation, resource);
+    anyAllowed |= allowed && operation != Operation.DESCRIBE;
+    return allowed;
+  }
+
+  public Authorizer authorizer() {
+    return session.desk().authorizer();
+  }
+
+  public void auditRefusal(Operation operation, Resource resource, String reason) {
+    String api = key.protocolName();
+    session.audit().refused(who(), api, operation.name(), resource.toString(), reason);
   }
 
   /// Refuses the whole request unless the client may do this.
@@ -154,13 +176,18 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     if (allows(operation, resource)) {
       return false;
     }
-    deny(resource);
+    fail(resource.denied(), Resource.DENIED);
     return true;
   }
 
-  /// Answers that the client has no right to a resource.
-  public void deny(Resource resource) {
-    session.desk().requests().refuse(this, resource.denied(), Resource.DENIED);
+  /// Answers the whole request with an error.
+  public void fail(ErrorCode error, String message) {
+    session.desk().requests().refuse(this, error, message);
+  }
+
+  /// Shows `task` the answer, if the client was allowed more than to describe.
+  public void onAllowedAnswer(Consumer<ResponseMessage> task) {
+    onAllowedAnswer = task;
   }
 
   /// How many bytes the client may read at once.
@@ -230,6 +257,11 @@ public final class RequestContext implements Consumer<ByteBuffer> {
 
   /// Answers in another version than the one that was asked for: only ApiVersions does.
   public void answer(ResponseMessage message, short responseVersion) {
+    Consumer<ResponseMessage> task = onAllowedAnswer;
+    onAllowedAnswer = null;
+    if (task != null && anyAllowed) {
+      task.accept(message);
+    }
     settle(message, responseVersion);
   }
 

@@ -3,6 +3,9 @@ package barnabas.coordinator.assignment;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Topic;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
 import barnabas.wire.Uuid;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -25,16 +28,22 @@ public final class ClusterTopics implements TopicCatalogue {
   /// Least recently used first.
   private final LinkedHashMap<String, Matching> kept = new LinkedHashMap<>(16, 0.75f, true);
 
+  private final @Nullable AccessPolicy policy;
   private ClusterImage image;
   private long version;
 
-  public ClusterTopics(ClusterImage image) {
+  /// @param policy null if the node enforces no ACLs
+  public ClusterTopics(ClusterImage image, @Nullable AccessPolicy policy) {
+    this.policy = policy;
     this.image = image;
   }
 
   /// Takes over a change of the cluster.
   public void follow(ClusterDelta delta) {
     image = delta.after();
+    if (delta.mayChangeAcls()) {
+      version++;
+    }
     if (!delta.addsOrRemovesPartitions()) {
       return;
     }
@@ -73,6 +82,15 @@ public final class ClusterTopics implements TopicCatalogue {
       kept.put(regex, matching);
     }
     return Collections.unmodifiableSortedSet(matching.names);
+  }
+
+  @Override
+  public boolean isVisible(String topic, String principal, String clientHost) {
+    String host = clientHost.substring(clientHost.indexOf('/') + 1);
+    return policy == null
+        || policy
+            .decide(image.acls(), principal, host, Operation.DESCRIBE, Resource.topic(topic))
+            .allowed();
   }
 
   private void forgetOldest() {

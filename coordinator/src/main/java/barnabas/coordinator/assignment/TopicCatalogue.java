@@ -26,10 +26,15 @@ public interface TopicCatalogue {
   /// @param regex one in which [#faultOf] finds no fault
   SortedSet<String> matching(String regex);
 
+  /// Whether a principal may describe a topic.
+  ///
+  /// @param clientHost as groups have it, such as `/127.0.0.1`
+  boolean isVisible(String topic, String principal, String clientHost);
+
   /// Why `regex` is not a valid regular expression; null if it is one.
   @Nullable String faultOf(String regex);
 
-  /// Grows with every change of the topics.
+  /// Grows with every change of the topics, or of who may see them.
   long version();
 
   /// A topic.

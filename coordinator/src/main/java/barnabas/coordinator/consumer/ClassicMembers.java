@@ -70,6 +70,7 @@ public final class ClassicMembers {
         member.client.host(),
         new TreeSet<>(said.topics()),
         "",
+        "",
         member.rebalanceTimeoutMs,
         null,
         new ConsumerGroupMember.ClassicMember(member.sessionTimeoutMs, member.protocols));

@@ -79,6 +79,7 @@ final class ConsumerRequests {
         request.rackId(),
         client.id(),
         client.host(),
+        client.principal(),
         request.rebalanceTimeoutMs(),
         names == null ? null : new TreeSet<>(names),
         request.subscribedTopicRegex(),

@@ -19,6 +19,7 @@ public record MemberHeartbeat(
     @Nullable String rackId,
     String clientId,
     String clientHost,
+    String principal,
     int rebalanceTimeoutMs,
     @Nullable SortedSet<String> topics,
     @Nullable String regex,
@@ -43,15 +44,17 @@ public record MemberHeartbeat(
     ConsumerGroupMember was =
         before == null
             ? new ConsumerGroupMember(
-                null, null, clientId, clientHost, new TreeSet<>(), "", -1, null, null)
+                null, null, clientId, clientHost, new TreeSet<>(), "", "", -1, null, null)
             : before;
+    String expression = regex == null ? was.regex() : regex;
     return new ConsumerGroupMember(
         instanceId == null ? was.instanceId() : instanceId,
         rackId == null ? was.rackId() : rackId,
         clientId,
         clientHost,
         topics == null ? was.topics() : topics,
-        regex == null ? was.regex() : regex,
+        expression,
+        expression.isEmpty() ? "" : principal,
         rebalanceTimeoutMs < 0 ? was.rebalanceTimeoutMs() : rebalanceTimeoutMs,
         assignor == null ? was.assignor() : assignor,
         null);

@@ -71,15 +71,31 @@ public final class TargetAssignments {
       return member.topics();
     }
     SortedSet<String> names = new TreeSet<>(member.topics());
-    names.addAll(topics.matching(member.regex()));
+    for (String name : topics.matching(member.regex())) {
+      if (isVisible(name, member)) {
+        names.add(name);
+      }
+    }
     return names;
+  }
+
+  private boolean isVisible(String topic, ConsumerGroupMember member) {
+    return member.principal().isEmpty()
+        || topics.isVisible(topic, member.principal(), member.clientHost());
   }
 
   /// A hash of the subscribed topics: names, ids and numbers of partitions.
   long hash(ConsumerGroup group) {
     SortedSet<String> names = new TreeSet<>();
-    group.members().values().forEach(member -> names.addAll(names(member)));
     long hash = HASH_SEED;
+    for (ConsumerGroupMember member : group.members().values()) {
+      SortedSet<String> its = names(member);
+      names.addAll(its);
+      if (!member.principal().isEmpty()) {
+        // One member may lose the right to a topic that another still reads.
+        hash = mix(hash, List.copyOf(its).hashCode());
+      }
+    }
     for (String name : names) {
       TopicFacts topic = topics.named(name);
       if (topic != null) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param instanceId the name that the user gave it, for a static member
 /// @param topics the names of the topics that it wants to read
 /// @param regex for more of them; empty for none
+/// @param principal the expression matches only what this one may describe; empty for no limit
 /// @param rebalanceTimeoutMs how long it may take to give partitions up
 /// @param assignor the one that it prefers; null if it has no preference
 /// @param classic what a member that speaks the classic protocol said; null for one of this
@@ -22,6 +23,7 @@ public record ConsumerGroupMember(
     String clientHost,
     SortedSet<String> topics,
     String regex,
+    String principal,
     int rebalanceTimeoutMs,
     @Nullable String assignor,
     @Nullable ClassicMember classic) {
@@ -35,7 +37,10 @@ public record ConsumerGroupMember(
 
   /// Whether two members subscribe to the same topics.
   public boolean wantsWhat(ConsumerGroupMember other) {
-    return topics.equals(other.topics) && regex.equals(other.regex);
+    return topics.equals(other.topics)
+        && regex.equals(other.regex)
+        && principal.equals(other.principal)
+        && (principal.isEmpty() || clientHost.equals(other.clientHost));
   }
 
   public boolean isClassic() {
@@ -44,7 +49,9 @@ public record ConsumerGroupMember(
 
   /// An upper estimate of the memory that it takes.
   public long bytes() {
-    long bytes = FIXED_BYTES + 2L * (clientId.length() + clientHost.length() + regex.length());
+    long bytes =
+        FIXED_BYTES
+            + 2L * (clientId.length() + clientHost.length() + regex.length() + principal.length());
     for (String topic : topics) {
       bytes += TOPIC_BYTES + 2L * topic.length();
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Regular expressions that would cost the broker its heap, its stack or a loop.
 class RegexLimitsTest {
-  private final ClusterTopics topics = new ClusterTopics(ClusterImage.EMPTY);
+  private final ClusterTopics topics = new ClusterTopics(ClusterImage.EMPTY, null);
 
   static Stream<String> costly() {
     return Stream.of(

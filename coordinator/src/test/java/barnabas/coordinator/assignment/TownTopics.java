@@ -38,6 +38,11 @@ public final class TownTopics implements TopicCatalogue {
   }
 
   @Override
+  public boolean isVisible(String topic, String principal, String clientHost) {
+    return true;
+  }
+
+  @Override
   public @Nullable TopicFacts named(String name) {
     return byName.get(name);
   }

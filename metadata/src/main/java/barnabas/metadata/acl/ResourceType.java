@@ -1,5 +1,21 @@
 package barnabas.metadata.acl;
 
+import static barnabas.metadata.acl.Operation.ALTER;
+import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
+import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
+import static barnabas.metadata.acl.Operation.CREATE;
+import static barnabas.metadata.acl.Operation.CREATE_TOKENS;
+import static barnabas.metadata.acl.Operation.DELETE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
+import static barnabas.metadata.acl.Operation.DESCRIBE_TOKENS;
+import static barnabas.metadata.acl.Operation.IDEMPOTENT_WRITE;
+import static barnabas.metadata.acl.Operation.READ;
+import static barnabas.metadata.acl.Operation.TWO_PHASE_COMMIT;
+import static barnabas.metadata.acl.Operation.WRITE;
+
+import java.util.List;
+
 /// The kinds of resources. ACLs for delegation tokens and users are stored, but no API asks for
 /// them.
 public enum ResourceType implements Coded {
@@ -24,5 +40,26 @@ public enum ResourceType implements Coded {
   @Override
   public byte code() {
     return code;
+  }
+
+  /// What can be done with such a resource, as fields of authorized operations have it (KIP-430).
+  public List<Operation> operations() {
+    return switch (this) {
+      case TOPIC ->
+          List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+      case GROUP -> List.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
+      case CLUSTER ->
+          List.of(
+              CREATE,
+              ALTER,
+              DESCRIBE,
+              CLUSTER_ACTION,
+              DESCRIBE_CONFIGS,
+              ALTER_CONFIGS,
+              IDEMPOTENT_WRITE);
+      case TRANSACTIONAL_ID -> List.of(WRITE, DESCRIBE, TWO_PHASE_COMMIT);
+      case DELEGATION_TOKEN -> List.of(DESCRIBE);
+      case USER -> List.of(CREATE_TOKENS, DESCRIBE_TOKENS);
+    };
   }
 }

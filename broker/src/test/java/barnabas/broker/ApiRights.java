@@ -1,0 +1,142 @@
+package barnabas.broker;
+
+import barnabas.wire.ApiKey;
+import java.util.List;
+import java.util.Locale;
+
+/// The rights that each API needs, after Kafka's documentation and KIPs.
+final class ApiRights {
+  private static final String INTRODUCTION =
+      """
+      # Rights by API
+
+      The [ACLs](acls.md) that each request needs. A client that lacks one gets the error of that
+      resource type: `TOPIC_`, `GROUP_`, `TRANSACTIONAL_ID_` or `CLUSTER_AUTHORIZATION_FAILED`.
+
+      `ApiRightsTest` writes this page. It sends every version of every API without each right of the
+      second column, and checks that the request is refused, is audited and changes nothing. It also
+      checks that a client without rights gets the same answers from a broker in use as from an empty one.
+
+      | API | needs | notes |
+      |---|---|---|
+      """;
+
+  private ApiRights() {}
+
+  /// The rights that a plain request needs, all of them.
+  static List<String> needs(ApiKey key, int version) {
+    return switch (key) {
+      case API_VERSIONS,
+          SASL_HANDSHAKE,
+          SASL_AUTHENTICATE,
+          LIST_GROUPS,
+          LIST_TRANSACTIONS,
+          DESCRIBE_CLUSTER ->
+          List.of();
+      case PRODUCE -> List.of("WRITE TOPIC");
+      case FETCH, DESCRIBE_PRODUCERS -> List.of("READ TOPIC");
+      case LIST_OFFSETS, METADATA, DESCRIBE_TOPIC_PARTITIONS, OFFSET_FOR_LEADER_EPOCH ->
+          List.of("DESCRIBE TOPIC");
+      case CREATE_TOPICS -> List.of("CREATE TOPIC");
+      case DELETE_TOPICS, DELETE_RECORDS -> List.of("DELETE TOPIC");
+      case CREATE_PARTITIONS -> List.of("ALTER TOPIC");
+      case DESCRIBE_CONFIGS -> List.of("DESCRIBE_CONFIGS TOPIC");
+      case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> List.of("ALTER_CONFIGS TOPIC");
+      case JOIN_GROUP, SYNC_GROUP, HEARTBEAT, LEAVE_GROUP -> List.of("READ GROUP");
+      case CONSUMER_GROUP_HEARTBEAT -> List.of("READ GROUP", "DESCRIBE TOPIC");
+      case FIND_COORDINATOR, DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE -> List.of("DESCRIBE GROUP");
+      case DELETE_GROUPS -> List.of("DELETE GROUP");
+      case OFFSET_COMMIT -> List.of("READ GROUP", "READ TOPIC");
+      case OFFSET_FETCH -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
+      case OFFSET_DELETE -> List.of("DELETE GROUP", "READ TOPIC");
+      case INIT_PRODUCER_ID, END_TXN -> List.of("WRITE TRANSACTIONAL_ID");
+      case ADD_PARTITIONS_TO_TXN ->
+          version < 4
+              ? List.of("WRITE TRANSACTIONAL_ID", "WRITE TOPIC")
+              : List.of("CLUSTER_ACTION CLUSTER");
+      case ADD_OFFSETS_TO_TXN -> List.of("WRITE TRANSACTIONAL_ID", "READ GROUP");
+      case TXN_OFFSET_COMMIT -> List.of("WRITE TRANSACTIONAL_ID", "READ GROUP", "READ TOPIC");
+      case DESCRIBE_TRANSACTIONS -> List.of("DESCRIBE TRANSACTIONAL_ID");
+      case WRITE_TXN_MARKERS,
+          ELECT_LEADERS,
+          ALTER_PARTITION_REASSIGNMENTS,
+          UPDATE_FEATURES,
+          CREATE_ACLS,
+          DELETE_ACLS,
+          ALTER_USER_SCRAM_CREDENTIALS,
+          RESTART_NODE,
+          ALTER_REPLICA_LOG_DIRS,
+          ADD_RAFT_VOTER,
+          REMOVE_RAFT_VOTER,
+          UNREGISTER_BROKER ->
+          List.of("ALTER CLUSTER");
+      case DESCRIBE_ACLS,
+          DESCRIBE_LOG_DIRS,
+          DESCRIBE_NODE,
+          DESCRIBE_QUORUM,
+          DESCRIBE_USER_SCRAM_CREDENTIALS,
+          LIST_PARTITION_REASSIGNMENTS ->
+          List.of("DESCRIBE CLUSTER");
+      case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> List.of("DESCRIBE_CONFIGS CLUSTER");
+      case ALTER_CLIENT_QUOTAS -> List.of("ALTER_CONFIGS CLUSTER");
+      default ->
+          throw new AssertionError(
+              "Say here which rights " + key + " needs, and have its handler ask for them.");
+    };
+  }
+
+  /// The text of docs/security/rights.md.
+  static String page(List<ApiKey> served) {
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    for (ApiKey key : served) {
+      List<String> rights =
+          needs(key, key.lowestVersion()).stream().map(ApiRights::inWords).toList();
+      page.append(
+          "| %s | %s | %s |\n"
+              .formatted(
+                  key.protocolName(),
+                  rights.isEmpty() ? "nothing" : String.join(", ", rights),
+                  note(key)));
+    }
+    return page.toString();
+  }
+
+  private static String inWords(String right) {
+    String[] words = right.split(" ", -1);
+    return "`%s` on the %s"
+        .formatted(words[0], words[1].toLowerCase(Locale.ROOT).replace('_', ' '));
+  }
+
+  private static String note(ApiKey key) {
+    return switch (key) {
+      case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> "Served before the login.";
+      case PRODUCE -> "In a transaction also `WRITE` on the transactional id.";
+      case FETCH -> "Nobody may fetch as a replica.";
+      case METADATA ->
+          "Leaves other topics out. Creating a topic also needs what CreateTopics needs.";
+      case DESCRIBE_TOPIC_PARTITIONS, OFFSET_FETCH, DESCRIBE_TRANSACTIONS ->
+          "Leaves out topics without `DESCRIBE`.";
+      case FIND_COORDINATOR -> "For a transactional id, `DESCRIBE` on that.";
+      case LIST_GROUPS -> "Lists the groups with `DESCRIBE`; all with `DESCRIBE` on the cluster.";
+      case LIST_TRANSACTIONS -> "Lists the transactional ids with `DESCRIBE`.";
+      case DESCRIBE_GROUPS -> "The last rebalances need `DESCRIBE` on the cluster.";
+      case CONSUMER_GROUP_DESCRIBE ->
+          "Also `DESCRIBE` on its topics. Rebalances as with DescribeGroups.";
+      case CREATE_TOPICS ->
+          "Or `CREATE` on the cluster. The answer has configs only with `DESCRIBE_CONFIGS`.";
+      case DELETE_TOPICS -> "Or `DELETE` on the cluster.";
+      case INIT_PRODUCER_ID ->
+          "Without one, `WRITE` on any topic or `IDEMPOTENT_WRITE` on the cluster.";
+      case OFFSET_FOR_LEADER_EPOCH -> "Or `CLUSTER_ACTION` on the cluster.";
+      case ADD_PARTITIONS_TO_TXN ->
+          "From version 4 on, an ACL for `CLUSTER_ACTION` instead, on the inter-broker listener.";
+      case WRITE_TXN_MARKERS ->
+          "To commit, an ACL for `CLUSTER_ACTION` instead, on the inter-broker listener.";
+      case DESCRIBE_CONFIGS, ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
+          "For a group on the group; for brokers and loggers on the cluster.";
+      case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty answer.";
+      case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
+      default -> "";
+    };
+  }
+}
