@@ -18,6 +18,9 @@ final class Negotiation {
   /// All that a peer may send in a handshake. The engine keeps it until the end.
   private static final int RECEIVED_BYTES_MAX = 64 << 10;
 
+  /// No usual client without a certificate sends more.
+  private static final int USUAL_BYTES_MAX = 4 << 10;
+
   private final NewSocket socket;
   private final SSLEngine engine;
   private final RecordWriter writer;
@@ -111,7 +114,13 @@ final class Negotiation {
 
   private TlsTransport transport() throws SSLException {
     var reader = new RecordReader(engine, socket.channel(), writer, unread);
-    return new TlsTransport(socket, reader, writer, peerSubject());
+    String subject = peerSubject();
+    return new TlsTransport(socket, reader, writer, subject, subject == null ? excessBytes() : 0);
+  }
+
+  /// The session keeps lists from the client's hello, with a reference for every two bytes.
+  private int excessBytes() {
+    return 2 * Math.max(0, receivedBytes - USUAL_BYTES_MAX);
   }
 
   private @Nullable String peerSubject() throws SSLException {

@@ -14,6 +14,10 @@ import javax.net.ssl.SSLEngine;
 ///
 /// Handlers hear `opened` after the handshake, and see only what was decrypted.
 public final class TlsNetwork implements Network {
+  /// The heap that a process should have for each connection that it accepts. An idle one takes a
+  /// quarter of it, most of that in the JDK's engine.
+  public static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
+
   private final HostNetwork tcp;
   private final TlsContext context;
   private final Meter meter;

@@ -19,15 +19,22 @@ final class TlsTransport implements Transport, Leftovers.Holder {
   private final RecordReader reader;
   private final RecordWriter writer;
   private final @Nullable String peerSubject;
+  private int excessBytes;
   private boolean holding;
   private boolean dataHeard;
 
+  /// @param excessBytes what a stranger's bloated handshake may have left in the engine
   TlsTransport(
-      NewSocket socket, RecordReader reader, RecordWriter writer, @Nullable String peerSubject) {
+      NewSocket socket,
+      RecordReader reader,
+      RecordWriter writer,
+      @Nullable String peerSubject,
+      int excessBytes) {
     this.socket = socket;
     this.reader = reader;
     this.writer = writer;
     this.peerSubject = peerSubject;
+    this.excessBytes = excessBytes;
   }
 
   @Override
@@ -81,6 +88,7 @@ final class TlsTransport implements Transport, Leftovers.Holder {
   public void end() {
     reader.end();
     writer.end();
+    excessBytes = 0;
     noteLeftovers();
   }
 
@@ -101,7 +109,7 @@ final class TlsTransport implements Transport, Leftovers.Holder {
   }
 
   private void noteLeftovers() {
-    int bytes = reader.heldBytes() + writer.heldBytes();
+    int bytes = reader.heldBytes() + writer.heldBytes() + excessBytes;
     if (holding || bytes > 0) {
       holding = bytes > 0;
       Leftovers.OF_PROCESS.note(this, bytes);
