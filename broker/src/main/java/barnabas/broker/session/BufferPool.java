@@ -30,6 +30,7 @@ public final class BufferPool {
   private long takenBytes;
   private int requests;
   private boolean favoursSomebody;
+  private boolean granting;
 
   /// @param budgetBytes how much all requests of this loop may occupy at one time
   public BufferPool(long budgetBytes) {
@@ -95,7 +96,16 @@ public final class BufferPool {
     letGrow();
   }
 
+  /// One that has gone gives its grant back at once, and thousands may have: so this does not nest.
   private void letGrow() {
+    if (!granting) {
+      granting = true;
+      grantInOrder();
+      granting = false;
+    }
+  }
+
+  private void grantInOrder() {
     for (Growth first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
       boolean fits = takenBytes + first.bytes <= budgetBytes;
       if (!fits && favoursSomebody) {

@@ -12,6 +12,20 @@ final class BufferPoolTest {
   private final BufferPool pool = new BufferPool(16L * BULK_BYTES);
 
   @Test
+  void anyNumberOfThoseWhoWaitMayHaveGone() {
+    BufferPool full = new BufferPool(BufferPool.SMALL_BYTES);
+    Chunk all = full.take(BufferPool.SMALL_BYTES);
+    for (int i = 0; i < 50_000; i++) {
+      full.grow(1_000, (bytes, _) -> full.unused(bytes));
+    }
+
+    all.release();
+
+    assertThat(full.isPressed()).isFalse();
+    assertThat(full.takenBytes()).isZero();
+  }
+
+  @Test
   void aBulkChunkFollowsARequestAboveHalfASmallOne() {
     assertThat(pool.first(8 << 10).room()).isEqualTo(BufferPool.SMALL_BYTES);
     assertThat(pool.first((8 << 10) + 1).room()).isEqualTo(BULK_BYTES);
