@@ -16,13 +16,7 @@ public interface ServerExchange {
   sealed interface Step {}
 
   /// The client gets this token, and has to answer it.
-  ///
-  /// @param refusal what follows whatever it answers, if the token is an error (RFC 7628)
-  record Challenge(byte[] token, @Nullable Refused refusal) implements Step {
-    public Challenge(byte[] token) {
-      this(token, null);
-    }
-  }
+  record Challenge(byte[] token) implements Step {}
 
   /// The client has proved who it is.
   ///

@@ -188,7 +188,7 @@ class ClusterApisTest {
     caller.send(OneNode.fetch("flights", 0, 0), 4);
 
     assertThat(old.errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
-    assertThat(versions.apiKeys()).hasSize(6);
+    assertThat(versions.apiKeys()).hasSize(8);
     assertThat(told.controllerId()).isEqualTo(nodes.controller());
     assertThat(told.brokers()).extracting(each -> each.port()).containsExactly(9093, 9093, 9093);
     assertThat(caller.awaitClosed()).isTrue();

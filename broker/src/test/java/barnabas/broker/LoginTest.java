@@ -14,6 +14,8 @@ import barnabas.auth.PlainClient;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramClient;
 import barnabas.auth.Secret;
+import barnabas.auth.ServerExchange;
+import barnabas.auth.ServerMechanism;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
@@ -154,6 +156,26 @@ class LoginTest {
 
     broker.assertShutOut(caller);
     assertThat(broker.failures()).isEqualTo(1);
+  }
+
+  @Test
+  void aBugThatABareTokenMeetsEndsOnlyItsConnection() {
+    record Broken(String name) implements ServerMechanism {
+      @Override
+      public ServerExchange begin(Context context) {
+        return (_, _) -> {
+          throw new IllegalStateException("a planted bug");
+        };
+      }
+    }
+    var buggy = new SaslNodes(1, 0, Map.of(), new Broken("BROKEN"));
+    Caller old = buggy.caller();
+    old.call(handshake("BROKEN"), 0, SaslHandshakeResponse.class);
+
+    old.sendBytes(framed(new byte[1]));
+
+    buggy.assertShutOut(old);
+    assertThat(buggy.logIn(buggy.caller(), ALICE).errorCode()).isZero();
   }
 
   @Test

@@ -81,7 +81,7 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
         each -> byUser.computeIfAbsent(each.key.user(), _ -> new ArrayList<>()).add(each));
     SortedMap<String, Verdict> verdicts = new TreeMap<>();
     List<Event> events = new ArrayList<>();
-    long room = CREDENTIALS_MAX - users.credentials().size();
+    long room = (long) CREDENTIALS_MAX - users.credentials().size();
     for (List<Change> own : byUser.values()) {
       long added = own.stream().filter(each -> !users.credentials().containsKey(each.key)).count();
       Verdict verdict = checkAll(users, own);

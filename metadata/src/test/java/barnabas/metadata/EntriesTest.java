@@ -35,7 +35,7 @@ class EntriesTest {
         assertThat(itDoesNotFit).hasMessageNotContaining("nobody applies");
       }
     }
-    assertThat(Event.class.getPermittedSubclasses()).hasSize(13);
+    assertThat(Event.class.getPermittedSubclasses()).hasSize(15);
   }
 
   @Test

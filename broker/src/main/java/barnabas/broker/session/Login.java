@@ -35,9 +35,11 @@ public final class Login {
   /// The request whose answer all later ones wait for.
   private @Nullable RequestContext awaited;
 
+  /// The handshake of version 0 whose tokens are awaited. A bug that they meet counts as its.
+  private @Nullable RequestContext bareHandshake;
+
   private @Nullable LoginAttempt attempt;
   private @Nullable Grant grant;
-  private boolean bare;
   private boolean failed;
 
   Login(Session session, Connection connection) {
@@ -64,7 +66,7 @@ public final class Login {
       answerLate(request, offered.withErrorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code()));
     } else {
       attempt = new LoginAttempt(this, session, offer);
-      bare = request.version() == 0;
+      bareHandshake = request.version() == 0 ? request : null;
       request.answer(offered);
     }
   }
@@ -84,13 +86,13 @@ public final class Login {
 
   /// Whether the next frame is a token without a header.
   boolean expectsBareToken() {
-    return bare && attempt != null;
+    return bareHandshake != null;
   }
 
   void bareToken(ByteBuffer token) {
     LoginAttempt current = Objects.requireNonNull(attempt);
-    current.evaluate(
-        token, new TokenReply.Bare(session, connection, session.holdChunk(), current.mechanism()));
+    var reply = new TokenReply.Bare(session, connection, session.holdChunk(), current.mechanism());
+    Objects.requireNonNull(bareHandshake).step(() -> current.evaluate(token, reply));
   }
 
   /// Whether the client has logged in, be it long ago.
@@ -159,6 +161,7 @@ public final class Login {
             : Math.clamp(accepted.expiresAtMs() - loop.wallMs(), 1, offer.reauthMs());
     deadline.cancel();
     attempt = null;
+    bareHandshake = null;
     grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs);
     session.identify(accepted.principal(), grant.mechanism, clientId);
     return lifetimeMs;

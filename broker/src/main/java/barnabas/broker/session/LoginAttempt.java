@@ -21,9 +21,6 @@ final class LoginAttempt {
   private final ServerLogin exchange;
   private @Nullable TokenReply owed;
 
-  /// What the audit log hears if the client goes now.
-  private Refused ifAbandoned = new Refused("", "the connection ended during the login");
-
   LoginAttempt(Login login, Session session, Offer offer) {
     this.login = login;
     this.session = session;
@@ -57,7 +54,7 @@ final class LoginAttempt {
   /// The connection has ended.
   void abandon() {
     exchange.close();
-    login.fail(ifAbandoned.user(), mechanism(), ifAbandoned.reason());
+    login.fail("", mechanism(), "the connection ended during the login");
     if (owed != null) {
       takeOwed().drop();
     }
@@ -65,10 +62,7 @@ final class LoginAttempt {
 
   private void take(Step step) {
     switch (step) {
-      case Challenge challenge -> {
-        ifAbandoned = Objects.requireNonNullElse(challenge.refusal(), ifAbandoned);
-        takeOwed().challenge(challenge.token());
-      }
+      case Challenge challenge -> takeOwed().challenge(challenge.token());
       case Accepted accepted -> accept(accepted);
       case Refused refused -> refuse(refused);
       case Unavailable unavailable -> {
