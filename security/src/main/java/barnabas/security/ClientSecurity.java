@@ -1,0 +1,83 @@
+package barnabas.security;
+
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.SecurityProtocol;
+import barnabas.security.tls.TlsContext;
+import barnabas.security.tls.TlsNetwork;
+import barnabas.sockets.HostNetwork;
+import barnabas.world.Meter;
+import barnabas.world.Network;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// How a client, or a node that dials another, secures its connections.
+///
+/// @param tls null if the protocol has none
+/// @param login null if the protocol has no SASL
+public record ClientSecurity(
+    SecurityProtocol protocol, @Nullable TlsContext tls, @Nullable ClientMechanism login) {
+  private static final String PROTOCOL = "security.protocol";
+  private static final String MECHANISM = "sasl.mechanism";
+
+  public ClientSecurity {
+    if (protocol.hasTls() != (tls != null) || protocol.hasSasl() != (login != null)) {
+      throw new IllegalStateException("these are not the parts of " + protocol);
+    }
+  }
+
+  /// Reads Kafka's client properties, and the files and variables that they refer to. Keys that are
+  /// not about security are ignored.
+  ///
+  /// @throws IllegalArgumentException with what is wrong, for the user
+  public static ClientSecurity of(Map<String, String> properties) {
+    SecurityKeys keys = resolved(properties);
+    SecurityProtocol protocol = protocol(keys.text(PROTOCOL, "PLAINTEXT"));
+    return new ClientSecurity(
+        protocol,
+        protocol.hasTls() ? TlsContext.forClient("client", keys.values()) : null,
+        protocol.hasSasl() ? login(keys) : null);
+  }
+
+  /// What it connects through.
+  public Network network(HostNetwork tcp) {
+    return tls == null ? tcp : new TlsNetwork(tcp, tls, Meter.NONE);
+  }
+
+  private static SecurityKeys resolved(Map<String, String> properties) {
+    var providers = new ConfigProviders(properties, System.getenv());
+    Map<String, String> values = new HashMap<>(properties);
+    values
+        .keySet()
+        .removeIf(
+            key -> !key.equals(PROTOCOL) && !key.startsWith("ssl.") && !key.startsWith("sasl."));
+    values.replaceAll(providers::resolve);
+    return new SecurityKeys("", values);
+  }
+
+  private static SecurityProtocol protocol(String name) {
+    try {
+      return SecurityProtocol.valueOf(name.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          PROTOCOL + " must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not " + name, e);
+    }
+  }
+
+  /// librdkafka has the mechanism's key in the plural.
+  private static ClientMechanism login(SecurityKeys keys) {
+    String name = keys.text(MECHANISM, keys.text("sasl.mechanisms", ""));
+    return MechanismSettings.namingDefault(
+        MECHANISM,
+        !name.isEmpty(),
+        () ->
+            new MechanismSettings(
+                    MECHANISM,
+                    name.isEmpty() ? MechanismSettings.USUAL : name,
+                    keys,
+                    List.of("KafkaClient"))
+                .client());
+  }
+}

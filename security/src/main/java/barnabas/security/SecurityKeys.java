@@ -1,0 +1,87 @@
+package barnabas.security;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Settings as they hold for one client, listener or mechanism of a listener.
+///
+/// @param prefix what a key begins with to hold here only; empty for a client
+/// @param values all settings, and those with that prefix once more without it
+record SecurityKeys(String prefix, Map<String, String> values) {
+  SecurityKeys {
+    values = Map.copyOf(values);
+  }
+
+  static SecurityKeys ofListener(String listener, Map<String, String> settings) {
+    return new SecurityKeys("listener.name.", settings).narrowedTo(listener);
+  }
+
+  /// The settings of a listener's mechanism. A client has only one.
+  SecurityKeys ofMechanism(String mechanism) {
+    return prefix.isEmpty() ? this : narrowedTo(mechanism);
+  }
+
+  /// The same, but that a key counts only with the prefix.
+  SecurityKeys withoutInherited(String key) {
+    Map<String, String> rest = new HashMap<>(values);
+    if (!isOwn(key)) {
+      rest.remove(key);
+    }
+    return new SecurityKeys(prefix, rest);
+  }
+
+  /// Whether a key is given with the prefix.
+  boolean isOwn(String key) {
+    return has(prefix + key);
+  }
+
+  boolean has(String key) {
+    return !text(key, "").isEmpty();
+  }
+
+  /// An empty value counts as none.
+  String text(String key, String fallback) {
+    String text = values.getOrDefault(key, "").strip();
+    return text.isEmpty() ? fallback : text;
+  }
+
+  long number(String key, long fallback) {
+    return has(key) ? Long.parseLong(text(key, "")) : fallback;
+  }
+
+  /// Refuses a plug-in. Without it, others would get in than its user expects.
+  void requireKafkasClass(String key) {
+    if (has(key) && !text(key, "").contains("org.apache.kafka.common.security.")) {
+      throw new IllegalArgumentException(
+          key
+              + " is "
+              + text(key, "")
+              + ", but no plug-ins are loaded; only Kafka's own classes are understood");
+    }
+  }
+
+  static List<String> elements(String list) {
+    return Stream.of(list.split(",")).map(String::strip).filter(each -> !each.isEmpty()).toList();
+  }
+
+  /// Without the values, some of which are secrets.
+  @Override
+  public String toString() {
+    return prefix + "*";
+  }
+
+  private SecurityKeys narrowedTo(String name) {
+    String longer = prefix + name.toLowerCase(Locale.ROOT) + ".";
+    Map<String, String> narrowed = new HashMap<>(values);
+    values.forEach(
+        (key, value) -> {
+          if (key.startsWith(longer)) {
+            narrowed.put(key.substring(longer.length()), value);
+          }
+        });
+    return new SecurityKeys(longer, narrowed);
+  }
+}
