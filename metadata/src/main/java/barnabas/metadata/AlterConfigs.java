@@ -33,7 +33,13 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   public record Change(ConfigResource resource, List<Operation> operations) {}
 
   /// What to do with one key.
-  public record Operation(String key, Deed deed, @Nullable String value) {}
+  public record Operation(String key, Deed deed, @Nullable String value) {
+    /// Without the value, which may be a password.
+    @Override
+    public String toString() {
+      return deed + " " + key;
+    }
+  }
 
   /// The deeds of IncrementalAlterConfigs; the older AlterConfigs knows only the first.
   public enum Deed {
