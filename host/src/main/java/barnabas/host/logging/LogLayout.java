@@ -1,5 +1,6 @@
 package barnabas.host.logging;
 
+import barnabas.auth.AuditEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.LocalDateTime;
@@ -26,7 +27,8 @@ public enum LogLayout {
   },
 
   /// For machines: one JSON object a line, with the fields `time` (UTC, ISO 8601), `level`,
-  /// `logger`, `thread`, `message` and, if there is one, `exception` and `trace`.
+  /// `logger`, `thread`, `message` and, if there is one, `exception` and `trace`. A line of the
+  /// audit log has `event` and the fields of that event too.
   JSON {
     @Override
     String format(LogLine line) {
@@ -37,6 +39,11 @@ public enum LogLayout {
       field(text, "logger", line.logger());
       field(text, "thread", line.thread());
       field(text, "message", line.message());
+      AuditEvent audit = line.audit();
+      if (audit != null) {
+        field(text, "event", audit.kind().word());
+        audit.fields().forEach(each -> field(text, each.name(), each.value()));
+      }
       Throwable cause = line.cause();
       if (cause != null) {
         field(text, "exception", cause.toString());
@@ -80,15 +87,23 @@ public enum LogLayout {
   private static void appendVisibly(StringBuilder text, String words) {
     for (int i = 0; i < words.length(); i++) {
       char c = words.charAt(i);
-      switch (Character.getType(c)) {
-        case Character.CONTROL,
-            Character.FORMAT,
-            Character.LINE_SEPARATOR,
-            Character.PARAGRAPH_SEPARATOR ->
-            appendEscaped(text, c);
-        default -> text.append(c);
+      if (isVisible(c)) {
+        text.append(c);
+      } else {
+        appendEscaped(text, c);
       }
     }
+  }
+
+  private static boolean isVisible(char c) {
+    return switch (Character.getType(c)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          false;
+      default -> true;
+    };
   }
 
   private static void appendEscaped(StringBuilder text, char c) {
@@ -114,7 +129,7 @@ public enum LogLayout {
         case '\n' -> text.append("\\n");
         case '\t' -> text.append("\\t");
         default -> {
-          if (c >= ' ' && !Character.isSurrogate(c)) {
+          if (isVisible(c) && !Character.isSurrogate(c)) {
             text.append(c);
           } else {
             appendEscaped(text, c);

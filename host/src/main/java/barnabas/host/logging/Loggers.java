@@ -1,5 +1,6 @@
 package barnabas.host.logging;
 
+import barnabas.auth.AuditEvent;
 import barnabas.world.LogLevels;
 import java.io.PrintStream;
 import java.util.List;
@@ -57,10 +58,12 @@ public final class Loggers implements ILoggerFactory, LogLevels {
         : Level.valueOf(text.toUpperCase(Locale.ROOT));
   }
 
-  /// How lines look from now on, and which are written.
+  /// How lines look from now on, and which are written. The audit log has a level of its own, so
+  /// that a quiet log does not lose it.
   public void begin(LogLayout changed, Level root) {
     layout = changed;
     set(ROOT, root);
+    set(AuditEvent.Kind.LOGGER, Level.INFO);
   }
 
   @Override
@@ -78,6 +81,9 @@ public final class Loggers implements ILoggerFactory, LogLevels {
     SortedMap<String, Level> all = new TreeMap<>(own);
     SortedSet<String> names = new TreeSet<>(loggers.keySet());
     names.addAll(ROOMS);
+    for (AuditEvent.Kind kind : AuditEvent.Kind.values()) {
+      names.add(kind.logger());
+    }
     for (String name : names) {
       all.put(name, effective(name));
       for (String above = above(name); above != null; above = above(above)) {

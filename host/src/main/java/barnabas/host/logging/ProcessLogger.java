@@ -1,5 +1,6 @@
 package barnabas.host.logging;
 
+import barnabas.auth.AuditEvent;
 import barnabas.world.LogLevels;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
@@ -73,6 +74,9 @@ final class ProcessLogger extends LegacyAbstractLogger {
             name,
             Thread.currentThread().getName(),
             message == null ? "" : message,
-            cause));
+            cause,
+            arguments != null && arguments.length == 1 && arguments[0] instanceof AuditEvent event
+                ? event
+                : null));
   }
 }

@@ -87,6 +87,13 @@ class LogTest {
   }
 
   @Test
+  void aQuietLogKeepsItsAudit() {
+    loggers.begin(LogLayout.TEXT, Level.ERROR);
+
+    assertThat(loggers.getLogger("barnabas.audit.login").isInfoEnabled()).isTrue();
+  }
+
+  @Test
   void theNearestLevelCounts() {
     loggers.set("barnabas.log", Level.ERROR);
     loggers.set("barnabas.log.journal.Journal", Level.TRACE);
