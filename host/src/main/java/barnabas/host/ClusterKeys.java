@@ -6,14 +6,15 @@ import static barnabas.host.Listeners.CONTROLLER_NAMES;
 import static barnabas.host.QuorumKeys.BOOTSTRAP;
 import static barnabas.host.QuorumKeys.VOTERS;
 
-import barnabas.broker.ClusterSettings;
 import barnabas.link.Peer;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.quorum.Discovery;
+import barnabas.security.ClientSecurity;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterKeys {
   private static final String ROLES = "process.roles";
   private static final String INTER_BROKER = "inter.broker.listener.name";
+  private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
   private static final String ADVERTISED_HOST = "advertised.host.name";
 
   private final SortedMap<String, String> given;
@@ -69,22 +71,61 @@ final class ClusterKeys {
   private Membership membership() throws StartRefused {
     findQuorum();
     checkRoles();
-    listeners.requirePlaintextToControllers();
+
     if (!single) {
       replaceLoopbackName();
     }
     ListenerSetting own = controller ? controllerListener() : null;
     List<ListenerSetting> forClients = broker ? listeners.read() : List.of();
+    List<ListenerSetting> forControllers = new ArrayList<>();
     if (own != null) {
       checkControllerListener(own, forClients);
+      forControllers.add(own);
+      forControllers.addAll(listeners.furtherControllers());
     }
+    for (ListenerSetting each : forControllers) {
+      each.checkExposure(given, warnings);
+    }
+    String interBroker = broker ? interBrokerListener(forClients).name() : null;
     var cluster =
-        new ClusterSettings(
+        new ClusterPlace(
             new Discovery(voters, bootstrap, controller),
             broker,
-            own == null ? null : NodeConfiguration.listener(own),
-            broker ? interBrokerListener(forClients).name() : null);
-    return new Membership(forClients, cluster, single && broker);
+            forControllers,
+            interBroker,
+            listeners.controllerNames().stream().findFirst().orElse(""),
+            listeners.areAnySecured() ? dialling(forClients, interBroker) : Map.of());
+    var membership = new Membership(forClients, cluster, single && broker);
+    Listeners.checkPorts(
+        BOUND, membership.allListeners().stream().map(ListenerSetting::bind).toList());
+    return membership;
+  }
+
+  /// While a cluster changes its listener for brokers, others may be reached at any of them.
+  private Map<String, ClientSecurity> dialling(
+      List<ListenerSetting> forClients, @Nullable String interBroker) throws StartRefused {
+    if (listeners.controllerNames().isEmpty()) {
+      throw StartRefused.of(
+          CONTROLLER_NAMES,
+          CONTROLLER_NAMES + " is not set, so nothing says how the controllers are secured");
+    }
+    ListenerProtocols protocols = listeners.protocols();
+    Map<String, ClientSecurity> dialling = new TreeMap<>();
+    for (String name : listeners.controllerNames()) {
+      dialling.put(name, protocols.client(name, "sasl.mechanism.controller.protocol"));
+    }
+    for (ListenerSetting each : forClients) {
+      try {
+        dialling.put(
+            each.name(), protocols.client(each.name(), "sasl.mechanism.inter.broker.protocol"));
+      } catch (StartRefused lack) {
+        // A listener that only clients use needs no login for the node.
+        if (each.name().equals(interBroker)) {
+          throw lack;
+        }
+      }
+    }
+    return dialling;
   }
 
   private void findQuorum() throws StartRefused {
@@ -156,9 +197,7 @@ final class ClusterKeys {
           "%s lacks broker, so %s must have only what is in %s"
               .formatted(ROLES, BOUND, CONTROLLER_NAMES));
     }
-    for (ListenerSetting other : forClients) {
-      Listeners.checkPorts(BOUND, List.of(other.bind(), own.bind()));
-    }
+
     Network.Address voter = ownVoterAddress();
     if (voter != null && voter.port() != own.bind().port()) {
       String line =
@@ -172,17 +211,18 @@ final class ClusterKeys {
     requireReachable(BOUND, "the controller listener " + own.name() + " listens at", own.bind());
     requireReachable(
         voter == null ? ADVERTISED : VOTERS, "other nodes are sent to", own.advertised());
-    own.checkExposure(given, warnings);
   }
 
   private ListenerSetting interBrokerListener(List<ListenerSetting> forClients)
       throws StartRefused {
     String asked = given.getOrDefault(INTER_BROKER, "").strip();
-    String usual = forClients.size() == 1 ? forClients.getFirst().name() : "PLAINTEXT";
+    String protocol = given.getOrDefault(INTER_BROKER_PROTOCOL, "PLAINTEXT").strip();
+    String usual = forClients.size() == 1 ? forClients.getFirst().name() : protocol;
     String name = asked.isEmpty() ? usual : asked.toUpperCase(Locale.ROOT);
-    requirePlaintextBetweenBrokers();
+
     for (ListenerSetting each : forClients) {
       if (each.name().equals(name)) {
+        requireProtocol(name, protocol);
         String words = "the listener " + name + ", which brokers use (" + INTER_BROKER + "),";
         requireReachable(BOUND, words + " listens at", each.bind());
         requireReachable(ADVERTISED, words + " is advertised as", each.advertised());
@@ -198,12 +238,13 @@ final class ClusterKeys {
                 String.join(" or ", forClients.stream().map(ListenerSetting::name).toList())));
   }
 
-  private void requirePlaintextBetweenBrokers() throws StartRefused {
-    String key = "security.inter.broker.protocol";
-    String protocol = given.getOrDefault(key, "").strip();
-    if (!protocol.isEmpty() && !protocol.equalsIgnoreCase("PLAINTEXT")) {
+  private void requireProtocol(String listener, String asked) throws StartRefused {
+    String protocol = listeners.protocols().of(listener).name();
+    if (!asked.equals("PLAINTEXT") && !asked.equals(protocol)) {
       throw StartRefused.of(
-          key, key + " asks for " + protocol + ", which is not served yet: only PLAINTEXT is");
+          INTER_BROKER_PROTOCOL,
+          "%s is %s, but the listener %s, which brokers use, has %s"
+              .formatted(INTER_BROKER_PROTOCOL, asked, listener, protocol));
     }
   }
 

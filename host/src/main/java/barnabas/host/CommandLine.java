@@ -41,7 +41,8 @@ record CommandLine(
     for (String argument : arguments) {
       // What Java puts in the place of bytes that are not UTF-8.
       if (argument.indexOf('\uFFFD') >= 0) {
-        throw usage("the argument '" + argument + "' is not in UTF-8");
+        String shown = argument.replaceFirst("(?s)(password|secret|jaas.config)=.*", "$1=[hidden]");
+        throw usage("the argument '" + shown + "' is not in UTF-8");
       }
     }
     Path file = null;

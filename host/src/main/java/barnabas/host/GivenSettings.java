@@ -1,6 +1,8 @@
 package barnabas.host;
 
 import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.ConfigKey;
+import barnabas.security.ConfigProviders;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -60,7 +62,9 @@ record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings)
         .forEach(
             (name, value) -> {
               String key = Setting.key(name, catalogue);
-              settings.put(key, setting(key, value, "--override", catalogue));
+              Setting setting = setting(key, value, "--override", catalogue);
+              settings.put(key, setting);
+              warnOfVisibleSecret(setting, catalogue, warnings);
             });
     return new GivenSettings(settings, warnings);
   }
@@ -77,6 +81,36 @@ record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings)
     if (key != null && catalogue.broker(key) != null) {
       warnings.add(variable + " is no setting; the variable for " + key + " is " + ofKafka);
     }
+  }
+
+  private static void warnOfVisibleSecret(
+      Setting setting, ConfigCatalogue catalogue, List<String> warnings) {
+    ConfigKey key = catalogue.broker(setting.key());
+    if (key != null && key.sensitive() && !setting.refers()) {
+      warnings.add(
+          setting.about(
+              setting.key()
+                  + " is in the list of processes, for every user of this machine to see;"
+                  + " give it in a file, or as ${env:VARIABLE}"));
+    }
+  }
+
+  /// The same with references to files and variables replaced.
+  GivenSettings resolved(Map<String, String> environment) throws StartRefused {
+    SortedMap<String, Setting> resolved = new TreeMap<>(settings);
+    for (Setting each : settings.values()) {
+      if (each.refers()) {
+        try {
+          String value =
+              new ConfigProviders(values(), environment).resolve(each.key(), each.value());
+          resolved.put(
+              each.key(), new Setting(each.key(), value.strip(), each.written(), each.place()));
+        } catch (IllegalArgumentException e) {
+          throw StartRefused.of(each.key(), String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return new GivenSettings(resolved, warnings);
   }
 
   /// The values by key.

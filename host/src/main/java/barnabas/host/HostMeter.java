@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// Metrics in memory, shared by all threads. Durations are counted in buckets that grow by a factor
 /// of two.
@@ -15,6 +17,8 @@ public final class HostMeter implements Meter {
 
   private final Map<String, Sum> counters = new ConcurrentSkipListMap<>();
   private final Map<String, Histogram> timings = new ConcurrentSkipListMap<>();
+
+  private final Map<String, Supplier<CounterReading>> gauges = new ConcurrentSkipListMap<>();
 
   @Override
   public Counter counter(String name, String... labels) {
@@ -26,11 +30,18 @@ public final class HostMeter implements Meter {
     return timings.computeIfAbsent(key(name, labels), _ -> new Histogram(name, List.of(labels)));
   }
 
-  /// All counters, sorted by name.
+  /// A value that is asked for with each reading, on any thread.
+  void gauge(String name, LongSupplier value, String... labels) {
+    gauges.put(
+        key(name, labels), () -> new CounterReading(name, List.of(labels), value.getAsLong()));
+  }
+
+  /// All counters, sorted by name, and then the gauges.
   public List<CounterReading> counters() {
     List<CounterReading> readings = new ArrayList<>();
     counters.forEach(
         (key, sum) -> readings.add(new CounterReading(sum.name, sum.labels, sum.sum())));
+    gauges.values().forEach(gauge -> readings.add(gauge.get()));
     return readings;
   }
 

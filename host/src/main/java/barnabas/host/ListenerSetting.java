@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import barnabas.security.ServerSecurity;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.net.InetAddress;
@@ -7,25 +8,46 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// A listener as the settings have it.
 ///
 /// @param name in capitals
 /// @param bind where to listen; an empty host is every address of the machine
 /// @param advertised what clients are told; port 0 stands for the port that it came to listen at
-public record ListenerSetting(String name, Network.Address bind, Network.Address advertised) {
+/// @param security null if it is plain
+public record ListenerSetting(
+    String name,
+    Network.Address bind,
+    Network.Address advertised,
+    @Nullable ServerSecurity security) {
 
   static final String ALLOW_INSECURE = "allow.insecure.public.listener";
 
   private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "::", "0:0:0:0:0:0:0:0");
   private static final int PORT_MAX = 65_535;
 
-  /// Refuses it if other machines reach it and that was not allowed, and warns if it was.
+  /// Whether only those get in who were given a way to.
+  boolean authenticates() {
+    return security != null && security.authenticates();
+  }
+
+  /// Refuses it if other machines reach it, it lacks encryption or authentication, and that was not
+  /// allowed. Warns if it was.
   void checkExposure(SortedMap<String, String> given, List<String> warnings) throws StartRefused {
+    if (authenticates() && security != null && security.tls() != null) {
+      return;
+    }
     String words = "the listener " + name + "://" + bind;
-    if (checkOpen("listeners", words, bind.host(), given)) {
+    String lack = authenticates() ? "encryption" : "authentication";
+    String remedy =
+        security == null
+            ? LauncherName.in("./barnabas secure sets up TLS and logins")
+            : "SASL_SSL is safe, and so is SSL with ssl.client.auth=required and a trust store";
+    if (checkOpen(
+        "listeners", words + " would be open to other machines without " + lack, remedy, given)) {
       warnings.add(
-          words + " is open, without authentication, to every machine that reaches this one");
+          words + " is open, without " + lack + ", to every machine that reaches this one");
     }
   }
 
@@ -44,25 +66,20 @@ public record ListenerSetting(String name, Network.Address bind, Network.Address
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 
-  /// Refuses to listen where other machines reach this one, unless that was allowed: nobody has to
-  /// say who they are.
+  /// Refuses to listen where other machines reach this one, unless that was allowed.
   ///
   /// @param key of the setting that has the address
-  /// @param words for what would listen
   /// @return whether other machines reach it
-  static boolean checkOpen(String key, String words, String host, SortedMap<String, String> given)
+  boolean checkOpen(String key, String danger, String remedy, SortedMap<String, String> given)
       throws StartRefused {
-    if (onlyThisMachineReaches(key, host)) {
+    if (onlyThisMachineReaches(key, bind.host())) {
       return false;
     }
     if (!Boolean.parseBoolean(given.getOrDefault(ALLOW_INSECURE, "false"))) {
       throw StartRefused.of(
           key,
-          words
-              + " would be open to other machines without authentication; listen on 127.0.0.1, or"
-              + " allow it by "
-              + ALLOW_INSECURE
-              + "=true");
+          "%s; listen on 127.0.0.1, or allow it by %s=true (%s)"
+              .formatted(danger, ALLOW_INSECURE, remedy));
     }
     return true;
   }

@@ -10,9 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads where to listen and what clients are told. Where only one of `listeners` and
@@ -23,14 +21,12 @@ final class Listeners {
   static final String BOUND = "listeners";
   static final String ADVERTISED = "advertised.listeners";
   static final String CONTROLLER_NAMES = "controller.listener.names";
-  private static final String PROTOCOL_MAP = "listener.security.protocol.map";
-  private static final Set<String> PROTOCOLS =
-      Set.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
   private final SortedMap<String, String> given;
   private final List<String> warnings;
   private final Network.Address usual;
   private final List<String> controllers;
+  private final ListenerProtocols protocols;
 
   Listeners(SortedMap<String, String> given, ConfigCatalogue catalogue, List<String> warnings)
       throws StartRefused {
@@ -39,6 +35,11 @@ final class Listeners {
     this.usual =
         addresses(BOUND, ServerSettings.defaultOf(catalogue, BOUND)).values().iterator().next();
     this.controllers = elements(text(CONTROLLER_NAMES).toUpperCase(Locale.ROOT));
+    this.protocols = new ListenerProtocols(given);
+    // As in Kafka, a controller listener needs no entry unless another listener is secured.
+    if (!areAnySecured()) {
+      controllers.forEach(protocols::assumePlain);
+    }
   }
 
   /// The listeners for clients.
@@ -66,19 +67,18 @@ final class Listeners {
             ADVERTISED, "advertised.listeners names " + name + ", which listeners does not have");
       }
     }
-    String source = follows ? ADVERTISED : BOUND;
-    checkPorts(source, bound.values());
-    Map<String, String> protocols = protocols();
+    checkPorts(follows ? ADVERTISED : BOUND, bound.values());
     List<ListenerSetting> listeners = new ArrayList<>();
     for (var entry : bound.entrySet()) {
       String name = entry.getKey();
-      requirePlaintext(source, name, protocols);
+
       Network.Address told = advertised.get(name);
       listeners.add(
           new ListenerSetting(
               name,
               entry.getValue(),
-              told == null ? told(entry.getValue(), follows) : reachable(told)));
+              told == null ? told(entry.getValue(), follows) : reachable(told),
+              protocols.server(name)));
     }
     return List.copyOf(listeners);
   }
@@ -104,7 +104,38 @@ final class Listeners {
           CONTROLLER_NAMES
               + " is not set; a controller needs a listener of its own, such as CONTROLLER");
     }
-    String name = controllers.getFirst();
+    return controller(controllers.getFirst(), voter);
+  }
+
+  /// The others of `controller.listener.names`, as far as `listeners` has them.
+  List<ListenerSetting> furtherControllers() throws StartRefused {
+    List<ListenerSetting> further = new ArrayList<>();
+    for (String name : addresses(BOUND, text(BOUND)).keySet()) {
+      if (controllers.indexOf(name) > 0) {
+        further.add(controller(name, null));
+      }
+    }
+    return further;
+  }
+
+  List<String> controllerNames() {
+    return controllers;
+  }
+
+  ListenerProtocols protocols() {
+    return protocols;
+  }
+
+  /// Whether any listener has TLS or logins, be it one of controllers elsewhere.
+  boolean areAnySecured() throws StartRefused {
+    List<String> names = new ArrayList<>(controllers);
+    names.addAll(addresses(ADVERTISED, text(ADVERTISED)).keySet());
+    names.addAll(addresses(BOUND, text(BOUND)).keySet());
+    return names.stream().anyMatch(protocols::secures);
+  }
+
+  private ListenerSetting controller(String name, Network.@Nullable Address voter)
+      throws StartRefused {
     Network.Address told = addresses(ADVERTISED, text(ADVERTISED)).get(name);
     Network.Address bound =
         told != null && text(BOUND).isEmpty()
@@ -117,17 +148,10 @@ final class Listeners {
               .formatted(name, CONTROLLER_NAMES, name, voter == null ? "host:port" : voter));
     }
     if (voter != null) {
-      return new ListenerSetting(name, bound, voter);
+      return new ListenerSetting(name, bound, voter, protocols.server(name));
     }
-    return new ListenerSetting(name, bound, told == null ? told(bound, false) : reachable(told));
-  }
-
-  /// As in Kafka, a controller listener needs no entry in the map of protocols.
-  void requirePlaintextToControllers() throws StartRefused {
-    Map<String, String> protocols = protocols();
-    if (!controllers.isEmpty() && protocols.containsKey(controllers.getFirst())) {
-      requirePlaintext(PROTOCOL_MAP, controllers.getFirst(), protocols);
-    }
+    return new ListenerSetting(
+        name, bound, told == null ? told(bound, false) : reachable(told), protocols.server(name));
   }
 
   private Map<String, Network.Address> forClients(String key) throws StartRefused {
@@ -212,42 +236,6 @@ final class Listeners {
       }
       seen.add(address);
     }
-  }
-
-  /// @param key of the setting that has the listener
-  private static void requirePlaintext(String key, String name, Map<String, String> protocols)
-      throws StartRefused {
-    String protocol = protocols.get(name);
-    if (protocol == null) {
-      throw StartRefused.of(
-          PROTOCOL_MAP,
-          "%s has no security protocol for the listener %s; add %s:PLAINTEXT"
-              .formatted(PROTOCOL_MAP, name, name));
-    }
-    if (!protocol.equals("PLAINTEXT")) {
-      throw StartRefused.of(
-          key,
-          "the listener %s asks for %s, which is not served yet: only PLAINTEXT is"
-              .formatted(name, protocol));
-    }
-  }
-
-  private Map<String, String> protocols() throws StartRefused {
-    Map<String, String> protocols = new TreeMap<>();
-    if (text(PROTOCOL_MAP).isEmpty()) {
-      PROTOCOLS.forEach(protocol -> protocols.put(protocol, protocol));
-      return protocols;
-    }
-    for (String pair : elements(text(PROTOCOL_MAP))) {
-      int colon = pair.indexOf(':');
-      String protocol = pair.substring(colon + 1).strip().toUpperCase(Locale.ROOT);
-      if (colon < 1 || !PROTOCOLS.contains(protocol)) {
-        throw StartRefused.of(
-            PROTOCOL_MAP, PROTOCOL_MAP + " needs pairs NAME:PROTOCOL, not " + pair);
-      }
-      protocols.put(pair.substring(0, colon).strip().toUpperCase(Locale.ROOT), protocol);
-    }
-    return protocols;
   }
 
   private String text(String key) {

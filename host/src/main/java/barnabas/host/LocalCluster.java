@@ -140,8 +140,11 @@ final class LocalCluster {
     }
     String option = Main.bootstrapOption(plan.nodes().forClients(1).toString());
     out.println("\n  clients     bootstrap.servers=" + plan.nodes().bootstrapServers());
-    if (plan.metrics() != null && plan.metrics().port() != 0) {
-      out.println("  metrics     at http://" + plan.metrics() + "/metrics and the next ports");
+    if (plan.metrics() != null && plan.metrics().bind().port() != 0) {
+      out.println(
+          "  metrics     at "
+              + plan.keys(1).get("metrics.listener")
+              + "/metrics and the next ports");
     }
     out.println(
         LauncherName.in("  try         echo hello | ./barnabas produce greetings") + option);

@@ -1,7 +1,6 @@
 package barnabas.host;
 
 import barnabas.metadata.ConfigCatalogue;
-import barnabas.world.Network;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -20,7 +19,7 @@ record LocalClusterPlan(
     LocalNodes nodes,
     Path folder,
     SortedMap<String, String> shared,
-    Network.@Nullable Address metrics) {
+    @Nullable ListenerSetting metrics) {
 
   private static final String USUAL_FOLDER = "barnabas-cluster";
 
@@ -51,6 +50,11 @@ record LocalClusterPlan(
       throw StartRefused.of(
           Listeners.BOUND,
           "--nodes takes one listener on 127.0.0.1; for other addresses start each node by itself");
+    }
+    if (listeners.getFirst().security() != null) {
+      throw StartRefused.of(
+          Listeners.BOUND,
+          "--nodes takes a PLAINTEXT listener; for TLS and logins start each node by itself");
     }
     return listeners.getFirst().bind().port();
   }
@@ -110,9 +114,9 @@ record LocalClusterPlan(
     SortedMap<String, String> keys = new TreeMap<>(shared);
     keys.putAll(nodes.keys(nodeId));
     keys.put("log.dirs", data(nodeId).toString());
-    if (metrics != null && metrics.port() != 0) {
-      var own = new Network.Address(metrics.host(), metrics.port() + nodeId - 1);
-      keys.put("metrics.listener", own.toString());
+    if (metrics != null && metrics.bind().port() != 0) {
+      keys.put(
+          "metrics.listener", MetricsSetting.text(metrics, metrics.bind().port() + nodeId - 1));
     }
     return keys;
   }

@@ -1,12 +1,12 @@
 package barnabas.host;
 
 import barnabas.broker.NodeProcess;
-import barnabas.broker.NodeSettings;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Metadata;
 import barnabas.world.LogLevels;
+import barnabas.world.Network;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.Security;
@@ -172,8 +172,7 @@ public final class Main {
     ServerSettings settings = server.settings();
     Membership membership = settings.membership();
     List<String> listeners = new ArrayList<>(server.listeners());
-    NodeSettings.Listener controller = membership.cluster().controllerListener();
-    if (controller != null) {
+    for (ListenerSetting controller : membership.cluster().controllerListeners()) {
       listeners.add(controller.name() + "://" + controller.bind());
     }
     out.print(
@@ -187,7 +186,9 @@ public final class Main {
             + "\n  keeps data  in "
             + String.join(", ", settings.directories().stream().map(Object::toString).toList())
             + metricsLine(server)
-            + (membership.cluster().broker() ? whatToTry(listeners.getFirst()) : "")
+            + (membership.cluster().broker()
+                ? whatToTry(listeners.getFirst(), settings.listeners().getFirst())
+                : "")
             + "\n  stop        "
             + howToStop()
             + "\n");
@@ -198,9 +199,15 @@ public final class Main {
     out.flush();
   }
 
-  private static String whatToTry(String listener) {
-    String bootstrap = reachable(listener.substring(listener.indexOf("://") + 3));
-    String option = bootstrapOption(bootstrap);
+  private static String whatToTry(String listener, ListenerSetting setting) {
+    String option = bootstrapOption(reachable(listener.substring(listener.indexOf("://") + 3)));
+    if (setting.security() != null) {
+      // A certificate is for the advertised name.
+      int port = ListenerSetting.port(listener.substring(listener.lastIndexOf(':') + 1));
+      option =
+          bootstrapOption(new Network.Address(setting.advertised().host(), port).toString())
+              + " --command-config FILE";
+    }
     return LauncherName.in("\n  try         echo hello | ./barnabas produce greetings")
         + option
         + LauncherName.in("\n              ./barnabas consume greetings")

@@ -1,7 +1,7 @@
 package barnabas.host;
 
-import barnabas.broker.ClusterSettings;
 import barnabas.metadata.ConfigCatalogue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -10,8 +10,7 @@ import java.util.SortedMap;
 /// @param listeners for clients and other brokers; none on a node that is only a controller
 /// @param optional whether the settings are as good for a single node, which then starts on its own
 ///   if it can't let others in
-public record Membership(
-    List<ListenerSetting> listeners, ClusterSettings cluster, boolean optional) {
+public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, boolean optional) {
 
   static Membership of(
       SortedMap<String, String> given, int nodeId, ConfigCatalogue catalogue, List<String> warnings)
@@ -29,7 +28,7 @@ public record Membership(
   }
 
   static Membership alone(List<ListenerSetting> listeners) {
-    return new Membership(listeners, ClusterSettings.ALONE, false);
+    return new Membership(listeners, ClusterPlace.ALONE, false);
   }
 
   /// A single node starts whatever the keys for clusters say, if it has clients to serve.
@@ -57,9 +56,16 @@ public record Membership(
     return roles.isEmpty() ? List.of("broker", "controller") : roles;
   }
 
+  /// Those for clients and brokers, then those of its controller.
+  List<ListenerSetting> allListeners() {
+    List<ListenerSetting> all = new ArrayList<>(listeners);
+    all.addAll(cluster.controllerListeners());
+    return all;
+  }
+
   /// Whether it has no listener for other nodes.
   boolean isAlone() {
-    return cluster.controllerListener() == null && cluster.interBrokerListener() == null;
+    return cluster.controllerListeners().isEmpty() && cluster.interBrokerListener() == null;
   }
 
   /// Its roles, for people.

@@ -1,7 +1,10 @@
 package barnabas.host;
 
+import barnabas.auth.ListenerSecurity;
+import barnabas.broker.ClusterSettings;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.session.SessionLimits;
+import barnabas.link.Dialling;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.ScrubSettings;
@@ -9,8 +12,14 @@ import barnabas.log.journal.JournalSettings;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Configs;
 import barnabas.quorum.QuorumSettings;
+import barnabas.security.ClientSecurity;
+import barnabas.security.ServerSecurity;
+import barnabas.sockets.HostNetwork;
 import barnabas.world.Folder;
+import barnabas.world.Meter;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// From the settings of a server to those of its node: what is given by Kafka's keys, what is
 /// shared out over loops and directories, and what follows from the heap.
@@ -30,14 +39,15 @@ public final class NodeConfiguration {
   private NodeConfiguration() {}
 
   /// What a node of that many loops has to be told.
-  public static NodeSettings of(ServerSettings settings, ConfigCatalogue catalogue, int loops) {
+  public static NodeSettings of(
+      ServerSettings settings, ConfigCatalogue catalogue, int loops, HostNetwork tcp, Meter meter) {
     var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());
     SessionLimits limits = SessionLimits.DEFAULT;
     return new NodeSettings(
         configs,
         settings.clusterId(),
         settings.fixed().get("broker.rack"),
-        settings.listeners().stream().map(NodeConfiguration::listener).toList(),
+        listeners(settings.listeners(), tcp, meter),
         new SessionLimits(
             (int) settings.number("socket.request.max.bytes", limits.frameBytesMax()),
             limits.requestsInFlightMax(),
@@ -48,8 +58,8 @@ public final class NodeConfiguration {
         Runtime.getRuntime().maxMemory(),
         logs(settings, loops),
         QuorumSettings.DEFAULT,
-        settings.membership().cluster(),
-        List.of());
+        cluster(settings.membership().cluster(), tcp, meter),
+        settings.initialUsers());
   }
 
   /// Memory for large requests, over all loops; answers may take as much again.
@@ -58,7 +68,7 @@ public final class NodeConfiguration {
     return asked > 0 ? asked : REQUEST_BYTES_MAX;
   }
 
-  private static LogDirectorySettings logs(ServerSettings settings, int loops) {
+  static LogDirectorySettings logs(ServerSettings settings, int loops) {
     LogDirectorySettings logs = LogDirectorySettings.DEFAULT;
     JournalSettings journal = logs.journal();
     long leastBytes = 4L * journal.groupBytesMax();
@@ -115,8 +125,39 @@ public final class NodeConfiguration {
         usual.pieceBytes());
   }
 
-  static NodeSettings.Listener listener(ListenerSetting setting) {
+  private static List<NodeSettings.Listener> listeners(
+      List<ListenerSetting> settings, HostNetwork tcp, Meter meter) {
+    return settings.stream().map(each -> listener(each, tcp, meter)).toList();
+  }
+
+  private static NodeSettings.Listener listener(
+      ListenerSetting setting, HostNetwork tcp, Meter meter) {
+    ServerSecurity security = setting.security();
     return new NodeSettings.Listener(
-        setting.name(), (short) 0, setting.bind(), setting.advertised());
+        setting.name(),
+        security == null ? ListenerSecurity.PLAINTEXT : security.sessions(),
+        security == null ? null : security.network(tcp, meter),
+        setting.bind(),
+        setting.advertised());
+  }
+
+  private static ClusterSettings cluster(ClusterPlace place, HostNetwork tcp, Meter meter) {
+
+    Map<String, Dialling> dialling = new TreeMap<>();
+    for (var each : place.dialling().entrySet()) {
+      dialling.put(each.getKey(), dialling(each.getValue(), tcp));
+    }
+    return new ClusterSettings(
+        place.discovery(),
+        place.broker(),
+        listeners(place.controllerListeners(), tcp, meter),
+        place.interBrokerListener(),
+        place.votersListener(),
+        dialling);
+  }
+
+  private static Dialling dialling(ClientSecurity security, HostNetwork tcp) {
+    return new Dialling(
+        security.tls() == null ? null : security.network(tcp), security.login(), security::subject);
   }
 }

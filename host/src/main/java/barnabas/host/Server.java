@@ -1,13 +1,16 @@
 package barnabas.host;
 
+import barnabas.broker.MetricsAccess;
 import barnabas.broker.Node;
 import barnabas.broker.NodeProcess;
-import barnabas.broker.NodeSettings;
 import barnabas.broker.World;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
+import barnabas.host.metrics.MetricsGuard;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.quorum.Discovery;
+import barnabas.security.ServerSecurity;
+import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
 import barnabas.sockets.HostRandomness;
@@ -20,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -84,7 +88,9 @@ public final class Server {
             meter,
             Loggers.OF_PROCESS,
             process);
-    this.node = new Node(world, NodeConfiguration.of(settings, catalogue, loopCount()), failed);
+    this.node =
+        new Node(
+            world, NodeConfiguration.of(settings, catalogue, loopCount(), network, meter), failed);
     LiveSettings.follow(node, quorumLoop, network, settings, catalogue);
   }
 
@@ -178,15 +184,36 @@ public final class Server {
   }
 
   private void tellMetrics() throws StartRefused {
-    Network.Address address = settings.metricsListener();
-    if (address == null) {
+    ListenerSetting listener = settings.metricsListener();
+    if (listener == null) {
       return;
     }
+    settings.allListeners().forEach(this::measureCertificate);
+    ServerSecurity security = listener.security();
+    MetricsGuard guard =
+        security == null
+            ? null
+            : new MetricsGuard(
+                Objects.requireNonNull(security.tls()),
+                new MetricsAccess(node, listener.name(), security.sessions()));
     try {
-      metrics = MetricsEndpoint.start(HostNetwork.socketAddress(address), node::survey, meter);
+      metrics =
+          MetricsEndpoint.start(
+              HostNetwork.socketAddress(listener.bind()), guard, node::survey, meter);
     } catch (IOException e) {
       stop();
       throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage()).forNow();
+    }
+  }
+
+  private void measureCertificate(ListenerSetting listener) {
+    TlsContext tls = listener.security() == null ? null : listener.security().tls();
+    if (tls != null) {
+      meter.gauge(
+          "certificate_expiry_timestamp_seconds",
+          () -> Objects.requireNonNull(tls.expires()).getEpochSecond(),
+          "listener",
+          listener.name());
     }
   }
 
@@ -196,14 +223,13 @@ public final class Server {
       checkFree(listener.bind());
     }
     checkMetricsPort(settings);
-    NodeSettings.Listener controller = settings.membership().cluster().controllerListener();
     try {
-      if (controller != null) {
+      for (ListenerSetting controller : settings.membership().cluster().controllerListeners()) {
         checkFree(controller.bind());
-        Network.Address metrics = settings.metricsListener();
+        ListenerSetting metrics = settings.metricsListener();
         if (metrics != null) {
           Listeners.checkPorts(
-              "listeners with metrics.listener", List.of(controller.bind(), metrics));
+              "listeners with metrics.listener", List.of(controller.bind(), metrics.bind()));
         }
       }
       return settings;
@@ -225,10 +251,10 @@ public final class Server {
   }
 
   private static void checkMetricsPort(ServerSettings settings) throws StartRefused {
-    Network.Address metrics = settings.metricsListener();
+    ListenerSetting metrics = settings.metricsListener();
     try {
       if (metrics != null) {
-        HostNetwork.checkFree(metrics);
+        HostNetwork.checkFree(metrics.bind());
       }
     } catch (IOException e) {
       throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage());
@@ -237,11 +263,11 @@ public final class Server {
 
   /// Where its metrics are told, as `http://host:port/metrics`; null if nowhere.
   public @Nullable String metricsPage() {
-    Network.Address asked = settings.metricsListener();
+    ListenerSetting asked = settings.metricsListener();
     MetricsEndpoint endpoint = metrics;
     return asked == null || endpoint == null
         ? null
-        : "http://" + new Network.Address(asked.host(), endpoint.port()) + "/metrics";
+        : MetricsSetting.text(asked, endpoint.port()) + "/metrics";
   }
 
   /// Stops it cleanly.

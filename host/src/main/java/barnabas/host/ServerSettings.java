@@ -1,12 +1,12 @@
 package barnabas.host;
 
+import barnabas.auth.InitialUser;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.ConfigKey;
 import barnabas.metadata.ConfigReview;
 import barnabas.metadata.Cordons;
 import barnabas.quorum.Identity;
 import barnabas.sockets.ConnectionLimits;
-import barnabas.world.Network;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings of one server, checked.
 ///
-/// @param fixed all that was given, by Kafka's keys, for whoever looks a setting up later
+/// @param fixed all that was given, by Kafka's keys, for whoever looks a setting up later; without
+///   the values of secrets
 /// @param clusterId what the data must belong to, or null to take what is there
 /// @param directories where the data lies; the first holds the metadata too
 /// @param metricsListener where metrics are told; null for nowhere
@@ -28,8 +29,9 @@ public record ServerSettings(
     @Nullable String clusterId,
     Membership membership,
     List<Path> directories,
-    Network.@Nullable Address metricsListener,
+    @Nullable ListenerSetting metricsListener,
     ConnectionLimits connectionLimits,
+    List<InitialUser> initialUsers,
     List<String> warnings) {
 
   /// A partition that is written to takes 4.7 KB of the heap, measured with 5,000 of them; of 128
@@ -56,7 +58,7 @@ public record ServerSettings(
   static ServerSettings checked(GivenSettings settings, ConfigCatalogue catalogue)
       throws StartRefused {
     try {
-      return read(settings, catalogue);
+      return read(settings.resolved(System.getenv()), catalogue);
     } catch (StartRefused e) {
       throw e.located(settings);
     }
@@ -68,7 +70,7 @@ public record ServerSettings(
     checkValues(settings, catalogue, warnings);
     SortedMap<String, String> given = settings.values();
     GroupTimes.check(given, catalogue);
-    SortedMap<String, String> fixed = new TreeMap<>(given);
+    SortedMap<String, String> fixed = withoutSecrets(given, catalogue);
     int nodeId = nodeId(given, catalogue);
     fixed.put("node.id", Integer.toString(nodeId));
     fixed.put("broker.id", Integer.toString(nodeId));
@@ -83,8 +85,12 @@ public record ServerSettings(
     for (ListenerSetting listener : membership.listeners()) {
       listener.checkExposure(given, warnings);
     }
-    Network.Address metrics = MetricsSetting.parse(given, warnings);
+    ListenerSetting metrics = MetricsSetting.parse(given, warnings);
+    warnings.addAll(AccessKeys.check(given, allListeners(membership, metrics)));
     ConnectionLimits limits = connectionLimits(given, OpenFiles.limit(), warnings);
+    String usersFile = given.getOrDefault(InitialUsersFile.KEY, "").strip();
+    List<InitialUser> users =
+        usersFile.isEmpty() ? List.of() : InitialUsersFile.read(usersFile, warnings);
     List<Path> directories = DataFolders.of(settings, catalogue, warnings);
     fixed.computeIfPresent(Cordons.KEY, (_, value) -> cordons(value, directories, warnings));
     return new ServerSettings(
@@ -95,7 +101,21 @@ public record ServerSettings(
         directories,
         metrics,
         limits,
+        users,
         List.copyOf(warnings));
+  }
+
+  /// What the node never has, it can't tell anybody.
+  private static SortedMap<String, String> withoutSecrets(
+      SortedMap<String, String> given, ConfigCatalogue catalogue) {
+    SortedMap<String, String> fixed = new TreeMap<>(given);
+    for (String name : given.keySet()) {
+      ConfigKey key = catalogue.broker(name);
+      if (key != null && key.sensitive()) {
+        fixed.put(name, "[hidden]");
+      }
+    }
+    return fixed;
   }
 
   /// How many partitions may all be written to.
@@ -115,6 +135,7 @@ public record ServerSettings(
         directories,
         metricsListener,
         connectionLimits,
+        initialUsers,
         warnings);
   }
 
@@ -128,12 +149,27 @@ public record ServerSettings(
         directories,
         metricsListener,
         connectionLimits,
+        initialUsers,
         warnings);
   }
 
   /// Where clients and other brokers come in.
   public List<ListenerSetting> listeners() {
     return membership.listeners();
+  }
+
+  /// Those of clients, of the controller and of metrics.
+  List<ListenerSetting> allListeners() {
+    return allListeners(membership, metricsListener);
+  }
+
+  private static List<ListenerSetting> allListeners(
+      Membership membership, @Nullable ListenerSetting metrics) {
+    List<ListenerSetting> all = new ArrayList<>(membership.allListeners());
+    if (metrics != null) {
+      all.add(metrics);
+    }
+    return all;
   }
 
   /// A whole number that was given, or `fallback`.

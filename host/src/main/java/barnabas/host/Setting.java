@@ -2,6 +2,7 @@ package barnabas.host;
 
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.ConfigKey;
+import barnabas.security.ConfigProviders;
 import java.util.Locale;
 
 /// One setting as it was given.
@@ -28,6 +29,17 @@ record Setting(String key, String value, String written, String place) {
     ConfigKey known = catalogue.broker(key);
     boolean toTheLetter = known == null || known.sensitive();
     return new Setting(key, toTheLetter ? value.whole() : value.plain(), value.whole(), place);
+  }
+
+  /// Whether it has a reference such as `${env:PASSWORD}`, or looks so.
+  boolean refers() {
+    return value.contains(ConfigProviders.MARK);
+  }
+
+  /// Without the value, which may be a secret.
+  @Override
+  public String toString() {
+    return about(key);
   }
 
   /// A line for the user about this setting.

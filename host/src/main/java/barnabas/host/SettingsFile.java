@@ -36,8 +36,13 @@ final class SettingsFile {
     this.path = path;
     this.catalogue = catalogue;
     this.warnings = warnings;
+    this.lines = lines(path);
+  }
+
+  /// The lines of a short file in any of the usual encodings.
+  static List<TextLines.Line> lines(Path path) throws StartRefused {
     try {
-      lines = TextLines.of(bytes(path));
+      return TextLines.of(bytes(path));
     } catch (CharacterCodingException _) {
       throw new StartRefused("the file " + path + " is not text; save it as UTF-8");
     }
@@ -118,7 +123,16 @@ final class SettingsFile {
       throw refused(index, "this begins a block of YAML" + RIGHT + written + ".…=…");
     }
     String key = Setting.key(written, catalogue);
+    requireWholePem(index, key, pair.getValue());
     settings.add(Setting.of(key, new SettingText(pair.getValue()), place(index), catalogue));
+  }
+
+  /// The further lines of a private key would be taken for keys, and be named in warnings.
+  private void requireWholePem(int index, String key, String value) throws StartRefused {
+    if (key.startsWith("-----BEGIN")
+        || value.lastIndexOf("-----BEGIN") > value.lastIndexOf("-----END")) {
+      throw refused(index, "a value in PEM needs a \\ at the end of each line but its last");
+    }
   }
 
   private Map.Entry<String, String> pair(int index, String text) throws StartRefused {

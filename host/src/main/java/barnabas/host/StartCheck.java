@@ -1,9 +1,8 @@
 package barnabas.host;
 
-import barnabas.broker.ClusterSettings;
-import barnabas.broker.NodeSettings;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.ConfigKey;
+import barnabas.metadata.acl.AccessPolicy;
 import barnabas.quorum.Identity;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostNetwork;
@@ -50,6 +49,7 @@ final class StartCheck {
     List<String> listeners = check.listeners();
     check.printSettings(out);
     section(out, "Listeners", listeners);
+    section(out, "Security", check.security());
     section(out, "Cluster", check.cluster());
     section(out, "Data", folders);
     section(out, "Memory and limits", check.limits());
@@ -94,8 +94,7 @@ final class StartCheck {
                   listener.advertised(),
                   taken("listeners", listener.bind())));
     }
-    NodeSettings.Listener controller = settings.membership().cluster().controllerListener();
-    if (controller != null) {
+    for (ListenerSetting controller : settings.membership().cluster().controllerListeners()) {
       lines.add(
           "%s at %s, other nodes are told %s%s"
               .formatted(
@@ -104,9 +103,26 @@ final class StartCheck {
                   controller.advertised(),
                   settings.membership().optional() ? "" : taken("listeners", controller.bind())));
     }
-    Network.Address metrics = settings.metricsListener();
+    ListenerSetting metrics = settings.metricsListener();
     if (metrics != null) {
-      lines.add("metrics at " + metrics + taken("metrics.listener", metrics));
+      lines.add("metrics at " + metrics.bind() + taken("metrics.listener", metrics.bind()));
+    }
+    return lines;
+  }
+
+  private List<String> security() {
+    List<String> lines = new ArrayList<>();
+    for (ListenerSetting listener : settings.allListeners()) {
+      if (listener.security() != null) {
+        lines.add(listener.name() + ": " + listener.security());
+      }
+    }
+    AccessPolicy policy = AccessPolicy.of(settings.fixed());
+    if (policy != null) {
+      lines.add(
+          "ACLs are enforced; a resource without any is open to "
+              + (policy.allowsWithoutAcls() ? "everybody" : "super users only"));
+      policy.superUsers().forEach(each -> lines.add("super user: " + each));
     }
     return lines;
   }
@@ -115,7 +131,7 @@ final class StartCheck {
     if (settings.membership().isAlone()) {
       return List.of();
     }
-    ClusterSettings cluster = settings.membership().cluster();
+    ClusterPlace cluster = settings.membership().cluster();
     List<String> lines = new ArrayList<>();
     lines.add("this is node " + settings.nodeId() + ", " + settings.membership().roleWords());
     cluster.discovery().voters().forEach(voter -> lines.add("voter: " + voter));
@@ -157,9 +173,7 @@ final class StartCheck {
 
   private List<String> folders() throws StartRefused {
     var wanted = new Identity.Wanted(settings.clusterId(), settings.nodeId());
-    long freshBytes =
-        NodeConfiguration.of(settings, catalogue, 1).logs().journal().ringBytesMin()
-            + METADATA_BYTES;
+    long freshBytes = NodeConfiguration.logs(settings, 1).journal().ringBytesMin() + METADATA_BYTES;
     List<String> lines = new ArrayList<>();
     for (Path folder : settings.directories()) {
       try {

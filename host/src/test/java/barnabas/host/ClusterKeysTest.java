@@ -3,7 +3,6 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import barnabas.broker.ClusterSettings;
 import barnabas.link.Peer;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.world.Network.Address;
@@ -50,23 +49,24 @@ class ClusterKeysTest {
     return ServerSettings.checked(given, CATALOGUE);
   }
 
-  private static ClusterSettings cluster(String... texts) throws StartRefused {
+  private static ClusterPlace cluster(String... texts) throws StartRefused {
     return settings(texts).membership().cluster();
   }
 
   @Test
   void withoutAQuorumInItsSettingsANodeIsAlone() throws StartRefused {
-    assertThat(cluster("node.id=1")).isSameAs(ClusterSettings.ALONE);
-    assertThat(cluster(SINGLE, "controller.quorum.voters=")).isSameAs(ClusterSettings.ALONE);
+    assertThat(cluster("node.id=1")).isSameAs(ClusterPlace.ALONE);
+    assertThat(cluster(SINGLE, "controller.quorum.voters=")).isSameAs(ClusterPlace.ALONE);
   }
 
   @Test
   void aComposeFileOfThreeCombinedNodesIsUnderstood() throws StartRefused {
-    ClusterSettings cluster = cluster(IMAGE, COMPOSE);
+    ClusterPlace cluster = cluster(IMAGE, COMPOSE);
 
     assertThat(cluster.discovery().voters()).extracting(Peer::nodeId).containsExactly(1, 2, 3);
-    assertThat(cluster.controllerListener().bind()).isEqualTo(new Address("", 9093));
-    assertThat(cluster.controllerListener().advertised()).isEqualTo(new Address("kafka-2", 9093));
+    assertThat(cluster.controllerListeners().getFirst().bind()).isEqualTo(new Address("", 9093));
+    assertThat(cluster.controllerListeners().getFirst().advertised())
+        .isEqualTo(new Address("kafka-2", 9093));
     assertThat(cluster.interBrokerListener()).isEqualTo("PLAINTEXT");
   }
 
@@ -74,11 +74,11 @@ class ClusterKeysTest {
   void controllersAndBrokersMayBeApart() throws StartRefused {
     ServerSettings controller =
         settings(IMAGE, COMPOSE, "process.roles=controller listeners=CONTROLLER://:9093");
-    ClusterSettings broker = cluster(IMAGE, COMPOSE, "process.roles=broker node.id=4");
+    ClusterPlace broker = cluster(IMAGE, COMPOSE, "process.roles=broker node.id=4");
 
     assertThat(controller.listeners()).isEmpty();
     assertThat(controller.membership().cluster().broker()).isFalse();
-    assertThat(broker.controllerListener()).isNull();
+    assertThat(broker.controllerListeners()).isEmpty();
     assertThat(broker.discovery().mayVote()).isFalse();
   }
 
@@ -93,8 +93,8 @@ class ClusterKeysTest {
   void aNodeThatIsItsOwnBootstrapServerFormsAClusterAndAnotherJoins() throws StartRefused {
     String bootstrap = "controller.quorum.voters= controller.quorum.bootstrap.servers=";
 
-    ClusterSettings first = cluster(SINGLE, bootstrap + "localhost:9093");
-    ClusterSettings second = cluster(SINGLE, "node.id=2", bootstrap + "127.0.0.2:9093");
+    ClusterPlace first = cluster(SINGLE, bootstrap + "localhost:9093");
+    ClusterPlace second = cluster(SINGLE, "node.id=2", bootstrap + "127.0.0.2:9093");
 
     assertThat(first.discovery().voters())
         .containsExactly(new Peer(1, new Address("localhost", 9093)));
@@ -110,7 +110,7 @@ class ClusterKeysTest {
           listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://:9093 | would be open to other machines
           listeners=PLAINTEXT://127.0.0.1:9092 | listeners lacks CONTROLLER
           listeners= controller.listener.names= | controller.listener.names is not set
-          listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL | asks for SSL
+          listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL | needs a key
           inter.broker.listener.name=BROKER | is BROKER
           controller.quorum.voters=localhost | needs id@host:port
           node.id=7 | node 7 has the role controller
@@ -122,7 +122,7 @@ class ClusterKeysTest {
       throws StartRefused {
     ServerSettings settings = settings(SINGLE, change);
 
-    assertThat(settings.membership().cluster()).isSameAs(ClusterSettings.ALONE);
+    assertThat(settings.membership().cluster()).isSameAs(ClusterPlace.ALONE);
     assertThat(settings.warnings()).singleElement().asString().contains("on its own", cause);
   }
 
@@ -145,7 +145,7 @@ class ClusterKeysTest {
           controller.listener.names= | controller.listener.names is not set
           controller.listener.names=QUORUM | add QUORUM://kafka-2:9093
           inter.broker.listener.name=CONTROLLER | PLAINTEXT or HOST
-          security.inter.broker.protocol=SSL | only PLAINTEXT is
+          security.inter.broker.protocol=SSL | which brokers use, has PLAINTEXT
           allow.insecure.public.listener= | CONTROLLER://:9093 would be open
           listeners=PLAINTEXT://:9093,CONTROLLER://:9093,HOST://:1 | port 9093 twice
           controller.quorum.voters=1@192.0.2.1:1,2@localhost:9093 | a node on 192.0.2.1 can't reach

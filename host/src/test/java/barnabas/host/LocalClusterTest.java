@@ -36,7 +36,7 @@ class LocalClusterTest {
     var line = CommandLine.parse(List.of(plan.file(2).toString()));
     assertThat(GivenSettings.merged(line, Map.of(), CATALOGUE).values())
         .containsEntry("listeners", "PLAINTEXT://127.0.0.1:7001,CONTROLLER://127.0.0.1:7004")
-        .containsEntry("metrics.listener", "127.0.0.1:8001")
+        .containsEntry("metrics.listener", "http://127.0.0.1:8001")
         .containsEntry("log.dirs", odd + "/node-2/data");
     assertThatThrownBy(() -> plan(3, Map.of("node.id", "5"))).hasMessageContaining("sets node.id");
   }

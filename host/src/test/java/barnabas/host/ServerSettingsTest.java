@@ -45,7 +45,7 @@ class ServerSettingsTest {
     assertThat(settings.listeners())
         .containsExactly(
             new ListenerSetting(
-                "PLAINTEXT", new Address("127.0.0.1", 9092), new Address("127.0.0.1", 9092)));
+                "PLAINTEXT", new Address("127.0.0.1", 9092), new Address("127.0.0.1", 9092), null));
     assertThat(settings.nodeId()).isEqualTo(1);
     assertThat(settings.directories()).containsExactly(Path.of("barnabas-data").toAbsolutePath());
     assertThat(settings.warnings()).isEmpty();
@@ -109,9 +109,12 @@ class ServerSettingsTest {
     assertThat(settings.listeners())
         .containsExactly(
             new ListenerSetting(
-                "PLAINTEXT", new Address("0.0.0.0", 19092), new Address("broker", 19092)),
+                "PLAINTEXT", new Address("0.0.0.0", 19092), new Address("broker", 19092), null),
             new ListenerSetting(
-                "PLAINTEXT_HOST", new Address("0.0.0.0", 9092), new Address("localhost", 9092)));
+                "PLAINTEXT_HOST",
+                new Address("0.0.0.0", 9092),
+                new Address("localhost", 9092),
+                null));
     assertThat(settings.fixed()).containsEntry("log.retention.ms", "60000");
     assertThat(settings.warnings())
         .hasSize(3)
@@ -189,7 +192,7 @@ class ServerSettingsTest {
     assertThat(refusal("listeners=PLAINTEXT://127.0.0.1:1,PLAINTEXT://127.0.0.1:2"))
         .isEqualTo("listeners names PLAINTEXT twice");
     assertThat(refusal("listeners=INSIDE://127.0.0.1:1")).contains("no security protocol");
-    assertThat(refusal("listeners=SSL://127.0.0.1:1")).contains("only PLAINTEXT is");
+    assertThat(refusal("listeners=SSL://127.0.0.1:1")).contains("needs a key");
     assertThat(refusal("listeners=PLAINTEXT://127.0.0.1:1", "advertised.listeners=OTHER://h:1"))
         .contains("listeners does not have");
     assertThat(refusal("advertised.listeners=PLAINTEXT://0.0.0.0:1")).contains("can reach");

@@ -57,7 +57,7 @@ class StartCheckTest {
         .contains("\n  PLAINTEXT at 127.0.0.1:0, clients are told 127.0.0.1:0\n")
         .contains("\n  data: not there yet, would be made\n")
         .contains("\n  500 partitions, ")
-        .contains("ssl.key.password is a key of Apache Kafka's that does nothing here yet")
+        .contains("ssl.key.password is set, but no listener has TLS")
         .endsWith("A broker would start with these settings.\n");
     assertThat(folder).isDirectoryNotContaining("glob:**data");
   }

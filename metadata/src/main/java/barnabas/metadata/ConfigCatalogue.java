@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// resource; the topics' and groups' keys are read at once, the some 400 of brokers each when it is
 /// asked for, since a start has no time for them.
 public final class ConfigCatalogue {
+  /// What the keys for one listener begin with.
+  public static final String LISTENER_PREFIX = "listener.name.";
+
   private static final String TABLE = "config.keys";
 
   private final SortedMap<String, ConfigKey> topicKeys;
@@ -65,10 +69,32 @@ public final class ConfigCatalogue {
     return topicKeys.get(name);
   }
 
-  /// A broker's key, or null if there is none of that name.
+  /// A broker's key, or null if there is none of that name. Keys of security are also known behind
+  /// `listener.name.NAME.` and `listener.name.NAME.MECHANISM.`, in small letters.
   public @Nullable ConfigKey broker(String name) {
     String line = brokerLines.get(name);
-    return line == null ? null : ConfigKey.parse(line);
+    if (line != null) {
+      return ConfigKey.parse(line);
+    }
+    return name.startsWith(LISTENER_PREFIX) && name.equals(name.toLowerCase(Locale.ROOT))
+        ? ofListener(name)
+        : null;
+  }
+
+  private @Nullable ConfigKey ofListener(String name) {
+    for (var each : brokerLines.entrySet()) {
+      if (isOfListeners(each.getKey()) && name.endsWith("." + each.getKey())) {
+        return ConfigKey.parse(each.getValue()).named(name);
+      }
+    }
+    return null;
+  }
+
+  private static boolean isOfListeners(String name) {
+    return name.startsWith("ssl.")
+        || name.startsWith("sasl.")
+        || name.equals("connections.max.reauth.ms")
+        || name.equals("principal.builder.class");
   }
 
   /// A key of resources of that kind, or null if there is none of that name.

@@ -79,6 +79,12 @@ public record ConfigKey(
     return "Invalid value " + shown + " for configuration " + name + ": " + words;
   }
 
+  /// The same under another name.
+  ConfigKey named(String other) {
+    return new ConfigKey(
+        kind, other, type, defaultValue, valid, fallbacks, scope, mark, documentation);
+  }
+
   /// Reads a line of the table.
   static ConfigKey parse(String line) {
     String[] parts = line.split("\\|", 8);

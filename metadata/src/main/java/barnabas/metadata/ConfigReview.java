@@ -1,7 +1,6 @@
 package barnabas.metadata;
 
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +14,6 @@ public record ConfigReview(
     SortedMap<String, String> faults,
     SortedMap<String, String> unknown,
     SortedMap<String, String> idle) {
-
-  /// The keys of Apache Kafka's own authorizer, which are not among those of its brokers.
-  private static final Set<String> AUTHORIZER =
-      Set.of("super.users", "allow.everyone.if.no.acl.found");
 
   private static final String IDLE = " is a key of Apache Kafka's that does nothing here yet";
 
@@ -36,7 +31,7 @@ public record ConfigReview(
         faults.put(name, fault);
       } else if (nothing != null) {
         idle.put(name, nothing);
-      } else if (key == null) {
+      } else if (key == null && !name.startsWith("config.providers.")) {
         unknown.put(name, unknown(catalogue, name));
       }
     }
@@ -58,9 +53,8 @@ public record ConfigReview(
 
   /// What to say of a key that isn't in the catalogue but is Kafka's, or was; else null.
   private static @Nullable String idle(String name) {
-    return name.startsWith("listener.name.")
-            || name.startsWith("config.providers.")
-            || AUTHORIZER.contains(name)
+    boolean ofSecurity = name.contains(".ssl.") || name.contains(".sasl.");
+    return name.startsWith(ConfigCatalogue.LISTENER_PREFIX) && !ofSecurity
         ? name + IDLE
         : FormerKeys.words(name);
   }

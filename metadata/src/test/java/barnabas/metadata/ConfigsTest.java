@@ -298,7 +298,6 @@ class ConfigsTest {
         .containsExactly(
             "inter.broker.protocol.version is a key of older versions of Apache Kafka that does"
                 + " nothing",
-            "super.users is a key of Apache Kafka's that does nothing here yet",
             "zookeeper.connect does nothing: there is no ZooKeeper");
   }
 

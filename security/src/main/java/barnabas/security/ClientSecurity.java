@@ -46,6 +46,11 @@ public record ClientSecurity(
     return tls == null ? tcp : new TlsNetwork(tcp, tls, Meter.NONE);
   }
 
+  /// Of the certificate that a node shows to listeners like its own; null if they ask for none.
+  public @Nullable String subject() {
+    return tls != null && ServerSecurity.asksForCertificates(tls) ? tls.subject() : null;
+  }
+
   private static SecurityKeys resolved(Map<String, String> properties) {
     var providers = new ConfigProviders(properties, System.getenv());
     Map<String, String> values = new HashMap<>(properties);

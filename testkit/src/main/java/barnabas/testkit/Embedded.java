@@ -80,7 +80,8 @@ final class Embedded {
       TestClock clock,
       Interception interception)
       throws IOException {
-    NodeSettings wanted = NodeConfiguration.of(settings, CATALOGUE, 1);
+    var network = new HostNetwork(settings.connectionLimits(), HostNetwork.SHARED_BUFFERS, meter);
+    NodeSettings wanted = NodeConfiguration.of(settings, CATALOGUE, 1, network, meter);
     this.nodeId = settings.nodeId();
     this.loop = kept(HostLoop.selecting(name, meter, clock, this::escaped));
     boolean alone = wanted.cluster().discovery().voters().size() < 2;
@@ -100,7 +101,7 @@ final class Embedded {
       disk = openDisk(folder, journalLoop);
       directory = new World.Directory(disk, journalLoop);
     }
-    var network = new HostNetwork(settings.connectionLimits(), HostNetwork.SHARED_BUFFERS, meter);
+
     World world =
         new World(
             List.of(loop),

@@ -58,7 +58,7 @@ final class Families {
     for (Metric metric : Metric.values()) {
       switch (metric.kind()) {
         case COUNTER, METER_COUNTER -> snapshots.add(counter(metric));
-        case GAUGE -> snapshots.add(gauge(metric));
+        case GAUGE, METER_GAUGE -> snapshots.add(gauge(metric));
         case HISTOGRAM, METER_TIMING -> snapshots.add(histogram(metric));
         case INFO -> snapshots.add(info(metric));
       }

@@ -5,6 +5,7 @@ import static barnabas.host.metrics.Metric.Kind.GAUGE;
 import static barnabas.host.metrics.Metric.Kind.HISTOGRAM;
 import static barnabas.host.metrics.Metric.Kind.INFO;
 import static barnabas.host.metrics.Metric.Kind.METER_COUNTER;
+import static barnabas.host.metrics.Metric.Kind.METER_GAUGE;
 import static barnabas.host.metrics.Metric.Kind.METER_TIMING;
 
 import java.util.HashMap;
@@ -164,6 +165,17 @@ enum Metric {
   LOG_SCRUB_READ_BYTES(METER_COUNTER, "Bytes that were read to find damage."),
   LOG_SCRUB_DAMAGES(METER_COUNTER, "Damages that were found on the disk. Must stay 0."),
   LOG_REPAIRS(METER_COUNTER, "Damaged segments that were replaced by a copy from another replica."),
+  LOGINS(METER_COUNTER, "listener", "Logins that succeeded."),
+  LOGIN_FAILURES(METER_COUNTER, "listener", "Logins that failed."),
+  AUTHORIZATION_REFUSALS(METER_COUNTER, "api", "Operations that were refused for want of a right."),
+  AUDIT_LINES_OMITTED(
+      METER_COUNTER, "Events that got no line in the audit log, because there were too many."),
+  TLS_HANDSHAKES(METER_COUNTER, "listener", "TLS handshakes that succeeded."),
+  TLS_HANDSHAKE_FAILURES(METER_COUNTER, "listener", "TLS handshakes that failed."),
+  CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
+      METER_GAUGE,
+      "listener",
+      "When the first certificate of a listener's chain expires, in Unix time."),
   BROKER_BUGS(METER_COUNTER, "Bugs that cost no more than a request. Must stay 0.");
 
   private static final String PREFIX = "barnabas_";
@@ -209,6 +221,8 @@ enum Metric {
     INFO(false),
     /// A counter that a room keeps with the meter, under the same name.
     METER_COUNTER(true),
+    /// A gauge that the meter asks for, under the same name.
+    METER_GAUGE(true),
     /// A distribution of durations that a room keeps with the meter, under the same name.
     METER_TIMING(true);
 
@@ -234,7 +248,7 @@ enum Metric {
     return switch (kind) {
       case COUNTER, METER_COUNTER -> baseName() + "_total";
       case INFO -> baseName() + "_info";
-      case GAUGE, HISTOGRAM, METER_TIMING -> baseName();
+      case GAUGE, METER_GAUGE, HISTOGRAM, METER_TIMING -> baseName();
     };
   }
 

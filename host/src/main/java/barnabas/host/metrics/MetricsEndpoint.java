@@ -1,10 +1,12 @@
 package barnabas.host.metrics;
 
+import barnabas.broker.MetricsAccess.Verdict;
 import barnabas.broker.measure.NodeReading;
 import barnabas.host.HostMeter;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsExchange;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -63,6 +65,7 @@ public final class MetricsEndpoint implements AutoCloseable {
   private static final long TURN_TIMEOUT_MS = 5_000;
 
   private final HttpServer server;
+  private final @Nullable MetricsGuard guard;
   private final Consumer<Consumer<NodeReading>> node;
   private final HostMeter meter;
   private final long pageNanos;
@@ -76,8 +79,13 @@ public final class MetricsEndpoint implements AutoCloseable {
   private final Map<String, byte[]> bodies = new HashMap<>();
 
   private MetricsEndpoint(
-      HttpServer server, Consumer<Consumer<NodeReading>> node, HostMeter meter, long pageNanos) {
+      HttpServer server,
+      @Nullable MetricsGuard guard,
+      Consumer<Consumer<NodeReading>> node,
+      HostMeter meter,
+      long pageNanos) {
     this.server = server;
+    this.guard = guard;
     this.node = node;
     this.meter = meter;
     this.pageNanos = pageNanos;
@@ -85,16 +93,21 @@ public final class MetricsEndpoint implements AutoCloseable {
 
   /// Serves metrics from now on.
   ///
+  /// @param guard null for plain HTTP without logins
   /// @param node asks a node what it tells of itself
   public static MetricsEndpoint start(
-      InetSocketAddress address, Consumer<Consumer<NodeReading>> node, HostMeter meter)
+      InetSocketAddress address,
+      @Nullable MetricsGuard guard,
+      Consumer<Consumer<NodeReading>> node,
+      HostMeter meter)
       throws IOException {
-    return start(address, node, meter, PAGE_NANOS);
+    return start(address, guard, node, meter, PAGE_NANOS);
   }
 
   /// @param pageNanos for how long a page is good
   static MetricsEndpoint start(
       InetSocketAddress address,
+      @Nullable MetricsGuard guard,
       Consumer<Consumer<NodeReading>> node,
       HostMeter meter,
       long pageNanos)
@@ -105,8 +118,9 @@ public final class MetricsEndpoint implements AutoCloseable {
             System.setProperty(name, value);
           }
         });
-    HttpServer server = HttpServer.create(address, BACKLOG);
-    var endpoint = new MetricsEndpoint(server, node, meter, pageNanos);
+    HttpServer server =
+        guard == null ? HttpServer.create(address, BACKLOG) : guard.listen(address, BACKLOG);
+    var endpoint = new MetricsEndpoint(server, guard, node, meter, pageNanos);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/", endpoint::handle);
     server.start();
@@ -132,7 +146,7 @@ public final class MetricsEndpoint implements AutoCloseable {
         exchange.getResponseHeaders().set("Allow", "GET, HEAD");
         say(exchange, 405, "only GET\n");
       } else if ("/metrics".equals(path)) {
-        answerInTurn(exchange);
+        answerIfAllowed(exchange);
       } else {
         say(exchange, 404, "metrics are at /metrics\n");
       }
@@ -152,6 +166,20 @@ public final class MetricsEndpoint implements AutoCloseable {
     exchange.sendResponseHeaders(status, head ? -1 : body.length);
     if (!head) {
       exchange.getResponseBody().write(body);
+    }
+  }
+
+  private void answerIfAllowed(HttpExchange exchange) throws IOException {
+    switch (guard == null ? Verdict.ALLOWED : guard.judge((HttpsExchange) exchange)) {
+      case ALLOWED -> answerInTurn(exchange);
+      case UNKNOWN -> {
+        exchange
+            .getResponseHeaders()
+            .set("WWW-Authenticate", "Basic realm=\"metrics\", charset=\"UTF-8\"");
+        say(exchange, 401, "metrics need a user's name and password\n");
+      }
+      case FORBIDDEN -> say(exchange, 403, "metrics need the right to DESCRIBE the cluster\n");
+      case UNAVAILABLE -> say(exchange, 503, "logins and rights can't be checked now\n");
     }
   }
 

@@ -39,6 +39,7 @@ class MetricsEndpointTest {
     endpoint =
         MetricsEndpoint.start(
             new InetSocketAddress("127.0.0.1", 0),
+            null,
             answer -> {
               asked.incrementAndGet();
               answer.accept(nothing);

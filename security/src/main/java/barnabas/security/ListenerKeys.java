@@ -1,0 +1,105 @@
+package barnabas.security;
+
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.ListenerSecurity.Limits;
+import barnabas.auth.ListenerSecurity.Offer;
+import barnabas.auth.PrincipalRules;
+import barnabas.auth.SecurityProtocol;
+import barnabas.security.tls.TlsContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what a node's settings say of the listeners of one name: its own, and those of other
+/// nodes. `listener.name.NAME.MECHANISM.KEY` counts before `listener.name.NAME.KEY`, and that
+/// before `KEY` (KIP-103, KIP-226).
+///
+/// What is wrong is thrown as [IllegalArgumentException], with a message for the user.
+public final class ListenerKeys {
+  public static final String MECHANISMS = "sasl.enabled.mechanisms";
+
+  private static final String CLIENT_AUTH = "ssl.client.auth";
+
+  private final String name;
+  private final SecurityProtocol protocol;
+  private final SecurityKeys keys;
+
+  /// @param settings all of the node, with their references resolved
+  public ListenerKeys(String name, SecurityProtocol protocol, Map<String, String> settings) {
+    this.name = name;
+    this.protocol = protocol;
+    SecurityKeys all = SecurityKeys.ofListener(name, settings);
+    // KIP-684: those who log in need no certificate just because others do.
+    this.keys = protocol.hasSasl() ? all.withoutInherited(CLIENT_AUTH) : all;
+  }
+
+  /// For the node's own listener.
+  public ServerSecurity server() {
+    keys.requireKafkasClass("principal.builder.class");
+    TlsContext tls = protocol.hasTls() ? TlsContext.forServer(name, keys.values()) : null;
+    var sessions =
+        new ListenerSecurity(
+            protocol,
+            protocol.hasSasl()
+                ? MechanismSettings.namingDefault(MECHANISMS, keys.has(MECHANISMS), this::offers)
+                : List.of(),
+            PrincipalRules.parse(keys.text("ssl.principal.mapping.rules", "DEFAULT")),
+            limits());
+    return new ServerSecurity(
+        sessions,
+        tls,
+        keys.has("ssl.truststore.location") || keys.has("ssl.truststore.certificates"));
+  }
+
+  /// For dialling other nodes.
+  ///
+  /// @param mechanismKey of the setting that says how to log in
+  /// @param own null if this node has no such listener
+  public ClientSecurity client(String mechanismKey, @Nullable ServerSecurity own) {
+    TlsContext tls = null;
+    if (protocol.hasTls()) {
+      tls = own == null ? TlsContext.forClient(name, keys.values()) : own.tls();
+    }
+    return new ClientSecurity(
+        protocol, tls, protocol.hasSasl() ? login(mechanismKey, own != null) : null);
+  }
+
+  private List<Offer> offers() {
+    if (enabled().isEmpty()) {
+      throw new IllegalArgumentException(MECHANISMS + " names no mechanism");
+    }
+    return enabled().stream().map(each -> mechanism(MECHANISMS, each).offer()).toList();
+  }
+
+  private ClientMechanism login(String key, boolean listens) {
+    List<String> enabled = enabled();
+    String usual = enabled.size() == 1 ? enabled.getFirst() : MechanismSettings.USUAL;
+    String mechanism = keys.text(key, usual).toUpperCase(Locale.ROOT);
+    if (listens && !enabled.contains(mechanism)) {
+      throw new IllegalArgumentException(
+          "%s is %s; it must be one of %s: %s"
+              .formatted(key, keys.text(key, "not set"), MECHANISMS, String.join(", ", enabled)));
+    }
+    return mechanism(key, mechanism).client();
+  }
+
+  private List<String> enabled() {
+    String list = keys.text(MECHANISMS, MechanismSettings.USUAL).toUpperCase(Locale.ROOT);
+    return SecurityKeys.elements(list).stream().distinct().toList();
+  }
+
+  private MechanismSettings mechanism(String key, String mechanism) {
+    List<String> sections = List.of(name.toLowerCase(Locale.ROOT) + ".KafkaServer", "KafkaServer");
+    return new MechanismSettings(key, mechanism, keys, sections);
+  }
+
+  private Limits limits() {
+    Limits usual = Limits.DEFAULT;
+    return new Limits(
+        (int) keys.number("sasl.server.max.receive.size", usual.frameBytesMax()),
+        usual.timeoutMs(),
+        keys.number("connection.failed.authentication.delay.ms", usual.failureDelayMs()));
+  }
+}
