@@ -1,10 +1,14 @@
 package barnabas.testkit;
 
+import barnabas.auth.Scram;
 import barnabas.metadata.ClusterImage;
+import barnabas.metadata.CreateAcls;
 import barnabas.metadata.CreateTopics;
+import barnabas.metadata.DeleteAcls;
 import barnabas.metadata.DeleteTopics;
 import barnabas.metadata.Topic;
 import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.AclFilter;
 import barnabas.wire.ApiKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +46,7 @@ public final class Barnabas implements AutoCloseable {
   private final TestClock clock;
   private final Faults faults;
   private final List<CreateTopics.Wanted> topics;
+  private final Protection protection;
   private final Runnable afterwards;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -52,11 +57,13 @@ public final class Barnabas implements AutoCloseable {
       TestClock clock,
       Faults faults,
       List<CreateTopics.Wanted> topics,
+      Protection protection,
       Runnable afterwards) {
     this.machines = machines;
     this.clock = clock;
     this.faults = faults;
     this.topics = topics;
+    this.protection = protection;
     this.afterwards = afterwards;
   }
 
@@ -91,6 +98,35 @@ public final class Barnabas implements AutoCloseable {
     return String.join(
         ",",
         machines.all().stream().map(each -> BarnabasBuilder.HOST + ":" + each.port()).toList());
+  }
+
+  /// All that a client needs to connect and to do anything: `bootstrap.servers` and, if the broker
+  /// was built with them, the keys of TLS and of a super user's login.
+  ///
+  /// @return a new map, to which more can be added
+  public Map<String, Object> clientProperties() {
+    return clientProperties(Protection.OWN_USER);
+  }
+
+  /// The same with the login of a [user][BarnabasBuilder#user].
+  public Map<String, Object> clientProperties(String user) {
+    Map<String, Object> properties = new TreeMap<>(protection.client(user));
+    properties.put("bootstrap.servers", bootstrapServers());
+    return properties;
+  }
+
+  /// Gives a user a right until the next [#clear]. Every node knows of it when this returns.
+  ///
+  /// @param operation Kafka's, such as `READ`, `WRITE` or `DESCRIBE_CONFIGS`
+  /// @param resource `topic:NAME`, `group:NAME`, `transactional_id:NAME` or `cluster`. A name that
+  ///   ends with `*` stands for all that begin so
+  /// @throws IllegalStateException unless it was built with [ACLs][BarnabasBuilder#acls]
+  public void allow(String user, String operation, String resource) {
+    if (!protection.acls()) {
+      throw new IllegalStateException("the broker was built without acls()");
+    }
+    var command = new CreateAcls(List.of(Rights.acl(user, operation, resource)));
+    check(resource, machines.submit(command).acls().getFirst());
   }
 
   /// The port that it listens at; of a cluster, the first node's.
@@ -155,9 +191,10 @@ public final class Barnabas implements AutoCloseable {
     create(List.of(wanted(name, partitions, configs)));
   }
 
-  /// Takes everything back to how it was when the broker had started: topics, groups, transactions
-  /// and faults are gone but for the topics that it was built with, which are empty. Connections
-  /// stay, the clock stays, and what was set on the broker itself stays. Killed nodes are revived.
+  /// Takes everything back to how it was when the broker had started: topics, groups, transactions,
+  /// ACLs and faults are gone but for the topics that it was built with, which are empty.
+  /// Connections stay, the clock stays, and what was set on the broker itself stays. Killed nodes
+  /// are revived.
   ///
   /// Clients of the test before are best closed by then: a consumer that goes on joins its group
   /// anew.
@@ -170,7 +207,10 @@ public final class Barnabas implements AutoCloseable {
             .toList();
     if (!all.isEmpty()) {
       DeleteTopics.Answer deleted = machines.submit(new DeleteTopics(all));
-      deleted.topics().forEach(topic -> check(topic.topicId().toString(), topic.refusal()));
+      deleted.topics().forEach(topic -> check("topic " + topic.topicId(), topic.refusal()));
+    }
+    if (!machines.image().acls().all().isEmpty()) {
+      check("ACLs", machines.submit(new DeleteAcls(List.of(AclFilter.ALL))).verdict());
     }
     machines.running().forEach(Embedded::settle);
     createBuilt();
@@ -236,6 +276,17 @@ public final class Barnabas implements AutoCloseable {
     }
   }
 
+  void createUsers() {
+    if (!protection.passwords().isEmpty()) {
+      for (Scram scram : Scram.values()) {
+        machines
+            .submit(protection.credentials(scram))
+            .users()
+            .forEach((user, verdict) -> check("user " + user, verdict));
+      }
+    }
+  }
+
   /// Makes the topics that it was built with, but for those that its folder has already.
   void createBuilt() {
     if (!topics.isEmpty()) {
@@ -251,7 +302,7 @@ public final class Barnabas implements AutoCloseable {
     List<CreateTopics.Wanted> asked =
         machines.all().size() == 1 ? wanted : wanted.stream().map(Barnabas::replicated).toList();
     CreateTopics.Answer made = machines.submit(new CreateTopics(asked, false));
-    made.topics().forEach(topic -> check(topic.name(), topic.refusal()));
+    made.topics().forEach(topic -> check("topic " + topic.name(), topic.refusal()));
   }
 
   static CreateTopics.Wanted wanted(String name, int partitions, Map<String, String> configs) {
@@ -272,10 +323,10 @@ public final class Barnabas implements AutoCloseable {
         topic.name(), topic.partitions(), -1, new TreeMap<>(), topic.configs());
   }
 
-  private static void check(String topic, Verdict refusal) {
+  private static void check(String subject, Verdict refusal) {
     if (refusal.refused()) {
       throw new IllegalArgumentException(
-          "topic " + topic + ": " + refusal.code() + ": " + refusal.message());
+          subject + ": " + refusal.code() + ": " + refusal.message());
     }
   }
 }

@@ -35,6 +35,7 @@ public final class BarnabasBuilder {
   private boolean temporary;
   private int nodes = 1;
   private int firstPort;
+  private Protection protection = Protection.NONE;
 
   BarnabasBuilder() {
     keys.put("group.initial.rebalance.delay.ms", "0");
@@ -71,6 +72,26 @@ public final class BarnabasBuilder {
       throw new IllegalArgumentException("1 to " + LocalNodes.COUNT_MAX + " nodes, not " + count);
     }
     nodes = count;
+    return this;
+  }
+
+  /// Lets it speak TLS, with a certificate that [Barnabas#clientProperties()] trust. The first
+  /// start in a JVM runs the JDK's `keytool`.
+  public BarnabasBuilder tls() {
+    protection = protection.withTls();
+    return this;
+  }
+
+  /// Adds a user. With one, every client must log in: by SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.
+  public BarnabasBuilder user(String name, String password) {
+    protection = protection.withUser(name, password);
+    return this;
+  }
+
+  /// Enforces ACLs: every client must log in, and users may do only what is
+  /// [allowed][Barnabas#allow].
+  public BarnabasBuilder acls() {
+    protection = protection.withAcls();
     return this;
   }
 
@@ -121,14 +142,18 @@ public final class BarnabasBuilder {
     try {
       machines =
           new Machines(
-              nodes == 1 ? List.of(new Machine(keys, where)) : cluster(where), clock, faults);
+              nodes == 1 ? List.of(new Machine(protection.secure(keys), where)) : cluster(where),
+              clock,
+              faults);
     } catch (RuntimeException refused) {
       afterwards.run();
       throw refused;
     }
-    Barnabas broker = new Barnabas(machines, clock, faults, List.copyOf(topics), afterwards);
+    Barnabas broker =
+        new Barnabas(machines, clock, faults, List.copyOf(topics), protection, afterwards);
     try {
       machines.startAll();
+      broker.createUsers();
       broker.createBuilt();
       return broker;
     } catch (RuntimeException refused) {
@@ -155,7 +180,9 @@ public final class BarnabasBuilder {
     List<Machine> machines = new ArrayList<>();
     for (int id = 1; id <= nodes; id++) {
       given.putAll(addresses.keys(id));
-      machines.add(new Machine(given, where == null ? null : where.resolve("node-" + id)));
+      machines.add(
+          new Machine(
+              protection.secure(given), where == null ? null : where.resolve("node-" + id)));
     }
     return machines;
   }

@@ -2,7 +2,6 @@ package barnabas.testkit;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -56,8 +55,7 @@ final class Clients {
   }
 
   private static Map<String, Object> configs(Barnabas broker, String... pairs) {
-    Map<String, Object> configs = new HashMap<>();
-    configs.put("bootstrap.servers", broker.bootstrapServers());
+    Map<String, Object> configs = broker.clientProperties();
     for (int i = 0; i < pairs.length; i += 2) {
       configs.put(pairs[i], pairs[i + 1]);
     }
