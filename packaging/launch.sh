@@ -46,6 +46,8 @@ $(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
   $command topics|produce|consume|groups|transactions|configs|quotas|cluster ...
                                     work with a broker (each has --help with examples)
 USAGE
+  usage_of secure 'run a broker with TLS, logins and ACLs'
+  usage_of 'users|acls ...' 'who may log in, and who may do what'
   usage_of 'log ...' 'read and check the files of a stopped broker'
   usage_of completion 'print the completion script for bash and zsh'
 }
@@ -78,6 +80,17 @@ add_options() {
   flags=("${kept[@]}" ${given[@]+"${given[@]}"})
 }
 
+# Kafka's users name their files for JAAS and Kerberos in KAFKA_OPTS. The rest there, such as agents, is for Kafka.
+add_login_files() {
+  local word words=()
+  [ -n "${KAFKA_OPTS:-}" ] || return 0
+  read -ra words <<<"${KAFKA_OPTS//[$'\r\n']/ }"
+  for word in ${words[@]+"${words[@]}"}; do
+    word=${word//[\"\']/}
+    case $word in -Djava.security.auth.login.config=* | -Djava.security.krb5.*) flags+=("$word") ;; esac
+  done
+}
+
 # Becomes the JVM that does what the command line says.
 launch() {
   local flags=(-Dbarnabas.command="$command") screens='' stream release launcher=$0
@@ -89,6 +102,7 @@ launch() {
   # Which of standard input, output and error a person sits at: Java can't tell of each.
   for stream in 0 1 2; do [ -t $stream ] && screens+=$stream; done
   flags+=(-Dbarnabas.screens="$screens")
+  add_login_files
   if [ "$1" = start ]; then
     shift
     # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.
