@@ -37,15 +37,20 @@ public final class Admin {
   public static final long EARLIEST = OffsetLookup.EARLIEST;
 
   private final Loop loop;
-  private final Network network;
+  private final Transport transport;
   private final ClientSettings settings;
   private final Cluster cluster;
 
+  /// Without TLS and without a login.
   public Admin(Loop loop, Network network, ClientSettings settings) {
+    this(loop, Transport.plain(network), settings);
+  }
+
+  public Admin(Loop loop, Transport transport, ClientSettings settings) {
     this.loop = loop;
-    this.network = network;
+    this.transport = transport;
     this.settings = settings;
-    this.cluster = new Cluster(loop, network, settings);
+    this.cluster = new Cluster(loop, transport, settings);
   }
 
   /// What is known of the cluster.
@@ -196,8 +201,8 @@ public final class Admin {
     return loop;
   }
 
-  Network network() {
-    return network;
+  Transport transport() {
+    return transport;
   }
 
   ClientSettings settings() {
@@ -261,7 +266,7 @@ public final class Admin {
 
   /// The one part of an answer that was asked for, with its refusal in the broker's words.
   ///
-  /// @param all the answer's parts
+  /// @param all the answer's parts; of several, the first that is refused counts
   record Part<R, P>(
       Function<R, List<P>> all, ToIntFunction<P> code, Function<P, @Nullable String> words) {
 
@@ -272,7 +277,11 @@ public final class Admin {
         reply.failed(ErrorCode.NETWORK_EXCEPTION, "the answer forgets what was asked");
         return;
       }
-      P one = parts.getFirst();
+      P one =
+          parts.stream()
+              .filter(part -> code.applyAsInt(part) != ErrorCode.NONE.code())
+              .findFirst()
+              .orElse(parts.getFirst());
       ErrorCode error = ErrorCode.of((short) code.applyAsInt(one));
       String said = words.apply(one);
       String line = said == null || said.isBlank() ? error.toString() : said;

@@ -35,8 +35,7 @@ public final class BrokerAdmin {
 
   /// What a broker serves: APIs with their versions, and features with their levels.
   public void apis(int brokerId, Reply<ApiVersionsResponse> outcome) {
-    Call<ApiVersionsResponse> call =
-        admin.call(BrokerLink.versionsRequest(), ApiVersionsResponse.class);
+    Call<ApiVersionsResponse> call = admin.call(ServedVersions.REQUEST, ApiVersionsResponse.class);
     Admin.Part<ApiVersionsResponse, ApiVersionsResponse> whole =
         new Admin.Part<>(List::of, ApiVersionsResponse::errorCode, _ -> null);
     admin.at(brokerId, call, whole, outcome);

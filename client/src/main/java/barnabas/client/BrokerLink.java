@@ -3,15 +3,12 @@ package barnabas.client;
 import static barnabas.wire.ErrorCode.REQUEST_TIMED_OUT;
 
 import barnabas.wire.ApiKey;
-import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Frame;
 import barnabas.wire.MalformedMessageException;
-import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;
 import barnabas.wire.RequestMessage;
-import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Writer;
 import barnabas.world.Connection;
@@ -21,9 +18,7 @@ import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The way to one broker: at most one connection, made when something is to be sent, and made again
@@ -33,20 +28,14 @@ import org.jspecify.annotations.Nullable;
 /// not answered in time takes the connection with it, since nobody knows what comes next on it.
 final class BrokerLink {
 
-  private static final String SOFTWARE_NAME = "barnabas";
-  private static final String SOFTWARE_VERSION = "0.1.0";
-
-  /// No broker needs more to tell its versions.
-  private static final int VERSIONS_BYTES_MAX = 1 << 20;
-
   private final Loop loop;
-  private final Network network;
+  private final Transport transport;
   private final ClientSettings settings;
   private final Network.Address address;
   private final ArrayDeque<Pending<?>> queued = new ArrayDeque<>();
   private final ArrayDeque<Pending<?>> inFlight = new ArrayDeque<>();
-  private final Map<ApiKey, ApiVersionsResponse.ApiVersion> versions = new EnumMap<>(ApiKey.class);
-  private ApiVersionsResponse told = ApiVersionsResponse.DEFAULT;
+  private final LoginSchedule logins;
+  private ServedVersions versions = new ServedVersions(ApiVersionsResponse.DEFAULT);
   private State state = State.IDLE;
   private @Nullable Line line;
   private final Reach reach;
@@ -55,9 +44,14 @@ final class BrokerLink {
 
   /// @param brokerId who gives this address to clients, or [Reach#UNKNOWN]
   BrokerLink(
-      Loop loop, Network network, ClientSettings settings, int brokerId, Network.Address address) {
+      Loop loop,
+      Transport transport,
+      ClientSettings settings,
+      int brokerId,
+      Network.Address address) {
     this.loop = loop;
-    this.network = network;
+    this.transport = transport;
+    this.logins = new LoginSchedule(loop, transport.credentials(), brokerId != Reach.UNKNOWN);
     this.settings = settings;
     this.address = address;
     this.reach = new Reach(brokerId, address);
@@ -69,7 +63,7 @@ final class BrokerLink {
 
   /// What the broker said of versions and features when it was last connected to.
   ApiVersionsResponse told() {
-    return told;
+    return versions.told();
   }
 
   /// Whether requests leave at once.
@@ -128,7 +122,7 @@ final class BrokerLink {
     switch (state) {
       case IDLE -> connect();
       case READY -> sendQueued();
-      case CONNECTING, NEGOTIATING, RESTING, CLOSED -> {}
+      case CONNECTING, NEGOTIATING, LOGGING_IN, RESTING, CLOSED -> {}
     }
   }
 
@@ -139,11 +133,14 @@ final class BrokerLink {
     made.timer =
         loop.after(settings.connectTimeoutMs(), () -> made.abandon("no connection in time"));
     made.silence = loop.after(settings.silenceMs(), () -> reach.troubled("no answer"));
-    network.connect(loop, address, made);
+    transport.network().connect(loop, address, made);
   }
 
   private void sendQueued() {
     Line current = line;
+    if (current != null && ready() && !queued.isEmpty() && logins.dueAgain()) {
+      logIn(current);
+    }
     while (current != null && current == line && ready() && !queued.isEmpty()) {
       transmit(current, queued.remove());
     }
@@ -151,12 +148,10 @@ final class BrokerLink {
 
   private <R extends ResponseMessage> void transmit(Line current, Pending<R> pending) {
     Call<R> call = pending.call;
-    ApiVersionsResponse.ApiVersion served = versions.get(call.api());
-    int version = served == null ? -1 : Math.min(call.highest(), served.maxVersion());
-    if (served == null || version < Math.max(call.lowest(), served.minVersion())) {
-      pending.timer.cancel();
+    int version = versions.of(call);
+    if (version == ServedVersions.NONE) {
       String words = "%s does not serve %s as it is needed".formatted(address, call.api());
-      pending.reply.failed(ErrorCode.UNSUPPORTED_VERSION, words);
+      pending.fail(ErrorCode.UNSUPPORTED_VERSION, words);
       return;
     }
     pending.version = (short) version;
@@ -209,7 +204,7 @@ final class BrokerLink {
   }
 
   /// The connection is gone: what was on its way fails, and the next attempt comes after a pause.
-  private void lost(String reason) {
+  private void lost(ErrorCode code, String reason) {
     if (state == State.CLOSED) {
       return;
     }
@@ -223,7 +218,7 @@ final class BrokerLink {
         ClientSettings.backoffMs(
             settings.reconnectBackoffMs(), settings.reconnectBackoffMaxMs(), failures);
     loop.after(restMs, this::rested);
-    drop(ErrorCode.NETWORK_EXCEPTION, reach.words(reason));
+    drop(code, reach.words(reason));
   }
 
   private void rested() {
@@ -235,33 +230,25 @@ final class BrokerLink {
     }
   }
 
+  /// @param code for requests that have not left; the others may have been served
   private void drop(ErrorCode code, String words) {
     Line current = line;
     line = null;
     if (current != null) {
       current.end(words);
     }
-    List<Pending<?>> dropped = new ArrayList<>(inFlight);
-    dropped.addAll(queued);
+    List<Pending<?>> unanswered = List.copyOf(inFlight);
+    List<Pending<?>> unsent = List.copyOf(queued);
     inFlight.clear();
     queued.clear();
-    for (Pending<?> pending : dropped) {
-      pending.timer.cancel();
-      pending.reply.failed(code, words);
-    }
+    unanswered.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION, words));
+    unsent.forEach(pending -> pending.fail(code, words));
   }
 
   private void negotiate(Line current, short version) {
     state = State.NEGOTIATING;
     current.negotiatedVersion = version;
-    transmit(current, versionsRequest(), version);
-  }
-
-  /// The first question of every client.
-  static ApiVersionsRequest versionsRequest() {
-    return ApiVersionsRequest.DEFAULT
-        .withClientSoftwareName(SOFTWARE_NAME)
-        .withClientSoftwareVersion(SOFTWARE_VERSION);
+    transmit(current, ServedVersions.REQUEST, version);
   }
 
   /// The broker has been asked for too much: nothing more is sent for a while (KIP-219).
@@ -283,37 +270,44 @@ final class BrokerLink {
       current.abandon("does not answer as a broker does");
       return;
     }
-    Reader in = new Reader(frame);
-    ResponseHeader.read(in, (short) 0);
-    boolean tooNew = frame.getShort(4) == ErrorCode.UNSUPPORTED_VERSION.code();
-    short asked = current.negotiatedVersion;
-    ApiVersionsResponse response = ApiVersionsResponse.read(in, tooNew ? 0 : asked);
-    if (tooNew && asked > 0) {
-      int highest = 0;
-      for (ApiVersionsResponse.ApiVersion served : response.apiKeys()) {
-        highest = served.apiKey() == ApiKey.API_VERSIONS.id() ? served.maxVersion() : highest;
-      }
-      negotiate(current, (short) Math.min(highest, asked - 1));
+    ServedVersions served = ServedVersions.read(frame, current.negotiatedVersion);
+    ErrorCode code = ErrorCode.of(served.told().errorCode());
+    if (code == ErrorCode.UNSUPPORTED_VERSION && current.negotiatedVersion > 0) {
+      negotiate(current, served.below(current.negotiatedVersion));
       return;
     }
-    if (response.errorCode() != ErrorCode.NONE.code()) {
-      current.abandon("refuses to tell its versions: " + ErrorCode.of(response.errorCode()));
+    if (code != ErrorCode.NONE) {
+      current.abandon("refuses to tell its versions: " + code);
       return;
     }
-    told = response;
-    versions.clear();
-    for (ApiVersionsResponse.ApiVersion served : response.apiKeys()) {
-      ApiKey api = ApiKey.of(served.apiKey());
-      if (api != null) {
-        versions.put(api, served);
-      }
-    }
+    versions = served;
     current.timer.cancel();
     current.silence.cancel();
     reach.reached();
-    state = State.READY;
-    throttle(current, response.throttleTimeMs());
-    sendQueued();
+    throttle(current, served.told().throttleTimeMs());
+    if (logins.dueAtFirst()) {
+      logIn(current);
+    } else {
+      state = State.READY;
+      sendQueued();
+    }
+  }
+
+  private void logIn(Line current) {
+    state = State.LOGGING_IN;
+    long timeoutMs = settings.requestTimeoutMs();
+    current.timer = loop.after(timeoutMs, () -> current.abandon("no login in time"));
+    Reply<Long> outcome = Reply.of(lifetimeMs -> loggedIn(current, lifetimeMs), current::abandon);
+    logins.begin(new Login(current, timeoutMs, outcome), address.host());
+  }
+
+  private void loggedIn(Line current, long lifetimeMs) {
+    if (current == line) {
+      current.timer.cancel();
+      logins.succeeded(lifetimeMs);
+      state = State.READY;
+      sendQueued();
+    }
   }
 
   /// More than its versions has come from the broker. Some tell these and then no more.
@@ -323,16 +317,20 @@ final class BrokerLink {
   }
 
   private void answered(Line current, ByteBuffer frame) {
-    Pending<?> pending = inFlight.poll();
+    Pending<?> pending = inFlight.peek();
     if (pending == null || frame.remaining() < 4 || frame.getInt(0) != pending.correlationId) {
       current.abandon("an answer that nobody waits for");
       return;
     }
+    inFlight.remove();
     pending.timer.cancel();
     Runnable outcome;
     try {
       ResponseMessage response = pending.read(frame);
-      answers(current);
+      if (state == State.READY) {
+        logins.served();
+        answers(current);
+      }
       throttle(current, Throttle.ms(response));
       outcome = () -> pending.tell(response);
     } catch (MalformedMessageException e) {
@@ -347,39 +345,14 @@ final class BrokerLink {
     IDLE,
     CONNECTING,
     NEGOTIATING,
+    LOGGING_IN,
     READY,
     RESTING,
     CLOSED
   }
 
-  /// A request on its way.
-  private static final class Pending<R extends ResponseMessage> {
-    final Call<R> call;
-    final Reply<R> reply;
-    final @Nullable Runnable sent;
-    Loop.Timer timer = () -> {};
-    int correlationId;
-    short version;
-
-    Pending(Call<R> call, Reply<R> reply, @Nullable Runnable sent) {
-      this.call = call;
-      this.reply = reply;
-      this.sent = sent;
-    }
-
-    ResponseMessage read(ByteBuffer frame) {
-      Reader in = new Reader(frame);
-      ResponseHeader.read(in, call.api().responseHeaderVersion(version));
-      return call.api().readResponse(in, version);
-    }
-
-    void tell(ResponseMessage response) {
-      reply.answered(call.answer().cast(response));
-    }
-  }
-
   /// One connection from its making to its end.
-  private final class Line implements ConnectionHandler {
+  private final class Line implements ConnectionHandler, Login.Channel {
     private final FrameReader frames = new FrameReader();
     private @Nullable Connection connection;
     private boolean ended;
@@ -395,6 +368,15 @@ final class BrokerLink {
         throw new IllegalStateException("not connected yet");
       }
       return open;
+    }
+
+    @Override
+    public <R extends ResponseMessage> void send(Call<R> call, Reply<R> reply) {
+      if (ended) {
+        reply.failed(ErrorCode.NETWORK_EXCEPTION, "the connection has ended");
+      } else {
+        transmit(this, new Pending<>(call, reply, null));
+      }
     }
 
     @Override
@@ -423,8 +405,13 @@ final class BrokerLink {
           }
         }
       } catch (MalformedMessageException e) {
-        String stranger = state == State.NEGOTIATING ? frames.stranger() : null;
-        abandon(stranger == null ? "sends what can't be read: " + e.getMessage() : stranger);
+        if (state == State.NEGOTIATING && frames.isTls()) {
+          abandon(Denial.MISMATCH, "speaks TLS, but security.protocol is " + transport.protocol());
+        } else if (state == State.NEGOTIATING && frames.isHttp()) {
+          abandon("is an HTTP server, no broker");
+        } else {
+          abandon("sends what can't be read: " + e.getMessage());
+        }
       }
     }
 
@@ -433,25 +420,29 @@ final class BrokerLink {
 
     @Override
     public void closed(String reason) {
-      boolean connected = connection != null;
+      boolean silent = connection != null && !answers && !ended;
       connection = null;
-      abandon(connected && !answers ? reason + hint() : reason);
+      if (!answers && reason.startsWith(TLS_FAILED)) {
+        abandon(Denial.MISMATCH, reason);
+      } else if (silent && state == State.READY && !transport.protocol().hasSasl()) {
+        logins.cut();
+        abandon(reason + " at the first request; a listener that wants a login (SASL) does so");
+      } else if (silent && state == State.NEGOTIATING && !transport.protocol().hasTls()) {
+        abandon(reason + " before any answer; a listener with TLS does so");
+      } else {
+        abandon(reason);
+      }
     }
 
-    /// Who listens for something else than this client speaks often closes without a word.
-    private String hint() {
-      return state == State.READY
-          ? " at the first request; a listener that wants a login (SASL) does so, and this client"
-              + " has none"
-          : " before any answer; a listener with TLS does so, and this client speaks PLAINTEXT"
-              + " only";
+    void abandon(String reason) {
+      abandon(ErrorCode.NETWORK_EXCEPTION, reason);
     }
 
     /// Ends this connection for a reason, and tells the link if it is its current one.
-    void abandon(String reason) {
+    void abandon(ErrorCode code, String reason) {
       if (!ended) {
         end(reason);
-        lost(reason);
+        lost(code, reason);
       }
     }
 
@@ -467,7 +458,10 @@ final class BrokerLink {
     }
 
     private @Nullable ByteBuffer next() {
-      int lengthMax = state == State.NEGOTIATING ? VERSIONS_BYTES_MAX : FrameReader.FRAME_BYTES_MAX;
+      int lengthMax =
+          state == State.NEGOTIATING
+              ? ServedVersions.ANSWER_BYTES_MAX
+              : FrameReader.FRAME_BYTES_MAX;
       return ended ? null : frames.next(lengthMax);
     }
   }

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.auth.SecurityProtocol;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 /// What every client needs to know. Keys and defaults are Kafka's, but for `connection.silence.ms`.
 ///
 /// @param bootstrap `bootstrap.servers`
+/// @param protocol `security.protocol`; its further keys go into the [Transport]
 /// @param clientId `client.id`
 /// @param requestTimeoutMs `request.timeout.ms`
 /// @param connectTimeoutMs `socket.connection.setup.timeout.ms`
@@ -21,6 +23,7 @@ import java.util.Map;
 /// @param apiTimeoutMs `default.api.timeout.ms`: how long a deed with all its retries may take
 public record ClientSettings(
     List<Network.Address> bootstrap,
+    SecurityProtocol protocol,
     String clientId,
     long requestTimeoutMs,
     long connectTimeoutMs,
@@ -33,7 +36,9 @@ public record ClientSettings(
     long apiTimeoutMs) {
 
   private static final int PORT_DEFAULT = 9092;
-  private static final String PLAINTEXT = "PLAINTEXT";
+  private static final String PROTOCOL = "security.protocol";
+  private static final List<String> OF_TRANSPORT =
+      List.of(PROTOCOL, "sasl.", "ssl.", "config.providers");
 
   /// Settings by their keys; those that don't concern every client are left alone.
   ///
@@ -49,8 +54,13 @@ public record ClientSettings(
     return map.unread();
   }
 
+  /// Whether a key has a say in how connections are secured.
+  public static boolean concernsTransport(String key) {
+    return OF_TRANSPORT.stream().anyMatch(key::startsWith);
+  }
+
   static ClientSettings of(SettingMap map) {
-    checkPlain(map);
+
     List<Network.Address> bootstrap = new ArrayList<>();
     for (String server : map.list("bootstrap.servers")) {
       bootstrap.add(address(server));
@@ -61,6 +71,7 @@ public record ClientSettings(
     int connectTimeoutMs = map.number("socket.connection.setup.timeout.ms", 10_000, 1);
     return new ClientSettings(
         List.copyOf(bootstrap),
+        protocol(map),
         map.text("client.id", "barnabas"),
         map.number("request.timeout.ms", 30_000, 1),
         connectTimeoutMs,
@@ -73,24 +84,17 @@ public record ClientSettings(
         map.number("default.api.timeout.ms", 60_000, 1));
   }
 
-  /// Who asks for TLS or a login must not go on without, and hears so before a connection fails.
-  /// Who asks for neither may have settings for them all the same, as with Kafka's clients.
-  private static void checkPlain(SettingMap map) {
-    String protocol = map.text("security.protocol");
-    List<String> ofSecurity = map.takeAll("sasl.", "ssl.");
-    if (protocol != null && protocol.strip().equalsIgnoreCase(PLAINTEXT)) {
-      return;
+  /// Who has settings for TLS or a login, but names no protocol, has most likely forgotten it.
+  private static SecurityProtocol protocol(SettingMap map) {
+    for (String key : map.takeAll(ClientSettings::concernsTransport)) {
+      if (map.text(PROTOCOL) == null && (key.startsWith("sasl.") || key.startsWith("ssl."))) {
+        throw new IllegalArgumentException(
+            key
+                + ": has no effect without security.protocol; set that to SSL, SASL_SSL or"
+                + " SASL_PLAINTEXT");
+      }
     }
-    String secure =
-        protocol != null
-            ? "security.protocol=" + protocol
-            : ofSecurity.isEmpty() ? null : ofSecurity.getFirst();
-    if (secure != null) {
-      throw new IllegalArgumentException(
-          secure
-              + ": this client has neither TLS nor a login (SASL); leave that out, and let it"
-              + " connect to a listener with PLAINTEXT");
-    }
+    return map.choice(PROTOCOL, SecurityProtocol.PLAINTEXT, List.of(SecurityProtocol.values()));
   }
 
   /// The pause before the next attempt after so many failures in a row.

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class Cluster {
   private static final int ASKED_BROKERS_MAX = 4;
 
   private final Loop loop;
-  private final Network network;
+  private final Transport transport;
   private final ClientSettings settings;
   private final TreeMap<Integer, BrokerLink> links = new TreeMap<>();
   private final List<BrokerLink> bootstrap = new ArrayList<>();
@@ -41,17 +42,20 @@ public final class Cluster {
   private boolean askAgain;
   private boolean closed;
   private @Nullable String trouble;
+  private @Nullable Denial denial;
+  private BiConsumer<ErrorCode, String> denialListener = (_, _) -> {};
   private int failures;
   private int turn;
   private int widened;
   private Loop.@Nullable Timer timer;
 
-  public Cluster(Loop loop, Network network, ClientSettings settings) {
+  Cluster(Loop loop, Transport transport, ClientSettings settings) {
+    transport.require(settings.protocol());
     this.loop = loop;
-    this.network = network;
+    this.transport = transport;
     this.settings = settings;
     for (Network.Address address : settings.bootstrap()) {
-      bootstrap.add(new BrokerLink(loop, network, settings, Reach.UNKNOWN, address));
+      bootstrap.add(new BrokerLink(loop, transport, settings, Reach.UNKNOWN, address));
     }
   }
 
@@ -96,6 +100,16 @@ public final class Cluster {
   /// Calls `listener` after each answer about the topology.
   public void onUpdate(Runnable listener) {
     listeners.add(listener);
+  }
+
+  /// Calls `listener` whenever the topology can't be asked for because of a [Denial].
+  void onDenial(BiConsumer<ErrorCode, String> listener) {
+    denialListener = listener;
+  }
+
+  /// Why the last question about the topology was not let in, if that is so.
+  @Nullable Denial denial() {
+    return denial;
   }
 
   /// Keeps a topic known from now on.
@@ -196,7 +210,7 @@ public final class Cluster {
   void meet(int brokerId, Network.Address address) {
     BrokerLink known = links.get(brokerId);
     if (known == null || !known.address().equals(address)) {
-      links.put(brokerId, new BrokerLink(loop, network, settings, brokerId, address));
+      links.put(brokerId, new BrokerLink(loop, transport, settings, brokerId, address));
       if (known != null) {
         known.close("broker " + brokerId + " has moved to " + address);
       }
@@ -220,7 +234,7 @@ public final class Cluster {
     askAgain = false;
     sendAny(
         question(allTopics ? null : wanted, createTopics),
-        Reply.of(this::learn, (_, words) -> learnedNothing(words)));
+        Reply.of(this::learn, this::learnedNothing));
   }
 
   /// Asks what a broker knows of some topics, or with null of all.
@@ -243,6 +257,7 @@ public final class Cluster {
     }
     asking = false;
     trouble = null;
+    denial = null;
     Topology before = topology;
     topology = topology.updated(response);
     topology.brokers().forEach((id, broker) -> meet(id, broker.address()));
@@ -259,11 +274,15 @@ public final class Cluster {
     List.copyOf(listeners).forEach(Runnable::run);
   }
 
-  private void learnedNothing(String why) {
+  private void learnedNothing(ErrorCode code, String why) {
     asking = false;
     trouble = why;
     failures++;
     askIn(settings.retryBackoffMs(failures));
+    denial = Denial.is(code) ? new Denial(code, why) : null;
+    if (denial != null) {
+      denialListener.accept(code, why);
+    }
   }
 
   private void askIn(long delayMs) {

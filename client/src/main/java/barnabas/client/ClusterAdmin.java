@@ -53,7 +53,7 @@ public final class ClusterAdmin {
   /// Those of these brokers that don't answer. Each is asked once, and all at the same time.
   public void silent(
       Collection<Integer> brokerIds, long timeoutMs, Reply<SortedSet<Integer>> outcome) {
-    var call = Call.of(BrokerLink.versionsRequest(), ApiVersionsResponse.class, timeoutMs);
+    var call = Call.of(ServedVersions.REQUEST, ApiVersionsResponse.class, timeoutMs);
     askEach(
         brokerIds,
         call,

@@ -46,23 +46,34 @@ public final class Consumer {
   private boolean grouped;
   private boolean closed;
 
-  /// @param randomness where a member of the consumer protocol has its id from
+  /// Without TLS and without a login.
   public Consumer(
       Loop loop,
       Network network,
       Randomness randomness,
       ConsumerSettings settings,
       ConsumerListener listener) {
+    this(loop, Transport.plain(network), randomness, settings, listener);
+  }
+
+  /// @param randomness where a member of the consumer protocol has its id from
+  public Consumer(
+      Loop loop,
+      Transport transport,
+      Randomness randomness,
+      ConsumerSettings settings,
+      ConsumerListener listener) {
     this.loop = loop;
     this.settings = settings;
     this.listener = listener;
-    this.cluster = new Cluster(loop, network, settings.client());
+    this.cluster = new Cluster(loop, transport, settings.client());
     if (settings.createTopics()) {
       cluster.createTopics();
     }
     this.fetcher = new Fetcher(settings, cluster, positions, new FetchListener());
     this.lookup = new OffsetLookup(cluster, settings.readCommitted());
     cluster.onUpdate(this::lookAtTopics);
+    cluster.onDenial(this::tell);
     String groupId = settings.groupId();
     if (groupId == null) {
       offsets = null;
@@ -213,36 +224,13 @@ public final class Consumer {
         times,
         outcome.after(
             found ->
-                endsInstead(
+                lookup.endsInstead(
                     found,
                     outcome.after(
                         all -> {
                           all.forEach(this::seek);
                           outcome.answered(all);
                         }))));
-  }
-
-  private void endsInstead(
-      SortedMap<TopicPartition, Long> found, Reply<SortedMap<TopicPartition, Long>> outcome) {
-    SortedMap<TopicPartition, Long> behind = new TreeMap<>();
-    found.forEach(
-        (partition, offset) -> {
-          if (offset < 0) {
-            behind.put(partition, OffsetLookup.LATEST);
-          }
-        });
-    if (behind.isEmpty()) {
-      outcome.answered(found);
-      return;
-    }
-    SortedMap<TopicPartition, Long> all = new TreeMap<>(found);
-    offsetsFor(
-        behind,
-        outcome.after(
-            ends -> {
-              all.putAll(ends);
-              outcome.answered(all);
-            }));
   }
 
   /// What the group has committed of these partitions; those without are left out.

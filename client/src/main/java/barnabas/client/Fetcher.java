@@ -128,6 +128,8 @@ final class Fetcher {
               asked.remove(source);
               if (follows) {
                 shunnedUntilNanos.put(source, nanosIn(settings.client().requestTimeoutMs()));
+              } else if (Denial.is(code)) {
+                listener.failed(code, words);
               }
               offsets.keySet().forEach(name -> rest(positions.get(name)));
               cluster.refresh();

@@ -49,16 +49,14 @@ final class FrameReader {
     return length >= HANDED_OVER_BYTES ? handedOver(length) : copied(length);
   }
 
-  /// Who answers instead of a broker, as far as the first bytes tell; null if they don't.
-  @Nullable String stranger() {
-    byte[] first = new byte[LENGTH_BYTES];
-    input.get(0, first);
-    if (first[0] == TLS_ALERT && first[1] == TLS_VERSION) {
-      return "speaks TLS, which this client does not: it needs a listener with PLAINTEXT";
-    }
-    return new String(first, StandardCharsets.ISO_8859_1).equals("HTTP")
-        ? "is an HTTP server, no broker"
-        : null;
+  /// Whether the first bytes are those of a TLS alert.
+  boolean isTls() {
+    return input.get(0) == TLS_ALERT && input.get(1) == TLS_VERSION;
+  }
+
+  /// Whether the first bytes are those of an HTTP response.
+  boolean isHttp() {
+    return input.slice(0, LENGTH_BYTES).equals(StandardCharsets.US_ASCII.encode("HTTP"));
   }
 
   private ByteBuffer copied(int length) {

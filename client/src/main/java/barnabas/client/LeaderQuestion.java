@@ -91,7 +91,9 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
       Topology.Topic topic = cluster.topology().topic(partition.topic());
       boolean hopeless =
           topic != null && topic.error() != ErrorCode.NONE && !topic.error().retriable();
-      if (topic != null && hopeless) {
+      if (cluster.denial() instanceof Denial denial) {
+        fail(denial.code(), denial.words());
+      } else if (topic != null && hopeless) {
         fail(topic.error(), "topic " + partition.topic() + " is not to be had");
       } else {
         fail(ErrorCode.LEADER_NOT_AVAILABLE, "no leader known of " + partition);

@@ -33,7 +33,7 @@ public final class NodeAdmin {
   /// Its APIs and features.
   public void apis(Reply<ApiVersionsResponse> outcome) {
     once(
-        Call.of(BrokerLink.versionsRequest(), ApiVersionsResponse.class, ANSWER_MS_MAX),
+        Call.of(ServedVersions.REQUEST, ApiVersionsResponse.class, ANSWER_MS_MAX),
         new Admin.Part<>(List::of, ApiVersionsResponse::errorCode, _ -> null),
         outcome);
   }
@@ -63,7 +63,7 @@ public final class NodeAdmin {
   private <R extends ResponseMessage> void once(
       Call<R> call, Admin.Part<R, R> whole, Reply<R> outcome) {
     var link =
-        new BrokerLink(admin.loop(), admin.network(), admin.settings(), Reach.UNKNOWN, address);
+        new BrokerLink(admin.loop(), admin.transport(), admin.settings(), Reach.UNKNOWN, address);
     link.send(
         call,
         Reply.of(

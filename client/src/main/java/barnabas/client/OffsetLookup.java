@@ -50,6 +50,30 @@ final class OffsetLookup {
             }));
   }
 
+  /// Puts the end of its partition in the place of each offset that was not found.
+  void endsInstead(
+      SortedMap<TopicPartition, Long> found, Reply<SortedMap<TopicPartition, Long>> outcome) {
+    SortedMap<TopicPartition, Long> behind = new TreeMap<>();
+    found.forEach(
+        (partition, offset) -> {
+          if (offset < 0) {
+            behind.put(partition, LATEST);
+          }
+        });
+    if (behind.isEmpty()) {
+      outcome.answered(found);
+      return;
+    }
+    SortedMap<TopicPartition, Long> all = new TreeMap<>(found);
+    offsets(
+        behind,
+        outcome.after(
+            ends -> {
+              all.putAll(ends);
+              outcome.answered(all);
+            }));
+  }
+
   private Call<ListOffsetsResponse> call(
       SortedMap<TopicPartition, Long> times, List<TopicPartition> partitions) {
     TreeMap<String, List<ListOffsetsRequest.ListOffsetsPartition>> topics = new TreeMap<>();

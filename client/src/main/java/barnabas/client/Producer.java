@@ -47,10 +47,16 @@ public final class Producer {
   private Loop.@Nullable Timer timer;
   private @Nullable String trouble;
 
+  /// Without TLS and without a login.
   public Producer(Loop loop, Network network, Randomness randomness, ProducerSettings settings) {
+    this(loop, Transport.plain(network), randomness, settings);
+  }
+
+  public Producer(
+      Loop loop, Transport transport, Randomness randomness, ProducerSettings settings) {
     this.loop = loop;
     this.settings = settings;
-    this.cluster = new Cluster(loop, network, settings.client());
+    this.cluster = new Cluster(loop, transport, settings.client());
     this.chooser = new PartitionChooser(randomness, settings.batchBytes());
     this.unrouted = new UnroutedRecords(cluster, settings);
     this.ids = new ProducerIds(cluster, this::drainSoon, this::unidentified);
@@ -61,6 +67,7 @@ public final class Producer {
             : new Transactions(new TransactionCalls(cluster, wanted, settings.maxBlockMs()), this);
     cluster.createTopics();
     cluster.onUpdate(this::topologyChanged);
+    cluster.onDenial(this::denied);
   }
 
   /// What is known of the cluster.
@@ -175,12 +182,21 @@ public final class Producer {
 
   private void failAll(ErrorCode code, String words) {
     Consumer<ProducerBatch> fail = batch -> fail(batch, code, words);
+    failUnrouted(code, words);
+    List.copyOf(partitions.values()).forEach(p -> p.expire(loop.nanos() + 1, fail));
+  }
+
+  private void denied(ErrorCode code, String words) {
+    failUnrouted(code, words);
+    drainSoon();
+  }
+
+  private void failUnrouted(ErrorCode code, String words) {
     unrouted.clear(
         entry -> {
           heldBytes -= entry.bytes();
           entry.delivery().failed(code, words);
         });
-    List.copyOf(partitions.values()).forEach(p -> p.expire(loop.nanos() + 1, fail));
   }
 
   private void route(UnroutedRecords.Entry entry) {
@@ -221,7 +237,9 @@ public final class Producer {
 
   private void refused(UnroutedRecords.Entry entry, ErrorCode code) {
     heldBytes -= entry.bytes();
-    entry.delivery().failed(code, "topic " + entry.record().topic() + " is not to be had");
+    String why = code == ErrorCode.REQUEST_TIMED_OUT ? cluster.trouble() : null;
+    String words = "topic " + entry.record().topic() + " is not to be had";
+    entry.delivery().failed(code, why == null ? words : words + ": " + why);
   }
 
   /// At the turn's end, so that what is sent in one turn travels together.

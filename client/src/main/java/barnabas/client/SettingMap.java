@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Settings by Kafka's keys, as they come from a file or a command line, on their way into the
@@ -80,12 +80,9 @@ final class SettingMap {
     throw new IllegalArgumentException("%s: '%s' is none of %s".formatted(key, value, choices));
   }
 
-  /// The keys that begin with one of these, sorted.
-  List<String> takeAll(String... beginnings) {
-    List<String> keys =
-        values.keySet().stream()
-            .filter(key -> Stream.of(beginnings).anyMatch(key::startsWith))
-            .toList();
+  /// The keys of a kind, sorted.
+  List<String> takeAll(Predicate<String> kind) {
+    List<String> keys = values.keySet().stream().filter(kind).toList();
     unread.removeAll(keys);
     return keys;
   }

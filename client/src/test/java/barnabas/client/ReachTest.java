@@ -93,9 +93,7 @@ class ReachTest {
     listen(new byte[] {21, 3, 3, 0, 2, 2, 80}, true);
 
     assertThat(troubleOf(admin(STRANGER)))
-        .isEqualTo(
-            "stranger:9093: speaks TLS, which this client does not: it needs a listener with"
-                + " PLAINTEXT");
+        .isEqualTo("stranger:9093: speaks TLS, but security.protocol is PLAINTEXT");
   }
 
   @Test
@@ -124,9 +122,8 @@ class ReachTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"security.protocol=SASL_SSL", "sasl.mechanism=PLAIN", "ssl.truststore.location=x"})
-  void settingsForTlsAndLoginsAreRefusedInWords(String setting) {
+  @ValueSource(strings = {"sasl.mechanism=PLAIN", "ssl.truststore.location=x"})
+  void settingsForTlsAndLoginsNeedAProtocol(String setting) {
     String[] keyAndValue = setting.split("=");
     Map<String, String> settings =
         Map.of("bootstrap.servers", "broker:9092", keyAndValue[0], keyAndValue[1]);
@@ -134,7 +131,7 @@ class ReachTest {
     assertThatThrownBy(() -> ClientSettings.of(settings))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(keyAndValue[0])
-        .hasMessageContaining("this client has neither TLS nor a login (SASL)");
+        .hasMessageContaining("has no effect without security.protocol");
   }
 
   @Test

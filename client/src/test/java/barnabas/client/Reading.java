@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// A consumer on a machine of its own, and what it heard.
 final class Reading implements ConsumerListener {
@@ -37,6 +38,16 @@ final class Reading implements ConsumerListener {
       Network.Address bootstrap,
       String group,
       Map<String, String> settings) {
+    this(world, name, bootstrap, group, settings, node -> Transport.plain(node.network()));
+  }
+
+  Reading(
+      SimWorld world,
+      String name,
+      Network.Address bootstrap,
+      String group,
+      Map<String, String> settings,
+      Function<SimNode, Transport> transport) {
     this.world = world;
     this.node = world.node(name);
     Map<String, String> all = new TreeMap<>(settings);
@@ -46,7 +57,11 @@ final class Reading implements ConsumerListener {
     }
     consumer =
         new Consumer(
-            node.loop("l"), node.network(), node.randomness(), ConsumerSettings.of(all), this);
+            node.loop("l"),
+            transport.apply(node),
+            node.randomness(),
+            ConsumerSettings.of(all),
+            this);
   }
 
   /// Gives up what it is to only after a while.

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.auth.ListenerSecurity;
 import barnabas.broker.Node;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.World;
@@ -26,6 +27,7 @@ final class RealBroker {
   final SimWorld world;
   final SimNode machine;
   private final Network.Address advertised;
+  private final ListenerSecurity security;
   private boolean up;
   String failure;
 
@@ -35,6 +37,11 @@ final class RealBroker {
 
   /// A broker that sends clients to another address, or to its own if that is null.
   RealBroker(SimWorld world, Network.Address advertised) {
+    this(world, advertised, ListenerSecurity.PLAINTEXT);
+  }
+
+  RealBroker(SimWorld world, Network.Address advertised, ListenerSecurity security) {
+    this.security = security;
     this.world = world;
     this.advertised = advertised;
     this.machine = world.node("broker");
@@ -74,7 +81,7 @@ final class RealBroker {
             new Configs(CATALOGUE, 1, keys),
             null,
             null,
-            List.of(new NodeSettings.Listener("PLAINTEXT", (short) 0, ADDRESS, advertised)),
+            List.of(new NodeSettings.Listener("PLAINTEXT", security, null, ADDRESS, advertised)),
             SessionLimits.DEFAULT,
             64 << 20,
             LogDirectorySettings.DEFAULT,

@@ -1,0 +1,67 @@
+package barnabas.client;
+
+import barnabas.wire.ApiKey;
+import barnabas.wire.ApiVersionsRequest;
+import barnabas.wire.ApiVersionsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseHeader;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.Map;
+
+/// What a broker has said of its APIs and features. Immutable.
+final class ServedVersions {
+
+  static final int NONE = -1;
+
+  /// The first question of every client.
+  static final ApiVersionsRequest REQUEST =
+      ApiVersionsRequest.DEFAULT
+          .withClientSoftwareName("barnabas")
+          .withClientSoftwareVersion("0.1.0");
+
+  /// No broker needs more for its answer.
+  static final int ANSWER_BYTES_MAX = 1 << 20;
+
+  private final ApiVersionsResponse told;
+  private final Map<ApiKey, ApiVersionsResponse.ApiVersion> byApi = new EnumMap<>(ApiKey.class);
+
+  ServedVersions(ApiVersionsResponse told) {
+    this.told = told;
+    for (ApiVersionsResponse.ApiVersion served : told.apiKeys()) {
+      ApiKey api = ApiKey.of(served.apiKey());
+      if (api != null) {
+        byApi.put(api, served);
+      }
+    }
+  }
+
+  /// Reads an answer. A broker to which the question is too new answers in version 0 (KIP-511).
+  static ServedVersions read(ByteBuffer frame, short asked) {
+    Reader in = new Reader(frame);
+    ResponseHeader.read(in, (short) 0);
+    boolean tooNew = frame.getShort(Integer.BYTES) == ErrorCode.UNSUPPORTED_VERSION.code();
+    return new ServedVersions(ApiVersionsResponse.read(in, tooNew ? 0 : asked));
+  }
+
+  ApiVersionsResponse told() {
+    return told;
+  }
+
+  /// The version in which to ask again, if `asked` was too new.
+  short below(short asked) {
+    ApiVersionsResponse.ApiVersion served = byApi.get(ApiKey.API_VERSIONS);
+    return (short) Math.clamp(served == null ? 0 : served.maxVersion(), 0, asked - 1);
+  }
+
+  /// The highest version of a call that both sides know, or [#NONE].
+  int of(Call<?> call) {
+    ApiVersionsResponse.ApiVersion served = byApi.get(call.api());
+    if (served == null) {
+      return NONE;
+    }
+    int version = Math.min(call.highest(), served.maxVersion());
+    return version < Math.max(call.lowest(), served.minVersion()) ? NONE : version;
+  }
+}
