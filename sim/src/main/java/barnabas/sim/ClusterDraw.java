@@ -59,6 +59,11 @@ final class ClusterDraw {
     return finish(safetyMs, chance.chance(4) ? 0 : 1, UnaryOperator.identity());
   }
 
+  Story secured() {
+    story.brokers().getFirst().keys().putAll(Secured.keys(chance.chance(50)));
+    return minutes();
+  }
+
   /// Without groups and with patient clients, so that the hours between faults cost little.
   Story hours() {
     long safetyMs = 2 * HOUR_MS + chance.upTo(4 * HOUR_MS);
@@ -109,9 +114,10 @@ final class ClusterDraw {
 
   /// The nodes share the keys of the one that stood for them.
   private void nodes(UnaryOperator<LogDirectorySettings> upkeep) {
-    SortedMap<String, String> shared = story.brokers().removeFirst().keys();
+    Story.Broker model = story.brokers().removeFirst();
+    SortedMap<String, String> shared = model.keys();
     replication(shared);
-    boolean sharedListener = chance.chance(50);
+    boolean sharedListener = !model.isSecured() && chance.chance(50);
     for (int number = 0; number < layout.nodes(); number++) {
       Story.Broker own = story.broker(number);
       SortedMap<String, String> keys = new TreeMap<>(shared);

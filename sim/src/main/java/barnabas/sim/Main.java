@@ -35,6 +35,9 @@ public final class Main {
              barnabas sim --operations COUNT [SEED]
                                           the same with clusters that grow, move replicas and
                                           are upgraded: from 4000000000 on
+             barnabas sim --security COUNT [SEED]
+                                          the same with clusters that have logins and ACLs:
+                                          from 5000000000 on
              barnabas sim --told SEED     play a seed and tell all that happens and is logged
              barnabas sim --defences [WORDS [STARTS]]
                                           take away one defence of the product after the other,
@@ -68,6 +71,7 @@ public final class Main {
             case "--clusters" -> spread(rest, Seeds.CLUSTERS::spread);
             case "--hours" -> spread(rest, Seeds.HOURS::spread);
             case "--operations" -> spread(rest, Seeds.OPERATIONS::spread);
+            case "--security" -> spread(rest, Seeds.SECURITY::spread);
             default -> from(Long.parseLong(arguments.getFirst()), rest);
           };
     } catch (NumberFormatException notANumber) {

@@ -1,5 +1,6 @@
 package barnabas.sim;
 
+import barnabas.auth.ListenerSecurity;
 import barnabas.broker.ClusterSettings;
 import barnabas.broker.NodeSettings;
 import barnabas.broker.World;
@@ -15,6 +16,7 @@ import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /// What a broker's process has on its machine: its ports and its settings. A value.
@@ -96,13 +98,14 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
         listeners.add(listener(BROKERS, INTER_BROKER_PORT));
       }
     }
-    return settings(listeners)
+    boolean secured = shape.isSecured();
+    return settings(listeners).withInitialUsers(secured ? Secured.USERS : List.of())
         .withCluster(
             new ClusterSettings(
                 discovery(roles),
                 roles.broker(),
-                roles.controller() ? listener(CONTROLLER, CONTROLLER_PORT) : null,
-                roles.broker() ? listeners.getLast().name() : null));
+                roles.controller() ? List.of(listener(CONTROLLER, CONTROLLER_PORT)) : List.of(),
+                roles.broker() ? listeners.getLast().name() : null, CONTROLLER, secured ? Map.of(CONTROLLER, Secured.NODE, BROKERS, Secured.NODE) : Map.of()));
   }
 
   private static Discovery discovery(Story.Roles roles) {
@@ -115,8 +118,9 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
   }
 
   private NodeSettings.Listener listener(String name, int port) {
+    ListenerSecurity security = shape.isSecured() && port != PORT ? Secured.LISTENER : ListenerSecurity.PLAINTEXT;
     return new NodeSettings.Listener(
-        name, (short) 0, new Network.Address(machine.name(), port), null);
+        name, security, null, new Network.Address(machine.name(), port), null);
   }
 
   private NodeSettings settings(List<NodeSettings.Listener> listeners) {

@@ -88,6 +88,9 @@ public final class Run {
     await(START_MS, cast::adminsIdle, () -> "the first topics");
     cast.enter(story);
     Director director = new Director(world);
+    if (story.brokers().getFirst().isSecured()) {
+      director.soon(new Visitors(stage)::come);
+    }
     for (Story.Timed timed : story.acts()) {
       director.later(timed.atMs(), () -> perform(timed.act()));
     }

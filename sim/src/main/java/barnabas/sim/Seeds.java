@@ -13,7 +13,10 @@ public enum Seeds {
   /// A cluster for some hours, idle for most of them.
   HOURS(3_000_000_000L),
   /// A cluster that grows, moves its replicas and is upgraded while faults come.
-  OPERATIONS(4_000_000_000L);
+  OPERATIONS(4_000_000_000L),
+
+  /// A cluster with logins and changing ACLs, which strangers try while faults come.
+  SECURITY(5_000_000_000L);
 
   static final long RANGE = 1_000_000_000;
 

@@ -103,7 +103,14 @@ enum Sometimes {
   NODE_REMOVED("a node is drained and removed"),
   DEAD_NODE_REMOVED("a dead node's replicas are made anew"),
   ALONE_AGAIN("the last node runs on its own"),
-  ROLLED("writes go on during a rolling restart");
+  ROLLED("writes go on during a rolling restart"),
+
+  // From here on, only in secured clusters.
+  LOGIN_REFUSED("a wrong password is refused"),
+  USER_IS_NO_NODE("a user is refused as a node"),
+  ACL_DELETED("an ACL is deleted"),
+  ACL_ALLOWS("an ACL allows a topic"),
+  ACL_LACKS("a topic is refused for lack of an ACL");
 
   private final String words;
 
@@ -116,6 +123,9 @@ enum Sometimes {
   }
 
   private Seeds range() {
+    if (compareTo(LOGIN_REFUSED) >= 0) {
+      return Seeds.SECURITY;
+    }
     if (compareTo(MOVE_ACCEPTED) >= 0) {
       return Seeds.OPERATIONS;
     }

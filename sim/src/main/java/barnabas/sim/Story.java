@@ -3,6 +3,7 @@ package barnabas.sim;
 import barnabas.client.TopicPartition;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.Features;
+import barnabas.metadata.acl.AccessPolicy;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
@@ -57,6 +58,10 @@ public record Story(
 
     boolean isOfPreviousRelease() {
       return keys.containsKey(Features.LEVEL_MAX_KEY);
+    }
+
+    boolean isSecured() {
+      return keys.containsKey(AccessPolicy.AUTHORIZER_KEY);
     }
 
     boolean holdsPartitions() {

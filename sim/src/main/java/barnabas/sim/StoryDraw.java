@@ -53,6 +53,7 @@ public final class StoryDraw {
       case TRANSACTIONS -> draw.drawTransactions();
       case CLUSTERS -> new ClusterDraw(draw.chance, draw).minutes();
       case HOURS -> new ClusterDraw(draw.chance, draw).hours();
+      case SECURITY -> new ClusterDraw(draw.chance, draw).secured();
       case OPERATIONS -> OperationsDraw.story(draw.chance, draw);
     };
   }

@@ -59,6 +59,13 @@ final class SimTest {
   }
 
   @Test
+  void securedClustersKeepEveryPromiseAndLetNoStrangerIn() {
+    Tally tally = play(LongStream.range(0, 4).map(index -> Seeds.SECURITY.first() + index));
+
+    assertThat(tally.unmet(Seeds.SECURITY)).isEmpty();
+  }
+
+  @Test
   void aCoordinatorDoesNotSpinWhenATransactionTimesOutOnAFullDisk() {
     assertThat(Run.play(StoryDraw.draw(2888724725L), Build.SOUND, 0).held()).isTrue();
   }

@@ -171,7 +171,7 @@ public final class Defences {
             METADATA,
             TransactionDefences.all(),
             ClusterDefences.all(),
-            OperationsDefences.all())
+            OperationsDefences.all(), SecurityDefences.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -1,0 +1,26 @@
+package barnabas.sim.broken;
+
+import static barnabas.sim.broken.Defect.callsInstead;
+import static barnabas.sim.broken.Defect.gives;
+import static barnabas.sim.broken.Defence.late;
+
+import barnabas.sim.Seeds;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The defences of logins, ACLs and links.
+final class SecurityDefences {
+  private SecurityDefences() {}
+
+  static List<Defence> all() {
+    return Stream.of(
+            late("check a SCRAM proof", gives("auth.ScramCredential", "accepts", 1)),
+            late("take no mere user for a node", gives("link.Gate", "isOwn", 1)),
+            late(
+                "make no node for lack of ACLs",
+                callsInstead("broker.peer.ClusterTrust", "hasAcl", "isExplicit", "allowed")),
+            late("refuse what no ACL allows", gives("metadata.acl.Access", "allowed", 1)))
+        .map(each -> each.in(Seeds.SECURITY))
+        .toList();
+  }
+}
