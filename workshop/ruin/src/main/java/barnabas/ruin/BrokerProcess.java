@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The broker's process, started as a user starts it. Owned by the story.
@@ -66,6 +67,16 @@ final class BrokerProcess implements AutoCloseable {
   /// Other settings, from the next start on.
   void configure(List<String> otherSettings) {
     settings = otherSettings;
+  }
+
+  /// Adds or replaces some settings, from the next start on.
+  void amend(List<String> changed) {
+    settings = new ArrayList<>(settings);
+    for (String setting : changed) {
+      String start = setting.substring(0, setting.indexOf('=') + 1);
+      settings.removeIf(each -> each.startsWith(start));
+      settings.add(setting);
+    }
   }
 
   void startAgain() throws IOException {
@@ -129,7 +140,7 @@ final class BrokerProcess implements AutoCloseable {
   long awaitServing(long timeoutMs) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     while (System.nanoTime() < deadline) {
-      if (answers()) {
+      if (answers(SocketFactory.getDefault(), address, PROBE_TIMEOUT_MS)) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - launchedNanos);
       }
       if (process.waitFor(PROBE_PAUSE_MS, TimeUnit.MILLISECONDS)) {
@@ -139,13 +150,13 @@ final class BrokerProcess implements AutoCloseable {
     return -1;
   }
 
-  /// Whether it answers ApiVersions, version 0.
-  private boolean answers() {
+  /// Whether a listener answers ApiVersions, version 0.
+  static boolean answers(SocketFactory sockets, InetSocketAddress address, int timeoutMs) {
     ByteBuffer request = ByteBuffer.allocate(14);
     request.putInt(10).putShort((short) 18).putShort((short) 0).putInt(1).putShort((short) -1);
-    try (Socket socket = new Socket()) {
-      socket.connect(address, PROBE_TIMEOUT_MS);
-      socket.setSoTimeout(PROBE_TIMEOUT_MS);
+    try (Socket socket = sockets.createSocket()) {
+      socket.connect(address, timeoutMs);
+      socket.setSoTimeout(timeoutMs);
       socket.getOutputStream().write(request.array());
       DataInputStream in = new DataInputStream(socket.getInputStream());
       return in.readInt() > 4 && in.readInt() == 1 && in.readShort() == 0;

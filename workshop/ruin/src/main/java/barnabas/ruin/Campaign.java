@@ -206,7 +206,7 @@ final class Campaign {
             MOVES_TRANSACTIONS,
             RESTART,
             UPGRADE,
-            UPGRADE_TRANSACTIONS ->
+            UPGRADE_TRANSACTIONS, SECURING, SECURING_TRANSACTIONS ->
             playCluster(setting);
       };
     }
@@ -341,6 +341,9 @@ final class Campaign {
     }
     if (kind.moves()) {
       return new Moves(operator);
+    }
+    if (kind.secures()) {
+      return new Securing(operator);
     }
     return kind.upgrades() ? new Upgrade(operator, plan.earlier()) : new RollingRestart(operator);
   }

@@ -18,7 +18,9 @@ enum Kind {
   MOVES_TRANSACTIONS,
   RESTART,
   UPGRADE,
-  UPGRADE_TRANSACTIONS;
+  UPGRADE_TRANSACTIONS,
+  SECURING,
+  SECURING_TRANSACTIONS;
 
   boolean isTransactional() {
     return name().contains("TRANSACTIONS");
@@ -40,8 +42,12 @@ enum Kind {
     return this == UPGRADE || this == UPGRADE_TRANSACTIONS;
   }
 
+  boolean secures() {
+    return this == SECURING || this == SECURING_TRANSACTIONS;
+  }
+
   /// Whether it follows an operator's procedure.
   boolean isOperated() {
-    return grows() || moves() || upgrades() || this == RESTART;
+    return grows() || moves() || upgrades() || secures() || this == RESTART;
   }
 }

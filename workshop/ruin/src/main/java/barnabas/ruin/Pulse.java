@@ -35,6 +35,12 @@ final class Pulse {
       throws IOException, InterruptedException {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", stage.bootstrap(), "client.id", Wiretap.UNHEARD);
+    during(stage, what, settings, procedure);
+  }
+
+  /// The same at another listener.
+  static void during(Stage stage, String what, Map<String, Object> settings, OperatedCluster.Procedure procedure)
+      throws IOException, InterruptedException {
     try (var producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
       var pulse = new Pulse(stage, producer);
