@@ -99,13 +99,16 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
       }
     }
     boolean secured = shape.isSecured();
-    return settings(listeners).withInitialUsers(secured ? Secured.USERS : List.of())
+    return settings(listeners)
+        .withInitialUsers(secured ? Secured.USERS : List.of())
         .withCluster(
             new ClusterSettings(
                 discovery(roles),
                 roles.broker(),
                 roles.controller() ? List.of(listener(CONTROLLER, CONTROLLER_PORT)) : List.of(),
-                roles.broker() ? listeners.getLast().name() : null, CONTROLLER, secured ? Map.of(CONTROLLER, Secured.NODE, BROKERS, Secured.NODE) : Map.of()));
+                roles.broker() ? listeners.getLast().name() : null,
+                CONTROLLER,
+                secured ? Map.of(CONTROLLER, Secured.NODE, BROKERS, Secured.NODE) : Map.of()));
   }
 
   private static Discovery discovery(Story.Roles roles) {
@@ -118,7 +121,8 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
   }
 
   private NodeSettings.Listener listener(String name, int port) {
-    ListenerSecurity security = shape.isSecured() && port != PORT ? Secured.LISTENER : ListenerSecurity.PLAINTEXT;
+    ListenerSecurity security =
+        shape.isSecured() && port != PORT ? Secured.LISTENER : ListenerSecurity.PLAINTEXT;
     return new NodeSettings.Listener(
         name, security, null, new Network.Address(machine.name(), port), null);
   }
