@@ -32,7 +32,8 @@ final class Secured {
 
   static final List<InitialUser> USERS =
       List.of(
-          new InitialUser.Salted(GUEST.user(), GUEST.credential(new byte[16], Scram.ITERATIONS_MIN)));
+          new InitialUser.Salted(
+              GUEST.user(), GUEST.credential(new byte[16], Scram.ITERATIONS_MIN)));
 
   private Secured() {}
 
