@@ -171,7 +171,8 @@ public final class Defences {
             METADATA,
             TransactionDefences.all(),
             ClusterDefences.all(),
-            OperationsDefences.all(), SecurityDefences.all())
+            OperationsDefences.all(),
+            SecurityDefences.all())
         .flatMap(List::stream)
         .toList();
   }
