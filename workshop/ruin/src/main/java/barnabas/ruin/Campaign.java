@@ -206,7 +206,9 @@ final class Campaign {
             MOVES_TRANSACTIONS,
             RESTART,
             UPGRADE,
-            UPGRADE_TRANSACTIONS, SECURING, SECURING_TRANSACTIONS ->
+            UPGRADE_TRANSACTIONS,
+            SECURING,
+            SECURING_TRANSACTIONS ->
             playCluster(setting);
       };
     }
