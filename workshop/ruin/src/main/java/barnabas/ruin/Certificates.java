@@ -44,7 +44,8 @@ record Certificates(Path folder, Authority old, Authority renewed) {
   boolean answers(Machine node, Authority issuer) throws IOException {
     Path key = issuer.issue("CN=visitor").write(folder.resolve("visitor.pem"));
     var ssl =
-        Map.of("ssl.keystore.location", key.toString(), "ssl.truststore.certificates", pem(renewed));
+        Map.of(
+            "ssl.keystore.location", key.toString(), "ssl.truststore.certificates", pem(renewed));
     Listeners its = node.listeners();
     return BrokerProcess.answers(
         TlsContext.forClient("visitor", ssl).sslContext().getSocketFactory(),
