@@ -9,18 +9,32 @@ import java.util.List;
 /// Where a node listens. Only clients go through the wiretap.
 ///
 /// @param tap the address that clients are told
-record Listeners(InetSocketAddress clients, String tap, int brokers, int controller, int securedBrokers, int securedController) {
-  static final String PROTOCOLS = "listener.security.protocol.map=CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT";
+record Listeners(
+    InetSocketAddress clients,
+    String tap,
+    int brokers,
+    int controller,
+    int securedBrokers,
+    int securedController) {
+  static final String PROTOCOLS =
+      "listener.security.protocol.map=CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT";
 
   /// An address of its own, so that no outgoing connection takes a port of a node that is down.
   static Listeners onLoopback(int id, Wiretap wiretap) throws IOException {
     InetAddress host = InetAddress.getAllByName("127.0.1." + id)[0];
     try (var first = new ServerSocket(0, 1, host);
         var second = new ServerSocket(0, 1, host);
-        var third = new ServerSocket(0, 1, host); var fourth = new ServerSocket(0, 1, host); var fifth = new ServerSocket(0, 1, host)) {
+        var third = new ServerSocket(0, 1, host);
+        var fourth = new ServerSocket(0, 1, host);
+        var fifth = new ServerSocket(0, 1, host)) {
       var clients = new InetSocketAddress(host, first.getLocalPort());
       return new Listeners(
-          clients, wiretap.tap(clients), second.getLocalPort(), third.getLocalPort(), fourth.getLocalPort(), fifth.getLocalPort());
+          clients,
+          wiretap.tap(clients),
+          second.getLocalPort(),
+          third.getLocalPort(),
+          fourth.getLocalPort(),
+          fifth.getLocalPort());
     }
   }
 
