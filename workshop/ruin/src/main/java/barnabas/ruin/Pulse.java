@@ -39,7 +39,8 @@ final class Pulse {
   }
 
   /// The same at another listener.
-  static void during(Stage stage, String what, Map<String, Object> settings, OperatedCluster.Procedure procedure)
+  static void during(
+      Stage stage, String what, Map<String, Object> settings, OperatedCluster.Procedure procedure)
       throws IOException, InterruptedException {
     try (var producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
