@@ -175,7 +175,8 @@ final class Securing implements OperatedCluster.Procedure {
     settings.put("sasl.jaas.config", jaas(USER, password));
     settings.put("ssl.truststore.type", "PEM");
     settings.put(
-        "ssl.truststore.certificates", Certificates.pem(certificates.old(), certificates.renewed()));
+        "ssl.truststore.certificates",
+        Certificates.pem(certificates.old(), certificates.renewed()));
     return settings;
   }
 
