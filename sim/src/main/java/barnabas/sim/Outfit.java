@@ -123,8 +123,8 @@ record Outfit(SimNode machine, Story.Broker shape, int id) {
   private NodeSettings.Listener listener(String name, int port) {
     ListenerSecurity security =
         shape.isSecured() && port != PORT ? Secured.LISTENER : ListenerSecurity.PLAINTEXT;
-    return new NodeSettings.Listener(
-        name, security, null, new Network.Address(machine.name(), port), null);
+    var address = new Network.Address(machine.name(), port);
+    return new NodeSettings.Listener(name, security, null, address, address);
   }
 
   private NodeSettings settings(List<NodeSettings.Listener> listeners) {
