@@ -2,6 +2,7 @@ package barnabas.sim.broken;
 
 import static barnabas.sim.broken.Defect.callsInstead;
 import static barnabas.sim.broken.Defect.gives;
+import static barnabas.sim.broken.Defect.leavesOut;
 import static barnabas.sim.broken.Defence.late;
 
 import barnabas.sim.Seeds;
@@ -19,6 +20,13 @@ final class SecurityDefences {
             late(
                 "make no node for lack of ACLs",
                 callsInstead("broker.peer.ClusterTrust", "hasAcl", "isExplicit", "allowed")),
+            late("answer nothing before the login", gives("broker.session.Login", "admits", 1)),
+            late(
+                "forget a deleted ACL",
+                callsInstead("metadata.ImageDraft", "setAcl", "minus", "plus")),
+            late(
+                "keep ACLs in snapshots",
+                leavesOut("metadata.ImageEvents", "acls", "acls", "EMPTY")),
             late("refuse what no ACL allows", gives("metadata.acl.Access", "allowed", 1)))
         .map(each -> each.in(Seeds.SECURITY))
         .toList();
