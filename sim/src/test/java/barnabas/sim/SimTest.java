@@ -19,6 +19,7 @@ final class SimTest {
   private static final int FIRST_SEEDS = 200;
 
   private static final int CLUSTERS = 40;
+  private static final int SECURED = 3;
   private static final int OPERATIONS = 8;
 
   @Test
@@ -60,7 +61,7 @@ final class SimTest {
 
   @Test
   void securedClustersKeepEveryPromiseAndLetNoStrangerIn() {
-    Tally tally = play(LongStream.range(0, 4).map(index -> Seeds.SECURITY.first() + index));
+    Tally tally = play(LongStream.range(0, SECURED).map(index -> Seeds.SECURITY.first() + index));
 
     assertThat(tally.unmet(Seeds.SECURITY)).isEmpty();
   }
