@@ -19,6 +19,7 @@ final class BrokenBuild extends ClassLoader {
           "record",
           "world",
           "sim.ports",
+          "auth",
           "client",
           "link",
           "log",
