@@ -22,11 +22,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logins that have a lifetime (KIP-368).
 class ReauthenticationTest {
-  private final SaslNodes broker = new SaslNodes(1, 5_000, Map.of(), new ShortLived("SHORT"));
+  private final SaslNodes broker = new SaslNodes(1, 5_000, Map.of());
   private final Caller caller = broker.caller();
 
   @Test
@@ -86,16 +87,19 @@ class ReauthenticationTest {
     }
   }
 
-  @Test
-  void aLoginEndsWithItsCredential() {
-    caller.call(handshake("SHORT"), SaslHandshakeResponse.class);
+  @ParameterizedTest
+  @CsvSource({"0, 1000", "5000, 1000", "300, 300"})
+  void aLoginEndsWithItsCredentialAtTheLatest(long reauthMs, long lifetimeMs) {
+    var node = new SaslNodes(1, reauthMs, Map.of(), new ShortLived("SHORT"));
+    Caller guest = node.caller();
+    guest.call(handshake("SHORT"), SaslHandshakeResponse.class);
 
-    var answer = caller.call(token(""), SaslAuthenticateResponse.class);
-    broker.world.runFor(1_000);
-    caller.send(MetadataRequest.DEFAULT, 12);
+    var answer = guest.call(token(""), SaslAuthenticateResponse.class);
+    node.world.runFor(lifetimeMs);
+    guest.send(MetadataRequest.DEFAULT, 12);
 
-    assertThat(answer.sessionLifetimeMs()).isEqualTo(1_000);
-    broker.assertShutOut(caller);
+    assertThat(answer.sessionLifetimeMs()).isEqualTo(lifetimeMs);
+    node.assertShutOut(guest);
   }
 
   /// Takes every token, for one second.

@@ -155,10 +155,7 @@ public final class Login {
   ///
   /// @return for how many milliseconds the login counts, 0 for no limit
   long succeed(Offer offer, Accepted accepted) {
-    long lifetimeMs =
-        offer.reauthMs() <= 0
-            ? 0
-            : Math.clamp(accepted.expiresAtMs() - loop.wallMs(), 1, offer.reauthMs());
+    long lifetimeMs = lifetimeMs(offer.reauthMs(), accepted.expiresAtMs());
     deadline.cancel();
     attempt = null;
     bareHandshake = null;
@@ -186,6 +183,14 @@ public final class Login {
   /// Lets the client wait for the news of its failure (KIP-306).
   void afterDelay(Runnable tell) {
     loop.after(security.limits().failureDelayMs(), tell);
+  }
+
+  /// A login ends with its credential, also on a listener that sets no limit.
+  private long lifetimeMs(long reauthMs, long expiresAtMs) {
+    if (expiresAtMs == Accepted.NEVER) {
+      return Math.max(0, reauthMs);
+    }
+    return Math.clamp(expiresAtMs - loop.wallMs(), 1, reauthMs > 0 ? reauthMs : Long.MAX_VALUE);
   }
 
   private @Nullable String earlyFault(ApiKey key, boolean sasl) {
