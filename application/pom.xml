@@ -23,8 +23,10 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

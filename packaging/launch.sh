@@ -114,5 +114,13 @@ launch() {
   fi
   flags+=("${common_flags[@]}" -XX:TieredStopAtLevel=1)
   add_options "${BARNABAS_OPTS:-}"
+  if [ "$1" = secure ]; then
+    # The tool names on descriptor 3 the settings that a broker is to be started with, if any.
+    local settings
+    flags+=(-Dbarnabas.start.file=/dev/fd/3)
+    { settings=$("$java" "${flags[@]}" -cp "$(class_path)" barnabas.tools.Main "$@" 3>&1 >&4); } 4>&1 || exit
+    [ -n "$settings" ] || exit 0
+    launch start "$settings"
+  fi
   exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.tools.Main "$@"
 }

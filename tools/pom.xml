@@ -19,11 +19,13 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>record</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>log</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>link</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

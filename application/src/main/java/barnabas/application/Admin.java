@@ -7,6 +7,7 @@ import barnabas.client.ReassignmentAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.client.Transport;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ListGroupsResponse;
@@ -33,10 +34,9 @@ public final class Admin implements AutoCloseable {
   private final ClientThread thread;
   private final barnabas.client.Admin admin;
 
-  Admin(ClientThread thread, ClientSettings settings) {
+  Admin(ClientThread thread, Transport transport, ClientSettings settings) {
     this.thread = thread;
-    this.admin =
-        thread.make(() -> new barnabas.client.Admin(thread.loop(), thread.network(), settings));
+    this.admin = thread.make(() -> new barnabas.client.Admin(thread.loop(), transport, settings));
   }
 
   /// Makes a topic with the cluster's default of copies.

@@ -1,13 +1,20 @@
 package barnabas.application;
 
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.SecurityProtocol;
+import barnabas.client.ClientSettings;
+import barnabas.client.Transport;
+import barnabas.security.ClientSecurity;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
 import barnabas.sockets.HostRandomness;
+import barnabas.sockets.HostWork;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
-import barnabas.world.Network;
 import barnabas.world.Randomness;
+import barnabas.world.Work;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -32,13 +39,27 @@ public final class ClientThread implements AutoCloseable {
           meter);
   private final HostRandomness randomness = new HostRandomness();
 
+  /// Derives keys for logins. It has a thread only while it does.
+  private final Work work = new HostWork(1);
+
   /// Its loop, for state machines that live on it.
   public Loop loop() {
     return loop;
   }
 
-  public Network network() {
-    return network;
+  /// How clients with these settings connect. Reads the files that they name.
+  ///
+  /// @throws IllegalArgumentException that names the setting and what is wrong
+  public Transport transport(Map<String, String> settings) {
+    if (ClientSettings.of(settings).protocol() == SecurityProtocol.PLAINTEXT) {
+      return Transport.plain(network);
+    }
+    ClientSecurity security = ClientSecurity.of(settings);
+    ClientMechanism login = security.login();
+    return new Transport(
+        security.protocol(),
+        security.network(network),
+        login == null ? null : new Transport.Credentials(login, work, randomness));
   }
 
   public Randomness randomness() {

@@ -3,6 +3,7 @@ package barnabas.application;
 import barnabas.client.ClientSettings;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.ProducerSettings;
+import barnabas.client.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,9 +15,16 @@ public final class Cluster implements AutoCloseable {
 
   private final Map<String, String> common;
   private final ClientThread thread = new ClientThread();
+  private final Transport transport;
 
   private Cluster(Map<String, String> common) {
     this.common = common;
+    try {
+      this.transport = thread.transport(common);
+    } catch (IllegalArgumentException wrong) {
+      thread.close();
+      throw wrong;
+    }
   }
 
   /// A cluster by the address of one of its brokers, `host:port`, or several with commas between.
@@ -31,7 +39,6 @@ public final class Cluster implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException that names the setting and what is wrong
   public static Cluster of(Map<String, String> settings) {
-    ClientSettings.of(settings);
     return new Cluster(Map.copyOf(settings));
   }
 
@@ -44,7 +51,9 @@ public final class Cluster implements AutoCloseable {
   /// @throws IllegalArgumentException that names the setting and what is wrong
   public Producer producer(Map<String, String> settings) {
     return new Producer(
-        thread, settings(settings, ProducerSettings::of, ProducerSettings::unknownKeys));
+        thread,
+        transport(settings),
+        settings(settings, ProducerSettings::of, ProducerSettings::unknownKeys));
   }
 
   /// @param settings such as `group.id`, `auto.offset.reset` or `max.poll.records`
@@ -53,24 +62,36 @@ public final class Cluster implements AutoCloseable {
     Map<String, String> own = new TreeMap<>(settings);
     PollSettings polls = PollSettings.taken(own);
     ConsumerSettings parsed = settings(own, ConsumerSettings::of, ConsumerSettings::unknownKeys);
-    return new Consumer(thread, parsed, polls);
+    return new Consumer(thread, transport(own), parsed, polls);
   }
 
   public Admin admin() {
-    return new Admin(thread, settings(Map.of(), ClientSettings::of, _ -> List.of()));
+    return new Admin(thread, transport, settings(Map.of(), ClientSettings::of, _ -> List.of()));
+  }
+
+  /// Clients share one, with its keys and tokens, unless they have security settings of their own.
+  private Transport transport(Map<String, String> own) {
+    return own.keySet().stream().anyMatch(ClientSettings::concernsTransport)
+        ? thread.transport(withCommon(own))
+        : transport;
   }
 
   private <S> S settings(
       Map<String, String> own,
       Function<Map<String, String>, S> parse,
       Function<Map<String, String>, List<String>> unknown) {
-    Map<String, String> all = new TreeMap<>(common);
-    all.putAll(own);
+    Map<String, String> all = withCommon(own);
     List<String> strange = unknown.apply(all);
     if (!strange.isEmpty()) {
       throw new IllegalArgumentException("there is no setting " + String.join(", ", strange));
     }
     return parse.apply(all);
+  }
+
+  private Map<String, String> withCommon(Map<String, String> own) {
+    Map<String, String> all = new TreeMap<>(common);
+    all.putAll(own);
+    return all;
   }
 
   /// Ends the thread. Close the clients first: what they have not sent or committed is given up.

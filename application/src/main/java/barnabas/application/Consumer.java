@@ -4,6 +4,7 @@ import barnabas.client.CommittedOffset;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
+import barnabas.client.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -28,7 +29,8 @@ public final class Consumer implements AutoCloseable {
   private final PolledRecords records;
   private final barnabas.client.Consumer machine;
 
-  Consumer(ClientThread thread, ConsumerSettings settings, PollSettings polls) {
+  Consumer(
+      ClientThread thread, Transport transport, ConsumerSettings settings, PollSettings polls) {
     this.thread = thread;
     this.records = new PolledRecords(thread.loop(), settings, polls);
     this.machine =
@@ -36,7 +38,7 @@ public final class Consumer implements AutoCloseable {
             () -> {
               var made =
                   new barnabas.client.Consumer(
-                      thread.loop(), thread.network(), thread.randomness(), settings, records);
+                      thread.loop(), transport, thread.randomness(), settings, records);
               records.feed(made);
               return made;
             });

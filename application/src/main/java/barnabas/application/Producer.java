@@ -6,6 +6,7 @@ import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
+import barnabas.client.Transport;
 import barnabas.record.BatchBuilder;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
@@ -45,7 +46,7 @@ public final class Producer implements AutoCloseable {
   /// state machine, where it could confirm an earlier transaction. Owned by the loop.
   private @Nullable Refusal notBegun;
 
-  Producer(ClientThread thread, ProducerSettings settings) {
+  Producer(ClientThread thread, Transport transport, ProducerSettings settings) {
     this.thread = thread;
     this.budget = new ByteBudget(settings.bufferBytes());
     this.transactional = settings.transactional() != null;
@@ -53,7 +54,7 @@ public final class Producer implements AutoCloseable {
         thread.make(
             () ->
                 new barnabas.client.Producer(
-                    thread.loop(), thread.network(), thread.randomness(), settings));
+                    thread.loop(), transport, thread.randomness(), settings));
   }
 
   /// Sends text without a key.

@@ -1,8 +1,11 @@
 package barnabas.tools;
 
+import barnabas.auth.PlainClient;
+import barnabas.auth.ScramClient;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.Reply;
+import barnabas.client.Transport;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +38,12 @@ final class Administering implements AutoCloseable {
     ClientSettings settings =
         connecting.settings(
             patient ? PATIENCE : Map.of(), ClientSettings::of, ClientSettings::unknownKeys);
-    loop = new ToolLoop();
+    loop = connecting.loop();
     try {
       connecting.reach(loop);
       admin =
-          loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.network(), settings)));
+          loop.await(
+              promise -> promise.complete(new Admin(loop.loop(), loop.transport(), settings)));
     } catch (ToolFailure unreachable) {
       loop.close();
       throw unreachable;
@@ -48,6 +52,14 @@ final class Administering implements AutoCloseable {
 
   boolean isPatient() {
     return patient;
+  }
+
+  /// Whether it logs in with this user's password.
+  boolean logsInAs(String user) {
+    Transport.Credentials own = loop.transport().credentials();
+    return own != null
+        && (own.mechanism() instanceof ScramClient scram && scram.user().equals(user)
+            || own.mechanism() instanceof PlainClient plain && plain.user().equals(user));
   }
 
   /// Asks and waits.
@@ -151,6 +163,13 @@ final class Administering implements AutoCloseable {
               : said;
       case UNSUPPORTED_VERSION -> words + "; './barnabas cluster apis' shows what is served";
       case BROKER_NOT_AVAILABLE -> words;
+      case TOPIC_AUTHORIZATION_FAILED,
+          GROUP_AUTHORIZATION_FAILED,
+          TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+          CLUSTER_AUTHORIZATION_FAILED ->
+          said
+              + "; this user lacks a right, which the broker's audit log names; './barnabas acls add' grants it";
+      case SECURITY_DISABLED -> said + "; ACLs need authorizer.class.name in the broker's settings";
       case LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, NOT_CONTROLLER, COORDINATOR_NOT_AVAILABLE ->
           said + "; './barnabas cluster' says what to do";
       case REQUEST_TIMED_OUT -> said + "; './barnabas cluster' shows whether there is a quorum";

@@ -2,15 +2,19 @@ package barnabas.tools;
 
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
+import barnabas.client.Denial;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.world.Network;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The options by which every command finds its broker.
@@ -19,20 +23,35 @@ final class Connecting {
   /// A person waits: a broker that is silent is told of soon.
   private static final String REACH_MS = "2000";
 
+  /// With TLS or a login: a new JVM is slow at cryptography, and may have to fetch a token.
+  private static final String SECURED_REACH_MS = "10000";
+
   /// And sooner still one that is not there, though one that is about to start is waited for.
   private static final String TRY_AGAIN_MS = "1000";
 
   /// The option that names brokers.
   static final String BOOTSTRAP = "--bootstrap-server";
 
+  /// The option that names a file of client properties.
+  static final String CONFIG = "--command-config";
+
+  static final String CONFIG_VARIABLE = "BARNABAS_COMMAND_CONFIG";
+  static final String SERVERS = "bootstrap.servers";
+
   @Option(
       names = {"-b", BOOTSTRAP},
       paramLabel = "HOST:PORT",
-      defaultValue = "${env:BARNABAS_BOOTSTRAP_SERVER:-127.0.0.1:9092}",
       description =
           "A broker to ask, or several with commas between (default: BARNABAS_BOOTSTRAP_SERVER from"
-              + " the environment, else 127.0.0.1:9092).")
-  String bootstrap = "";
+              + " the environment, else that of --command-config, else 127.0.0.1:9092).")
+  @Nullable String bootstrap = System.getenv("BARNABAS_BOOTSTRAP_SERVER");
+
+  @Option(
+      names = CONFIG,
+      paramLabel = "FILE",
+      description =
+          "Kafka's client properties, for TLS and a login (default: " + CONFIG_VARIABLE + ").")
+  @Nullable String config = System.getenv(CONFIG_VARIABLE);
 
   @Option(
       names = {"-X", "--property"},
@@ -40,13 +59,46 @@ final class Connecting {
       description = "A setting of the client by Kafka's name, such as acks=1. May be repeated.")
   Map<String, String> properties = new LinkedHashMap<>();
 
-  /// The broker that is asked where none is named.
-  static String standard() {
-    String named = System.getenv("BARNABAS_BOOTSTRAP_SERVER");
-    return named == null ? "127.0.0.1:9092" : named;
+  /// Read once, since it may be a pipe.
+  private @Nullable Map<String, String> filed;
+
+  /// A loop for clients that connect as the settings say.
+  ToolLoop loop() {
+    return settings(Map.of(), ToolLoop::new, _ -> List.of());
   }
 
-  /// The client's settings, with what the command needs beneath what the user asked for.
+  /// What the user has set by file, options and environment.
+  SortedMap<String, String> given() {
+    return given(Map.of());
+  }
+
+  private SortedMap<String, String> given(Map<String, String> ofCommand) {
+    if (filed == null) {
+      filed = config == null || config.isEmpty() ? Map.of() : PropertiesFile.read(Path.of(config));
+    }
+    properties.forEach(Passwords::refuseAsArgument);
+    var given = new TreeMap<>(filed);
+    given.putAll(ofCommand);
+    given.putAll(properties);
+    given.put(
+        SERVERS, bootstrap == null ? filed.getOrDefault(SERVERS, "127.0.0.1:9092") : bootstrap);
+    return given;
+  }
+
+  private String servers() {
+    return given().getOrDefault(SERVERS, "");
+  }
+
+  private boolean isSecured() {
+    return !given().getOrDefault("security.protocol", "PLAINTEXT").equalsIgnoreCase("PLAINTEXT");
+  }
+
+  private String reachMs() {
+    return isSecured() ? SECURED_REACH_MS : REACH_MS;
+  }
+
+  /// The client's settings, with what the command needs above the file and beneath `-X`. The file
+  /// may have keys for other clients.
   ///
   /// @param parse makes settings of them, or refuses
   /// @param unknown the keys that `parse` has no use for
@@ -58,17 +110,16 @@ final class Connecting {
     settings.put("client.id", "barnabas-tools");
     settings.put("default.api.timeout.ms", "15000");
     settings.put("request.timeout.ms", "10000");
-    settings.put("connection.silence.ms", "1000");
-    if (bootstrap.contains(",")) {
+    settings.put("connection.silence.ms", isSecured() ? SECURED_REACH_MS : "1000");
+    if (servers().contains(",")) {
       // Another may answer.
-      settings.put("socket.connection.setup.timeout.ms", REACH_MS);
+      settings.put("socket.connection.setup.timeout.ms", reachMs());
     }
-    settings.putAll(ofCommand);
-    settings.putAll(properties);
-    settings.put("bootstrap.servers", bootstrap);
+    settings.putAll(given(ofCommand));
     try {
       S parsed = parse.apply(settings);
-      List<String> strange = unknown.apply(settings);
+      List<String> strange =
+          unknown.apply(settings).stream().filter(properties::containsKey).toList();
       if (!strange.isEmpty()) {
         throw ToolFailure.usage(
             "-X: this client has no setting " + String.join(", ", strange) + advice(strange));
@@ -76,8 +127,18 @@ final class Connecting {
       return parsed;
     } catch (IllegalArgumentException e) {
       String line = String.valueOf(e.getMessage());
-      throw ToolFailure.usage(line.startsWith("bootstrap.servers") ? "-b: " + line : "-X " + line);
+      throw ToolFailure.usage(origin(line) + line);
     }
+  }
+
+  /// Where the setting that a message begins with was given.
+  private String origin(String message) {
+    if (message.startsWith(SERVERS) && bootstrap != null) {
+      return "-b: ";
+    }
+    return config == null || properties.keySet().stream().anyMatch(message::startsWith)
+        ? "-X "
+        : config + ": ";
   }
 
   /// Kafka's console tools have properties for what is an option here.
@@ -99,17 +160,17 @@ final class Connecting {
   /// addresses are tried at once: one whose machine is gone would use up the time.
   void reach(ToolLoop loop) {
     Map<String, String> hurried =
-        Map.of("default.api.timeout.ms", TRY_AGAIN_MS, "request.timeout.ms", REACH_MS);
+        Map.of("default.api.timeout.ms", TRY_AGAIN_MS, "request.timeout.ms", reachMs());
     Map<String, String> settings = settings(hurried, all -> all, _ -> List.of());
-    settings.putIfAbsent("socket.connection.setup.timeout.ms", REACH_MS);
+    settings.putIfAbsent("socket.connection.setup.timeout.ms", reachMs());
     ClientSettings parsed = settings(settings, ClientSettings::of, _ -> List.of());
     List<Admin> admins = new ArrayList<>();
     List<String> failures = new ArrayList<>();
     loop.<Topology>await(
         promise -> {
           for (Network.Address address : parsed.bootstrap()) {
-            settings.put("bootstrap.servers", address.toString());
-            admins.add(new Admin(loop.loop(), loop.network(), ClientSettings.of(settings)));
+            settings.put(SERVERS, address.toString());
+            admins.add(new Admin(loop.loop(), loop.transport(), ClientSettings.of(settings)));
           }
           Reply<Topology> first =
               Reply.of(
@@ -117,22 +178,34 @@ final class Connecting {
                     promise.complete(answer);
                     admins.forEach(Admin::close);
                   },
-                  (_, words) -> {
-                    failures.add(words);
+                  (code, words) -> {
+                    // That one broker denies access says more than that another is down.
+                    if (Denial.is(code)) {
+                      failures.addFirst(denied(words));
+                    } else {
+                      failures.addLast(unreachable(words));
+                    }
                     if (failures.size() == admins.size()) {
                       admins.forEach(Admin::close);
-                      promise.completeExceptionally(new ToolFailure(unreachable(words)));
+                      promise.completeExceptionally(new ToolFailure(failures.getFirst()));
                     }
                   });
           admins.forEach(admin -> admin.describe(List.of(), first));
         });
   }
 
+  private String denied(String words) {
+    return words
+        + (config == null
+            ? "; give the client's properties with " + CONFIG + " FILE"
+            : "; the settings are in " + config);
+  }
+
   private String unreachable(String words) {
     return "no broker answers at "
-        + bootstrap
+        + servers()
         + " ("
-        + words.replace(bootstrap + ": ", "")
+        + words.replace(servers() + ": ", "")
         + (words.contains("no answer")
             ? "); if it runs, see its log: a node serves no clients until it has found its quorum"
             : "); start one with './barnabas start', or name another with -b HOST:PORT");

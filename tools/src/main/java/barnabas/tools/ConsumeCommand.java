@@ -123,7 +123,7 @@ final class ConsumeCommand implements Callable<Integer> {
             : Times.toSearchFor("--until: ", until, System.currentTimeMillis());
     RecordFormat printed = json ? RecordFormat.json() : RecordFormat.of(format);
     ConsumerSettings settings = settings(start);
-    try (ToolLoop loop = new ToolLoop()) {
+    try (ToolLoop loop = connecting.loop()) {
       connecting.reach(loop);
       var wish = new Reading.Wish(topic, partitions, start, untilMs, count, key, follow);
       Reading reading =

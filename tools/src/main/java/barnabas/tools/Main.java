@@ -3,6 +3,7 @@ package barnabas.tools;
 import barnabas.host.Release;
 import barnabas.metadata.NearName;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -76,6 +77,8 @@ public final class Main {
             .addSubcommand(new TransactionsCommand(terminal))
             .addSubcommand(new ConfigsCommand(terminal))
             .addSubcommand(new QuotasCommand(terminal))
+            .addSubcommand(new UsersCommand(terminal))
+            .addSubcommand(new AclsCommand(terminal))
             .addSubcommand(
                 new CommandLine(new ClusterCommand(terminal))
                     .addSubcommand(new StatusCommand(terminal))
@@ -93,6 +96,7 @@ public final class Main {
                     .addSubcommand(new ElectCommand(terminal)))
             .addSubcommand(
                 new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal)))
+            .addSubcommand(new SecureCommand(terminal))
             .addSubcommand(new CompletionCommand(terminal))
             .addSubcommand(new StartCommand());
     named(main);
@@ -114,6 +118,10 @@ public final class Main {
       String help = failure.exitCode() == ToolFailure.USAGE ? seeHelp(command) : "";
       tell(command, failure.getMessage() + help);
       return failure.exitCode();
+    }
+    if (problem instanceof UncheckedIOException
+        && problem.getCause() instanceof IOException cause) {
+      return failed(cause, command);
     }
     if (problem instanceof IOException unreadable) {
       tell(

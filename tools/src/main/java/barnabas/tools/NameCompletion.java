@@ -32,7 +32,7 @@ final class NameCompletion {
   private CommandSpec command;
   private @Nullable OptionSpec open;
   private int position;
-  private String bootstrap = Connecting.standard();
+  private final Connecting connecting = new Connecting();
 
   private NameCompletion(CommandSpec all) {
     command = all;
@@ -55,10 +55,11 @@ final class NameCompletion {
   private void read(String word) {
     CommandLine subcommand = command.subcommands().get(word);
     if (open != null) {
-      bootstrap = open.longestName().equals(Connecting.BOOTSTRAP) ? word : bootstrap;
+      take(open.longestName(), word);
       open = null;
-    } else if (word.startsWith(Connecting.BOOTSTRAP + "=")) {
-      bootstrap = word.substring(word.indexOf('=') + 1);
+    } else if (word.startsWith("--") && word.contains("=")) {
+      String[] parts = word.split("=", 2);
+      take(parts[0], parts[1]);
     } else if (word.startsWith("-")) {
       OptionSpec option = command.findOption(word);
       open = option != null && option.arity().max() > 0 ? option : null;
@@ -67,6 +68,14 @@ final class NameCompletion {
       position = 0;
     } else {
       position++;
+    }
+  }
+
+  private void take(String option, String value) {
+    if (option.equals(Connecting.BOOTSTRAP)) {
+      connecting.bootstrap = value;
+    } else if (option.equals(Connecting.CONFIG)) {
+      connecting.config = value;
     }
   }
 
@@ -96,9 +105,12 @@ final class NameCompletion {
 
   private Collection<String> ask(
       Function<Admin, CompletableFuture<? extends Collection<String>>> question) {
-    try (Cluster cluster = Cluster.at(bootstrap)) {
+    try (Cluster cluster = Cluster.of(connecting.given())) {
       return question.apply(cluster.admin()).get(PATIENCE_MS, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException | IllegalArgumentException noneToOffer) {
+    } catch (ExecutionException
+        | TimeoutException
+        | IllegalArgumentException
+        | ToolFailure noneToOffer) {
       return List.of();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -70,22 +70,42 @@ final class OtherTools {
       barnabas          | --command-property      | --property=%s
       barnabas          | --formatter-property    | --property=%s
       barnabas          | --reader-property       | --property=%s
-      barnabas          | --command-config        | !-X KEY=VALUE gives the client a setting
-      barnabas          | --consumer.config       | !-X KEY=VALUE gives the client a setting
-      barnabas          | --producer.config       | !-X KEY=VALUE gives the client a setting
+      barnabas acls     | --allow-principal       | --user=%s
+      barnabas acls     | --allow-host            | --host=%s
+      barnabas acls     | --principal             | --user=%s
+      barnabas acls     | --producer              | --role=producer
+      barnabas acls     | --consumer              | --role=consumer
+      barnabas acls     | --force                 |
+      barnabas acls     | --deny-principal        | !--user NAME --deny denies
+      barnabas acls     | --resource-pattern-type | !--topic-prefix and --group-prefix name prefixes
+      barnabas users    | --password              | !others can see arguments; type it when asked, or give --password-file FILE
+      barnabas          | --consumer.config       | --command-config=%s
+      barnabas          | --producer.config       | --command-config=%s
       """;
 
   /// What others call a command.
   private static final Map<String, String> COMMANDS =
       Map.of(
-          "topic", "topics",
-          "group", "groups",
-          "config", "configs",
-          "quota", "quotas",
-          "txn", "transactions",
-          "forceTerminateTransaction", "abort",
-          "--reset-offsets", "reset",
-          "--delete-offsets", "forget");
+          "topic",
+          "topics",
+          "group",
+          "groups",
+          "config",
+          "configs",
+          "quota",
+          "quotas",
+          "acl",
+          "acls",
+          "user",
+          "users",
+          "txn",
+          "transactions",
+          "forceTerminateTransaction",
+          "abort",
+          "--reset-offsets",
+          "reset",
+          "--delete-offsets",
+          "forget");
 
   private final List<String> ours = new ArrayList<>();
   private final List<String> left;

@@ -166,7 +166,7 @@ final class ProduceCommand implements Callable<Integer> {
     long lineBytesMax = LINE_PER_REQUEST * settings.requestBytesMax();
     long acknowledged;
     try (InputLines lines = InputLines.of(terminal, file, json || csv, lineBytesMax);
-        ToolLoop loop = new ToolLoop()) {
+        ToolLoop loop = connecting.loop()) {
       connecting.reach(loop);
       if (file == null && terminal.screens().in()) {
         terminal.err().println("produce: each line is a record; Ctrl-D ends");

@@ -123,11 +123,7 @@ final class QuotasCommand {
                         key,
                         plain(value)));
       }
-      if (table.isEmpty() && !json) {
-        terminal.out().println("no quotas are set");
-      } else {
-        table.print(terminal.out(), json);
-      }
+      table.print(terminal.out(), json, "no quotas are set");
     }
   }
 
@@ -137,6 +133,7 @@ final class QuotasCommand {
         "",
         "Examples:",
         "  ./barnabas quotas set --client reports consumer_byte_rate=1048576 request_percentage=50",
+        "  ./barnabas quotas set --user alice producer_byte_rate=1048576",
         "  ./barnabas quotas set --default-client producer_byte_rate=10485760",
         "  ./barnabas quotas set --ip 10.0.0.7 connection_creation_rate=5"
       },

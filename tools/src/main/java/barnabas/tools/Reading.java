@@ -71,8 +71,8 @@ final class Reading implements ConsumerListener {
     this.progress = new Progress(terminal.err(), watched, loop.loop()::nanos);
     this.outage = new Outage(terminal.err(), "consume", loop.loop()::nanos);
     this.key = wish.key() == null ? null : Utf8.bytes(wish.key());
-    this.consumer = new Consumer(loop.loop(), loop.network(), loop.randomness(), settings, this);
-    this.admin = new Admin(loop.loop(), loop.network(), settings.client());
+    this.consumer = new Consumer(loop.loop(), loop.transport(), loop.randomness(), settings, this);
+    this.admin = new Admin(loop.loop(), loop.transport(), settings.client());
   }
 
   /// On the loop: reads until there is nothing more to do, then completes the promise.
@@ -121,6 +121,8 @@ final class Reading implements ConsumerListener {
       read(known);
     } else if (known != null && known.error() == ErrorCode.INVALID_TOPIC_EXCEPTION) {
       fail("'" + topic + "' is no name for a topic");
+    } else if (known != null && known.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+      fail(Administering.line(known.error(), "topic " + topic));
     } else if (known != null
         && known.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
         && !wish.follow()) {

@@ -40,6 +40,15 @@ final class Table {
     }
   }
 
+  /// The same, but people get a sentence in the place of a table without rows.
+  void print(PrintStream out, boolean json, String ifEmpty) {
+    if (isEmpty() && !json) {
+      out.println(ifEmpty);
+    } else {
+      print(out, json);
+    }
+  }
+
   void print(PrintStream out) {
     var lines = new ArrayList<List<String>>();
     lines.add(head);

@@ -1,9 +1,10 @@
 package barnabas.tools;
 
 import barnabas.application.ClientThread;
+import barnabas.client.Transport;
 import barnabas.world.Loop;
-import barnabas.world.Network;
 import barnabas.world.Randomness;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -12,13 +13,24 @@ import java.util.function.Consumer;
 final class ToolLoop implements AutoCloseable {
 
   private final ClientThread thread = new ClientThread();
+  private final Transport transport;
+
+  /// @throws IllegalArgumentException that names the setting and what is wrong
+  ToolLoop(Map<String, String> settings) {
+    try {
+      transport = thread.transport(settings);
+    } catch (IllegalArgumentException wrong) {
+      thread.close();
+      throw wrong;
+    }
+  }
 
   Loop loop() {
     return thread.loop();
   }
 
-  Network network() {
-    return thread.network();
+  Transport transport() {
+    return transport;
   }
 
   Randomness randomness() {

@@ -255,7 +255,7 @@ final class TopicsCommand {
       throw new ToolFailure(absent(name));
     }
     if (topic.error() != ErrorCode.NONE) {
-      throw new ToolFailure(name + ": " + topic.error());
+      throw new ToolFailure(Administering.line(topic.error(), name + ": " + topic.error()));
     }
     return topic;
   }

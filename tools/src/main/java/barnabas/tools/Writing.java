@@ -44,7 +44,7 @@ final class Writing {
         loop.await(
             promise ->
                 promise.complete(
-                    new Producer(loop.loop(), loop.network(), loop.randomness(), settings)));
+                    new Producer(loop.loop(), loop.transport(), loop.randomness(), settings)));
     this.transactions = settings.transactional() == null ? null : producer.transactions();
     loop.loop().post(this::look);
     if (transactions != null) {
@@ -228,6 +228,10 @@ final class Writing {
               "that is no name for a topic: use letters, digits, '.', '_' and '-'";
           case UNKNOWN_TOPIC_OR_PARTITION ->
               words + "; './barnabas topics list' names topics and how many partitions they have";
+          case TOPIC_AUTHORIZATION_FAILED,
+              CLUSTER_AUTHORIZATION_FAILED,
+              TRANSACTIONAL_ID_AUTHORIZATION_FAILED ->
+              Administering.line(code, words);
           default -> words.contains(code.name()) ? words : words + " (" + code + ")";
         };
   }

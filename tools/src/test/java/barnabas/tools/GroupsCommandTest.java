@@ -236,7 +236,7 @@ class GroupsCommandTest {
 
   /// A member that reads nothing of the topic `t`, since it begins at the end.
   static final class Member implements AutoCloseable, ConsumerListener {
-    private final ToolLoop loop = new ToolLoop();
+    private final ToolLoop loop;
     private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
     private final Consumer consumer;
 
@@ -245,6 +245,7 @@ class GroupsCommandTest {
     }
 
     Member(String address, String group, String protocol) {
+      loop = new ToolLoop(Map.of("bootstrap.servers", address));
       Map<String, String> settings =
           Map.of("bootstrap.servers", address, "group.id", group, "group.protocol", protocol);
       consumer =
@@ -253,7 +254,7 @@ class GroupsCommandTest {
                   promise.complete(
                       new Consumer(
                           loop.loop(),
-                          loop.network(),
+                          loop.transport(),
                           loop.randomness(),
                           ConsumerSettings.of(settings),
                           this)));

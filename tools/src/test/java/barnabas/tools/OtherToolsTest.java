@@ -24,6 +24,8 @@ class OtherToolsTest {
           produce --broker-list a:1 --topic t                 | produce --bootstrap-server=a:1 t
           topics --bootstrap-server a:1 --list                | topics list --bootstrap-server a:1
           topics --create --topic t --partitions 3            | topics create t --partitions 3
+          consume t --consumer.config f                       | consume t --command-config=f
+          acls --add --allow-principal User:a --producer      | acls add --user=User:a --role=producer
           topic create t -p 3 -r 1 -c a=b                     | topics create t --partitions=3 --replication-factor=1 --config=a=b
           groups --describe --group g --members --verbose     | groups describe g
           groups --dry-run --reset-offsets --group g          | groups reset g
@@ -62,7 +64,7 @@ class OtherToolsTest {
           -C -t t                               | './barnabas consume TOPIC'
           consume t --timeout-ms 5              | stops at the end of the topic by itself
           consume t --max-messages              | a value is missing
-          consume t --consumer.config f         | -X KEY=VALUE
+          users add a --password b              | --password-file FILE
           consume t --property print.key=true   | --format
           produce t --property parse.key=true   | -K SEPARATOR
           configs --describe --entity-type topics --entity-name t | --topic TOPIC

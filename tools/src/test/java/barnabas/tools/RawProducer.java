@@ -9,17 +9,18 @@ import java.util.Map;
 
 /// Sends values that are no text.
 final class RawProducer implements AutoCloseable {
-  private final ToolLoop loop = new ToolLoop();
+  private final ToolLoop loop;
   private final Producer producer;
 
   RawProducer(String address) {
+    loop = new ToolLoop(Map.of("bootstrap.servers", address));
     producer =
         loop.await(
             promise ->
                 promise.complete(
                     new Producer(
                         loop.loop(),
-                        loop.network(),
+                        loop.transport(),
                         loop.randomness(),
                         ProducerSettings.of(Map.of("bootstrap.servers", address)))));
   }

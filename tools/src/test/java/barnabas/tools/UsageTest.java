@@ -137,8 +137,25 @@ class UsageTest {
         "produce t --transactional-id x -X acks=1|needs enable.idempotence");
   }
 
+  static Stream<String> misusesOfSecurity() {
+    return Stream.of(
+        "acls add --role producer --topic t|for whom?",
+        "acls add --user a --topic t|to do what?",
+        "acls add --user a --role producer|on what?",
+        "acls add --user a --role producer --group g|no use for a GROUP",
+        "acls add --user a --operation write --group g|has no operation WRITE",
+        "acls add --user a --role owner --topic t*|--topic-prefix",
+        "acls add --user a --role owner --topic t --host laptop|no IP address",
+        "acls remove --role owner|which ones?",
+        "acls who --topic-prefix t|whole names",
+        "users add a --iterations 1|4096 to 16384",
+        "topics list -X sasl.password=x|others can see arguments",
+        "secure client Barnabas-Node|could act as a node",
+        "secure client ../ca|is no name");
+  }
+
   @ParameterizedTest
-  @MethodSource({"misuses", "misusesOfTransactions"})
+  @MethodSource({"misuses", "misusesOfTransactions", "misusesOfSecurity"})
   void wrongArgumentsAreNamedInOneLine(String misuse) {
     int bar = misuse.indexOf('|');
     List<String> args =

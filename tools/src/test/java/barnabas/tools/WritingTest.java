@@ -29,7 +29,7 @@ class WritingTest {
       List.of(new ProducerRecord("t", 0, ProducerRecord.NOW, null, Utf8.bytes("x"), List.of()));
 
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-  private final ToolLoop loop = new ToolLoop();
+  private ToolLoop loop;
   private Broker broker;
   private Writing writing;
 
@@ -38,6 +38,7 @@ class WritingTest {
     broker = new Broker(folder, Map.of("transaction.state.log.num.partitions", "1"));
     broker.run("topics", "create", "t").done();
     var settings = Map.of("bootstrap.servers", broker.address, "transactional.id", "import");
+    loop = new ToolLoop(settings);
     var terminal =
         new Terminal(
             InputStream.nullInputStream(),

@@ -1,0 +1,35 @@
+package barnabas.tools;
+
+import barnabas.auth.Scram;
+import barnabas.auth.Secret;
+import barnabas.client.ClientSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The file with which a SCRAM user connects, by Kafka's Java client or by our tools.
+final class ClientProperties {
+
+  /// What says where the cluster is and how to recognise it, and not who somebody is.
+  private static final List<String> SHARED =
+      List.of(Connecting.SERVERS, "ssl.truststore.", "ssl.endpoint.", "config.providers");
+
+  /// @param model the settings of another client of the same listener
+  static String of(Map<String, String> model, Scram scram, String user, Secret password) {
+    var settings = new TreeMap<>(model);
+    settings.keySet().removeIf(key -> SHARED.stream().noneMatch(key::startsWith));
+    settings.put("security.protocol", ClientSettings.of(model).protocol().name());
+    settings.put("sasl.mechanism", scram.mechanism());
+    settings.put(
+        "sasl.jaas.config",
+        "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=%s;"
+            .formatted(quoted(user), quoted(password.reveal())));
+    return PropertiesFile.lines(settings);
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+
+  private ClientProperties() {}
+}
