@@ -11,8 +11,10 @@ common_flags=(-XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=error:st
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 # The optimizing compiler waits for ten times as many calls as usual. Else one pass over 10,000 partitions sets it off,
 # and it takes half of the CPU just while clients wait for a fail-over.
+# AES-GCM must not wait: only that compiler uses the processor's instructions for it, which are fifty times as fast.
 compiler_flags=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-  -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+  -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
+  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01')
 # A small young generation leaves the heap to the partitions.
 # The C library keeps what the JVM's compiler has freed, unless it is told to trim.
 broker_flags=("${common_flags[@]}" "${compiler_flags[@]}" -Xms48m -Xmx128m -XX:MaxNewSize=20m -XX:MaxDirectMemorySize=512m
@@ -112,7 +114,13 @@ launch() {
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.host.Main "$@"
   fi
-  flags+=("${common_flags[@]}" -XX:TieredStopAtLevel=1)
+  flags+=("${common_flags[@]}")
+  # Tools are quicker without the optimizing compiler, unless they may move records over TLS.
+  if [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || -n ${BARNABAS_COMMAND_CONFIG:-}) ]]; then
+    flags+=("${compiler_flags[@]}")
+  else
+    flags+=(-XX:TieredStopAtLevel=1)
+  fi
   add_options "${BARNABAS_OPTS:-}"
   if [ "$1" = secure ]; then
     # The tool names on descriptor 3 the settings that a broker is to be started with, if any.
