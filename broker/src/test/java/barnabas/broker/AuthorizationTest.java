@@ -259,6 +259,9 @@ class AuthorizationTest {
     assertThat(assigned(join)).containsExactly(fares);
 
     guarded.grant("READ GROUP", "READ TOPIC");
+    node.stop();
+    node.start();
+    node.world.runFor(1_000);
     assertThat(assigned(stay)).containsExactlyInAnyOrder(fares, plain.topicId());
 
     guarded.grant("READ GROUP", "READ TOPIC flights");
@@ -284,7 +287,8 @@ class AuthorizationTest {
   }
 
   private List<Uuid> assigned(ConsumerGroupHeartbeatRequest heartbeat) {
-    return caller
+    return node
+        .caller()
         .call(heartbeat, ConsumerGroupHeartbeatResponse.class)
         .assignment()
         .topicPartitions()

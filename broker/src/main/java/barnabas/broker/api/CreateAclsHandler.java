@@ -73,7 +73,10 @@ final class CreateAclsHandler implements Handler {
   private static CreateAclsResponse response(List<Verdict> verdicts) {
     return CreateAclsResponse.DEFAULT.withResults(
         verdicts.stream()
-            .map(each -> new AclCreationResult(each.code().code(), each.message(), List.of()))
+            .map(
+                each ->
+                    new AclCreationResult(
+                        each.code().code(), each.refused() ? each.message() : "", List.of()))
             .toList());
   }
 }
