@@ -52,13 +52,6 @@ public record ClusterDelta(
     return !deletedTopics.isEmpty() || before.partitionCount() != after.partitionCount();
   }
 
-  /// False only if the ACLs are the same as before.
-  @SuppressWarnings(
-      "ReferenceEquality") // Comparing them would cost what there is, not what changed.
-  public boolean mayChangeAcls() {
-    return before.acls() != after.acls();
-  }
-
   /// The change that these events made.
   static ClusterDelta of(
       long index, ClusterImage before, ClusterImage after, List<? extends Event> events) {

@@ -1,6 +1,7 @@
 package barnabas.metadata;
 
 import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.Acls;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,10 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
   /// The most ACLs that one request creates or deletes.
   public static final int CHANGES_MAX = 10_000;
 
-  /// The most ACLs of a cluster.
-  static final int ACLS_MAX = 200_000;
+  /// The most ACLs of a cluster. They take a quarter of the default heap on every node.
+  static final int ACLS_MAX = 100_000;
+
+  private static final int CHARACTERS_MAX = 100 * ACLS_MAX;
 
   public CreateAcls {
     acls = List.copyOf(acls);
@@ -38,25 +41,35 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
     if (refusal.refused()) {
       return Decision.nothing(refused(refusal));
     }
-    SortedSet<Acl> existing = situation.image().acls().all();
+    Acls existing = situation.image().acls();
     SortedSet<Acl> added = new TreeSet<>();
     List<Verdict> verdicts = new ArrayList<>();
     for (Acl acl : acls) {
       String fault = acl.fault();
       verdicts.add(fault == null ? Verdict.NONE : new Verdict(ErrorCode.INVALID_REQUEST, fault));
-      if (fault == null && !existing.contains(acl)) {
+      if (fault == null && !existing.all().contains(acl)) {
         added.add(acl);
       }
     }
-    if (existing.size() + added.size() > ACLS_MAX) {
+    if (!fit(existing, added)) {
       return Decision.nothing(
           refused(
-              Verdict.of(ErrorCode.POLICY_VIOLATION, "A cluster has at most %d ACLs.", ACLS_MAX)));
+              Verdict.of(
+                  ErrorCode.POLICY_VIOLATION,
+                  "A cluster has at most %d ACLs with %d characters in all.",
+                  ACLS_MAX,
+                  CHARACTERS_MAX)));
     }
     return new Decision<>(
         added.stream().map(acl -> ImageEvents.acl(acl, false)).toList(),
         new Answer(List.copyOf(verdicts)),
         notes(added));
+  }
+
+  private static boolean fit(Acls existing, SortedSet<Acl> added) {
+    return existing.all().size() + added.size() <= ACLS_MAX
+        && existing.characters() + added.stream().mapToLong(Acl::characters).sum()
+            <= CHARACTERS_MAX;
   }
 
   private static List<Note> notes(SortedSet<Acl> added) {

@@ -20,9 +20,9 @@ record ImageEvents(ClusterImage image, long index) {
     // Joined by `concat`, since the iterator of a `flatMap` makes all of an inner stream at once.
     Stream<Stream<Event>> first = Stream.of(cluster(), features(), brokers());
     Stream<Stream<Event>> topics = image.topics().values().stream().map(ImageEvents::topic);
-    Stream<Stream<Event>> last =
-        Stream.of(configs(), quotas(), acls(), image.users().events(), counters());
-    return Stream.concat(Stream.concat(first, topics), last)
+    Stream<Stream<Event>> acls = image.acls().all().stream().map(acl -> Stream.of(acl(acl, false)));
+    Stream<Stream<Event>> last = Stream.of(configs(), quotas(), image.users().events(), counters());
+    return Stream.concat(Stream.concat(first, topics), Stream.concat(acls, last))
         .flatMap(events -> events)
         .map(new UnknownTags(image.unknownTags())::restore)
         .iterator();
@@ -69,10 +69,6 @@ record ImageEvents(ClusterImage image, long index) {
             entry ->
                 entry.getValue().entrySet().stream()
                     .map(quota -> quota(entry.getKey(), quota.getKey(), quota.getValue(), false)));
-  }
-
-  private Stream<Event> acls() {
-    return image.acls().all().stream().map(acl -> acl(acl, false));
   }
 
   private Stream<Event> counters() {

@@ -95,6 +95,20 @@ class AclCommandsTest {
   }
 
   @Test
+  void longNamesUseTheRoomUpUntilTheyAreDeleted() {
+    String name = "x".repeat(990);
+    List<Acl> wordy =
+        IntStream.range(0, 4_000)
+            .mapToObj(i -> acl(ResourceType.TOPIC, i + name, "User:" + name, name))
+            .toList();
+
+    assertThat(create(wordy.subList(0, 2_000))).allMatch(ErrorCode.NONE::equals);
+    assertThat(create(wordy.subList(2_000, 4_000))).allMatch(ErrorCode.POLICY_VIOLATION::equals);
+    rulings.decide(new DeleteAcls(List.of(AclFilter.ALL)));
+    assertThat(rulings.image.acls().characters()).isZero();
+  }
+
+  @Test
   void aSnapshotHasTheAclsWithTheTagsOfANewerRelease() {
     var tags = List.of(new UnknownTag(77, ByteBuffer.wrap(new byte[] {1})));
     Event newer = ((AclSet) ImageEvents.acl(ORDERS, false)).withUnknownTags(tags);

@@ -41,7 +41,7 @@ public final class ClusterTopics implements TopicCatalogue {
   /// Takes over a change of the cluster.
   public void follow(ClusterDelta delta) {
     image = delta.after();
-    if (delta.mayChangeAcls()) {
+    if (image.acls().mayDifferFrom(delta.before().acls())) {
       version++;
     }
     if (!delta.addsOrRemovesPartitions()) {

@@ -63,6 +63,11 @@ public record Acl(
         : null;
   }
 
+  /// The length of its name, principal and host together.
+  public int characters() {
+    return pattern.name().length() + principal.length() + host.length();
+  }
+
   /// Whether any client can come from its host. Names of hosts are not looked up.
   public boolean hasUsableHost() {
     return host.equals(ANY_HOST) || IpAddress.isSubnet(host);

@@ -10,14 +10,16 @@ import org.pcollections.TreePMap;
 /// All ACLs of a cluster. Immutable and persistent. They are indexed by principal too, so a
 /// decision does not look at the ACLs of others.
 public final class Acls {
-  public static final Acls EMPTY = new Acls(AclIndex.EMPTY, TreePMap.empty());
+  public static final Acls EMPTY = new Acls(AclIndex.EMPTY, TreePMap.empty(), 0);
 
   private final AclIndex all;
   private final PSortedMap<String, AclIndex> byPrincipal;
+  private final long characters;
 
-  private Acls(AclIndex all, PSortedMap<String, AclIndex> byPrincipal) {
+  private Acls(AclIndex all, PSortedMap<String, AclIndex> byPrincipal, long characters) {
     this.all = all;
     this.byPrincipal = byPrincipal;
+    this.characters = characters;
   }
 
   public static Acls of(Collection<Acl> acls) {
@@ -29,17 +31,26 @@ public final class Acls {
   }
 
   public Acls plus(Acl acl) {
+    if (all().contains(acl)) {
+      return this;
+    }
     return new Acls(
-        all.plus(acl), byPrincipal.plus(acl.principal(), naming(acl.principal()).plus(acl)));
+        all.plus(acl),
+        byPrincipal.plus(acl.principal(), naming(acl.principal()).plus(acl)),
+        characters + acl.characters());
   }
 
   public Acls minus(Acl acl) {
+    if (!all().contains(acl)) {
+      return this;
+    }
     AclIndex left = naming(acl.principal()).minus(acl);
     return new Acls(
         all.minus(acl),
         left.sorted().isEmpty()
             ? byPrincipal.minus(acl.principal())
-            : byPrincipal.plus(acl.principal(), left));
+            : byPrincipal.plus(acl.principal(), left),
+        characters - acl.characters());
   }
 
   /// All of them, ordered by pattern and then by principal.
@@ -58,6 +69,17 @@ public final class Acls {
     return filter.type() == null || filter.name() == null
         ? index.sorted()
         : index.covering(new Resource(filter.type(), filter.name()));
+  }
+
+  /// False only if the other ACLs are the same.
+  @SuppressWarnings("ReferenceEquality") // Comparing them would take as long as they are many.
+  public boolean mayDifferFrom(Acls other) {
+    return this != other;
+  }
+
+  /// The sum of their [Acl#characters].
+  public long characters() {
+    return characters;
   }
 
   /// Whether any principal has an ACL for the resource.
