@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.auth.Principal;
 import barnabas.broker.session.Authorizer;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Session;
@@ -11,16 +12,26 @@ import barnabas.metadata.acl.Acls;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourceType;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Decides by the ACLs that a loop knows at that moment. Nothing is cached, so no decision outlives
-/// its ACL. Owned by that loop.
+/// Decides by the ACLs that a loop knows at that moment. Owned by that loop.
+///
+/// A fetch asks for each partition in each round, so decisions are remembered until an ACL changes.
 final class AclAuthorizer implements Authorizer {
+  private static final int REMEMBERED_MAX = 4_096;
+
+  /// Longer names are no topics, and would let a client choose what the memory costs.
+  private static final int REMEMBERED_NAME_MAX = 249;
+
   private final AccessPolicy policy;
   private final AccessPolicy superUsersOnly;
   private final Supplier<ClusterImage> image;
   private final BooleanSupplier caughtUp;
+  private final Map<Question, Access> remembered = new HashMap<>();
+  private Acls rememberedOf = Acls.EMPTY;
 
   private AclAuthorizer(
       AccessPolicy policy, Supplier<ClusterImage> image, BooleanSupplier caughtUp) {
@@ -71,8 +82,29 @@ final class AclAuthorizer implements Authorizer {
 
   private Access decide(RequestContext request, Operation operation, Resource resource) {
     Session client = request.session();
+    var question = new Question(client.principal(), client.host(), operation, resource);
+    if (!knowsAcls() || resource.name().length() > REMEMBERED_NAME_MAX) {
+      return decide(question);
+    }
+    if (isOutdated() || remembered.size() >= REMEMBERED_MAX) {
+      remembered.clear();
+      rememberedOf = acls();
+    }
+    return remembered.computeIfAbsent(question, this::decide);
+  }
+
+  private Access decide(Question asked) {
     return policy()
-        .decide(acls(), client.principal().toString(), client.host(), operation, resource);
+        .decide(
+            acls(),
+            asked.principal().toString(),
+            asked.host(),
+            asked.operation(),
+            asked.resource());
+  }
+
+  private boolean isOutdated() {
+    return acls().mayDifferFrom(rememberedOf);
   }
 
   private AccessPolicy policy() {
@@ -85,5 +117,14 @@ final class AclAuthorizer implements Authorizer {
 
   private boolean knowsAcls() {
     return caughtUp.getAsBoolean();
+  }
+
+  /// Comparable by name, so that names with the same hash are found quickly too.
+  private record Question(Principal principal, String host, Operation operation, Resource resource)
+      implements Comparable<Question> {
+    @Override
+    public int compareTo(Question other) {
+      return resource.name().compareTo(other.resource.name());
+    }
   }
 }
