@@ -53,6 +53,7 @@ final class Nodes {
   private final SortedMap<Integer, Node> running = new TreeMap<>();
   private final SortedSet<Integer> serving = new TreeSet<>();
   private final Map<Integer, List<String>> paths = new TreeMap<>();
+  private final Map<Integer, ClusterSettings> clusters = new TreeMap<>();
 
   Nodes(SimWorld world, int count) {
     this(world, count, Math.min(count, 3), Map.of());
@@ -149,6 +150,11 @@ final class Nodes {
   /// Sets the log directories of a node's next start. A new path is an empty disk.
   void directories(int id, String... next) {
     paths.put(id, List.of(next));
+  }
+
+  /// Sets how a node takes part from its next start on.
+  void cluster(int id, ClusterSettings next) {
+    clusters.put(id, next);
   }
 
   /// Cuts a node off from the other nodes, but not from clients.
@@ -261,11 +267,13 @@ final class Nodes {
             QuorumSettings.DEFAULT)
         .withInitialUsers(users)
         .withCluster(
-            new ClusterSettings(
-                new Discovery(peers, List.of(), votes),
-                true,
-                votes ? listener("CONTROLLER", id, 9093) : null,
-                "PLAINTEXT"));
+            clusters.getOrDefault(
+                id,
+                new ClusterSettings(
+                    new Discovery(peers, List.of(), votes),
+                    true,
+                    votes ? listener("CONTROLLER", id, 9093) : null,
+                    "PLAINTEXT")));
   }
 
   private static NodeSettings.Listener listener(String name, int id, int port) {
