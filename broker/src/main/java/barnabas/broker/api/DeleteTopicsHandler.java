@@ -87,14 +87,18 @@ final class DeleteTopicsHandler implements Handler {
     Topic byId = parts.shard().image().topic(topic.topicId());
     String name = topic.name() == null && byId != null ? byId.name() : topic.name();
     if (name == null) {
-      return result.withErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
+      return result
+          .withErrorCode(ErrorCode.UNKNOWN_TOPIC_ID.code())
+          .withErrorMessage("This server does not host this topic ID.");
     }
     if (context.allows(DELETE, Resource.topic(name))) {
       return null;
     }
     boolean visible = context.may(Operation.DESCRIBE, Resource.topic(name));
     return visible && parts.shard().image().topic(name) == null
-        ? result.withErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
+        ? result
+            .withErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
+            .withErrorMessage("This server does not host this topic.")
         : result
             .withName(visible ? name : topic.name())
             .withErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())

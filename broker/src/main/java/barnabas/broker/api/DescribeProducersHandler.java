@@ -97,6 +97,7 @@ final class DescribeProducersHandler implements Handler {
       case INVALID_TOPIC_EXCEPTION -> TopicNames.fault(topic);
       case UNKNOWN_TOPIC_OR_PARTITION -> "This server does not host this topic-partition.";
       case INVALID_REQUEST -> "The partition is in the request more than once.";
+      case TOPIC_AUTHORIZATION_FAILED -> Resource.DENIED;
       default -> null;
     };
   }

@@ -55,6 +55,6 @@ final class JoinGroupHandler implements Handler {
     return JoinGroupResponse.DEFAULT
         .withErrorCode(error.code())
         .withProtocolName(version >= FIRST_NULLABLE_PROTOCOL ? null : "")
-        .withMemberId(request.memberId());
+        .withMemberId(error == ErrorCode.GROUP_AUTHORIZATION_FAILED ? "" : request.memberId());
   }
 }

@@ -191,7 +191,11 @@ final class MetadataHandler implements Handler {
             MetadataResponseTopic.DEFAULT
                 .withErrorCode(error.code())
                 .withName(byId ? null : name == null ? "" : name)
-                .withTopicId(topic.topicId()));
+                .withTopicId(topic.topicId())
+                .withTopicAuthorizedOperations(
+                    meant == null || error == ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                        ? Operations.NOT_ASKED
+                        : operations(context, request, meant)));
       }
     }
     return topics;
@@ -240,10 +244,14 @@ final class MetadataHandler implements Handler {
         topic.id(),
         topic.internal(),
         partitions,
-        request.includeTopicAuthorizedOperations()
-            ? Operations.onTopic(context, topic.name())
-            : Operations.NOT_ASKED,
+        operations(context, request, topic.name()),
         List.of());
+  }
+
+  private static int operations(RequestContext context, MetadataRequest request, String topic) {
+    return request.includeTopicAuthorizedOperations()
+        ? Operations.onTopic(context, topic)
+        : Operations.NOT_ASKED;
   }
 
   /// Clients ask whichever broker they are connected to. So one that is cut off leaves itself out
