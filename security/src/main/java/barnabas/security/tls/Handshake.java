@@ -46,7 +46,7 @@ final class Handshake implements Places.Applicant {
   /// @param operation of a [SelectionKey]: a client begins by writing, a server by reading
   void begin(int operation) {
     timer = socket.loop().after(TICK_MS, this::tick);
-    awaitPeer(operation, () -> lane.places().ask(this));
+    awaitPeer(operation, this::askForPlace);
   }
 
   @Override
@@ -57,6 +57,12 @@ final class Handshake implements Places.Applicant {
   @Override
   public void admitted() {
     compute(() -> new Negotiation(socket, end.newEngine()).advance());
+  }
+
+  /// The peer's time begins anew: until now it was in nobody's way.
+  private void askForPlace() {
+    peerTicks = 0;
+    lane.places().ask(this);
   }
 
   private void compute(Supplier<Step> work) {
@@ -105,17 +111,17 @@ final class Handshake implements Places.Applicant {
 
   private void tick() {
     ticks++;
-    if (whenPeerIsReady != null) {
-      peerTicks++;
-    }
-    if (peerTicks
-        >= (lane.places().isInTheWay(this) ? PEER_TICKS_IN_A_CROWD_MAX : PEER_TICKS_MAX)) {
+    if (whenPeerIsReady != null && ++peerTicks >= peerTicksMax()) {
       abort("the peer did not finish the TLS handshake in " + peerTicks + " s");
     } else if (ticks >= TICKS_MAX) {
       abort("too many TLS handshakes at once");
     } else {
       timer = socket.loop().after(TICK_MS, this::tick);
     }
+  }
+
+  private int peerTicksMax() {
+    return lane.places().isInTheWay(this) ? PEER_TICKS_IN_A_CROWD_MAX : PEER_TICKS_MAX;
   }
 
   private void abort(String reason) {

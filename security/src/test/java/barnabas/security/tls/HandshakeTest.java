@@ -153,12 +153,24 @@ class HandshakeTest {
 
     rig.pass(Duration.ofHours(1));
     assertThat(rig.failures).isEmpty();
-    for (int i = 0; i < 10; i++) {
-      rig.pass(Duration.ofSeconds(1));
-    }
+    rig.passSeconds(10);
 
     assertThat(rig.failures).containsExactly("the peer did not finish the TLS handshake in 10 s");
     assertThat(silent.getInputStream().read()).isEqualTo(-1);
+  }
+
+  @Test
+  void theTimeBeforeTheFirstByteDoesNotCountAgainstTheRest() throws Exception {
+    rig.listen(being(BROKER));
+    Socket late = rig.plain();
+    Rig.assertEchoes(rig.secured());
+    rig.passSeconds(5);
+
+    late.getOutputStream().write(22);
+    Rig.assertEchoes(rig.secured());
+    rig.passSeconds(5);
+
+    assertThat(rig.failures).isEmpty();
   }
 
   @Test
@@ -172,7 +184,7 @@ class HandshakeTest {
     rig.plain().getOutputStream().write(22);
 
     while (rig.failures.isEmpty()) {
-      rig.pass(Duration.ofSeconds(1));
+      rig.passSeconds(1);
     }
 
     assertThat(rig.failures.take()).matches("the peer did not finish the TLS handshake in \\d s");

@@ -93,6 +93,12 @@ final class Rig implements Network.Acceptor, AutoCloseable {
     ran.get();
   }
 
+  void passSeconds(int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      pass(Duration.ofSeconds(1));
+    }
+  }
+
   void onLoop(Runnable task) {
     loop.post(task);
   }
