@@ -2,6 +2,10 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.security.pki.Authority;
+import barnabas.security.tls.TlsContext;
+import barnabas.security.tls.TlsNetwork;
+import barnabas.sockets.HostNetwork;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.DiskFile;
@@ -17,13 +21,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Pieces of files that no process has written to or read lately, on their way to a plain socket.
+/// Pieces of files that no process has written to or read lately, on their way to a socket.
 class HostSliceTest {
 
   @TempDir Path folder;
@@ -81,27 +88,40 @@ class HostSliceTest {
   }
 
   private Socket connected(Sender sender) throws IOException {
-    var ports = new ArrayList<Integer>();
-    rig.network()
-        .listen(
-            loop,
-            new Network.Address("127.0.0.1", 0),
-            List.of(loop),
-            _ -> sender,
-            Outcome.of(listener -> ports.add(listener.address().port()), _ -> {}));
-    rig.until(loop, () -> !ports.isEmpty());
-    return new Socket("127.0.0.1", ports.getFirst());
+    return new Socket("127.0.0.1", listen(rig.network(), sender));
   }
 
-  @Test
-  void theyAreReadInAndSent() throws IOException {
+  private Socket connectedByTls(Sender sender) throws IOException {
+    String pem = Authority.create("CN=both").identity().write(folder.resolve("tls.pem")).toString();
+    var tls =
+        TlsContext.forServer(
+            "SSL", Map.of("ssl.keystore.location", pem, "ssl.truststore.location", pem));
+    int port = listen(new TlsNetwork((HostNetwork) rig.network(), tls, rig.meter()), sender);
+    return tls.sslContext().getSocketFactory().createSocket("127.0.0.1", port);
+  }
+
+  private int listen(Network network, Sender sender) {
+    var ports = new ArrayList<Integer>();
+    network.listen(
+        loop,
+        new Network.Address("127.0.0.1", 0),
+        List.of(loop),
+        _ -> sender,
+        Outcome.of(listener -> ports.add(listener.address().port()), _ -> {}));
+    rig.until(loop, () -> !ports.isEmpty());
+    return ports.getFirst();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theyAreReadInAndSent(boolean tls) throws IOException {
     byte[] content = new byte[2_000_000];
     new Random(4).nextBytes(content);
     DiskFile file = file(content);
+    var sender = new Sender(List.of(file.slice(3, 500), file.slice(90_000, 1_800_000)));
 
     byte[] heard;
-    try (var socket =
-        connected(new Sender(List.of(file.slice(3, 500), file.slice(90_000, 1_800_000))))) {
+    try (var socket = tls ? connectedByTls(sender) : connected(sender)) {
       heard = socket.getInputStream().readNBytes(1_800_500);
     }
 
