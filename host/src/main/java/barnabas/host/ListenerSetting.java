@@ -1,6 +1,7 @@
 package barnabas.host;
 
 import barnabas.security.ServerSecurity;
+import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.net.InetAddress;
@@ -27,6 +28,10 @@ public record ListenerSetting(
   private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "::", "0:0:0:0:0:0:0:0");
   private static final int PORT_MAX = 65_535;
 
+  @Nullable TlsContext tls() {
+    return security == null ? null : security.tls();
+  }
+
   /// Whether only those get in who were given a way to.
   boolean authenticates() {
     return security != null && security.authenticates();
@@ -35,7 +40,7 @@ public record ListenerSetting(
   /// Refuses it if other machines reach it, it lacks encryption or authentication, and that was not
   /// allowed. Warns if it was.
   void checkExposure(SortedMap<String, String> given, List<String> warnings) throws StartRefused {
-    if (authenticates() && security != null && security.tls() != null) {
+    if (authenticates() && tls() != null) {
       return;
     }
     String words = "the listener " + name + "://" + bind;

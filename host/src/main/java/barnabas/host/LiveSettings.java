@@ -95,8 +95,12 @@ public final class LiveSettings {
     }
   }
 
-  private static @Nullable ConnectionLimits limits(SortedMap<String, String> asked) {
+  private @Nullable ConnectionLimits limits(SortedMap<String, String> asked) {
     List<String> warnings = new ArrayList<>();
+    if (settings.membership().hasTls()) {
+      ServerSettings.limitTlsConnections(
+          new TreeMap<>(asked), Runtime.getRuntime().maxMemory(), warnings);
+    }
     try {
       ConnectionLimits limits = ServerSettings.connectionLimits(asked, OpenFiles.limit(), warnings);
       warnings.forEach(LOG::warn);

@@ -63,6 +63,10 @@ public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, 
     return all;
   }
 
+  boolean hasTls() {
+    return allListeners().stream().anyMatch(each -> each.tls() != null);
+  }
+
   /// Whether it has no listener for other nodes.
   boolean isAlone() {
     return cluster.controllerListeners().isEmpty() && cluster.interBrokerListener() == null;

@@ -207,7 +207,7 @@ public final class Server {
   }
 
   private void measureCertificate(ListenerSetting listener) {
-    TlsContext tls = listener.security() == null ? null : listener.security().tls();
+    TlsContext tls = listener.tls();
     if (tls != null) {
       meter.gauge(
           "certificate_expiry_timestamp_seconds",

@@ -6,6 +6,7 @@ import barnabas.metadata.ConfigKey;
 import barnabas.metadata.ConfigReview;
 import barnabas.metadata.Cordons;
 import barnabas.quorum.Identity;
+import barnabas.security.tls.TlsNetwork;
 import barnabas.sockets.ConnectionLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,7 +88,10 @@ public record ServerSettings(
     }
     ListenerSetting metrics = MetricsSetting.parse(given, warnings);
     warnings.addAll(AccessKeys.check(given, allListeners(membership, metrics)));
-    ConnectionLimits limits = connectionLimits(given, OpenFiles.limit(), warnings);
+    if (membership.hasTls()) {
+      limitTlsConnections(fixed, Runtime.getRuntime().maxMemory(), warnings);
+    }
+    ConnectionLimits limits = connectionLimits(fixed, OpenFiles.limit(), warnings);
     String usersFile = given.getOrDefault(InitialUsersFile.KEY, "").strip();
     List<InitialUser> users =
         usersFile.isEmpty() ? List.of() : InitialUsersFile.read(usersFile, warnings);
@@ -247,6 +251,21 @@ public record ServerSettings(
           "cluster.id", "cluster.id must be at most 200 characters in one line, not " + text);
     }
     return text.isEmpty() ? null : text;
+  }
+
+  /// The JDK keeps much of a TLS connection in the heap, and strangers can make such connections.
+  static void limitTlsConnections(
+      SortedMap<String, String> values, long heapBytes, List<String> warnings) {
+    long possible = heapBytes / TlsNetwork.HEAP_BYTES_PER_CONNECTION;
+    if (possible < ConnectionLimits.TOTAL_MAX) {
+      values.putIfAbsent("max.connections", Long.toString(possible));
+    }
+    if (limit(values, "max.connections", 0) > possible) {
+      warnings.add(
+          "max.connections is above the "
+              + possible
+              + " TLS connections that the heap is good for; lower it, or raise -Xmx");
+    }
   }
 
   /// The limits of connections, as far as a process that may open so many files can have them.

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.metadata.ConfigCatalogue;
+import barnabas.security.tls.TlsNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -107,6 +109,18 @@ class SecuritySettingsTest {
     assertThat(place.dialling()).containsOnlyKeys("QUORUM", "OLD", "SASL_SSL");
     assertThat(place.dialling().get("SASL_SSL").login().name()).isEqualTo("SCRAM-SHA-512");
     assertThat(settings.toString()).doesNotContain("hunter2", "PRIVATE KEY");
+  }
+
+  @Test
+  void theHeapLimitsTlsConnectionsUnlessTheOperatorInsists() throws StartRefused {
+    var values = new TreeMap<String, String>();
+
+    ServerSettings.limitTlsConnections(
+        values, 100L * TlsNetwork.HEAP_BYTES_PER_CONNECTION, new ArrayList<>());
+
+    assertThat(values).containsEntry("max.connections", "100");
+    assertThat(settings("max.connections=2000000000").warnings())
+        .anyMatch(line -> line.contains("raise -Xmx"));
   }
 
   @Test
