@@ -4,8 +4,10 @@ import static barnabas.metadata.ConfigCatalogue.LISTENER_PREFIX;
 import static barnabas.metadata.acl.AccessPolicy.AUTHORIZER_KEY;
 import static barnabas.metadata.acl.AccessPolicy.SUPER_USERS_KEY;
 
+import barnabas.auth.Principal;
 import barnabas.auth.SecurityProtocol;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.security.ClientSecurity;
 import barnabas.security.ServerSecurity;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +32,17 @@ final class AccessKeys {
 
   /// @param listeners all of the node
   /// @return the warnings
-  static List<String> check(SortedMap<String, String> given, List<ListenerSetting> listeners)
+  static List<String> check(
+      SortedMap<String, String> given, Membership membership, List<ListenerSetting> listeners)
       throws StartRefused {
     var keys = new AccessKeys(given, listeners);
     keys.checkAuthorizer();
     keys.checkSuperUsers();
     keys.checkPrefixes();
-    keys.checkThatKeysAreUsed();
+    keys.checkThatKeysAreUsed(membership.cluster());
+    if (!membership.isAlone() && !membership.optional()) {
+      keys.checkAnonymousNodes(membership.cluster());
+    }
     return keys.warnings;
   }
 
@@ -88,21 +94,42 @@ final class AccessKeys {
     return key.startsWith(prefix) && !key.startsWith(prefix + "scram.");
   }
 
-  private void checkThatKeysAreUsed() {
-    boolean tls = false;
-    boolean sasl = false;
+  private void checkAnonymousNodes(ClusterPlace cluster) {
+    AccessPolicy policy = AccessPolicy.of(given);
+    if (policy == null
+        || policy.allowsWithoutAcls()
+        || policy.superUsers().contains(Principal.ANONYMOUS.toString())) {
+      return;
+    }
+    for (ListenerSetting each : listeners) {
+      boolean forNodes =
+          each.name().equals(cluster.votersListener())
+              || each.name().equals(cluster.interBrokerListener());
+      if (forNodes && each.security() == null) {
+        warnings.add(
+            "other nodes are %s at %s, and are refused there; secure that listener, or add them to %s"
+                .formatted(Principal.ANONYMOUS, each.name(), SUPER_USERS_KEY));
+      }
+    }
+  }
+
+  private void checkThatKeysAreUsed(ClusterPlace cluster) {
+    List<SecurityProtocol> used = new ArrayList<>();
+    for (ClientSecurity dialling : cluster.dialling().values()) {
+      used.add(dialling.protocol());
+    }
     for (ListenerSetting listener : listeners) {
       ServerSecurity security = listener.security();
       if (security != null) {
-        tls |= security.tls() != null;
-        sasl |= security.sessions().protocol().hasSasl();
+        used.add(security.sessions().protocol());
         checkClientAuth(listener.name(), security);
       }
     }
-    if (!tls && !keysWith("ssl.key").isEmpty()) {
+    if (used.stream().noneMatch(SecurityProtocol::hasTls) && !keysWith("ssl.key").isEmpty()) {
       warnings.add(keysWith("ssl.key").getFirst() + " is set, but no listener has TLS");
     }
-    if (!sasl && !text("sasl.enabled.mechanisms").isEmpty()) {
+    if (used.stream().noneMatch(SecurityProtocol::hasSasl)
+        && !text("sasl.enabled.mechanisms").isEmpty()) {
       warnings.add("sasl.enabled.mechanisms is set, but no listener has SASL");
     }
   }

@@ -87,7 +87,7 @@ public record ServerSettings(
       listener.checkExposure(given, warnings);
     }
     ListenerSetting metrics = MetricsSetting.parse(given, warnings);
-    warnings.addAll(AccessKeys.check(given, allListeners(membership, metrics)));
+    warnings.addAll(AccessKeys.check(given, membership, allListeners(membership, metrics)));
     if (membership.hasTls()) {
       limitTlsConnections(fixed, Runtime.getRuntime().maxMemory(), warnings);
     }

@@ -73,7 +73,7 @@ class SecuritySettingsTest {
           CLUSTER listeners=SASL_SSL://:9092,QUORUM://:1,OLD://:2 | OLD://:2 would be open
           """)
   void aMistakeIsRefusedWithItsCause(String change, String cause) {
-    assertThatThrownBy(() -> settings(change.replace("CLUSTER", CLUSTER)))
+    assertThatThrownBy(() -> settings(change))
         .isInstanceOf(StartRefused.class)
         .hasMessageContaining(cause);
   }
@@ -92,6 +92,7 @@ class SecuritySettingsTest {
           listener.name.sasl_ssl.scram.sha.512.sasl.jaas.config=x | no such listener or mechanism
           listener.name.sasl_ssl.ssl.clientauth=required | unknown key
           listeners=SASL_PLAINTEXT://127.0.0.1:1 | no listener has TLS
+          CLUSTER controller.listener.names=OLD,QUORUM listeners=SASL_SSL://:2,OLD://127.0.0.1:1 | User:ANONYMOUS at OLD
           initial.users.file=none | no users are created
           """)
   void whatIsProbablyNotMeantCausesAWarning(String change, String words) throws StartRefused {
@@ -162,7 +163,7 @@ class SecuritySettingsTest {
   private static GivenSettings given(String change) {
     var given = new TreeMap<>(Certificates.KEY);
     given.putAll(Certificates.TRUST);
-    for (String pair : (SAFE + change).strip().split("\\s+", -1)) {
+    for (String pair : (SAFE + change.replace("CLUSTER", CLUSTER)).strip().split("\\s+", -1)) {
       String[] parts = pair.split("=", 2);
       given.compute(parts[0], (_, _) -> parts[1].isEmpty() ? null : parts[1].replace('~', ' '));
     }
