@@ -1,6 +1,7 @@
 package barnabas.log.journal;
 
 import barnabas.log.file.LogId;
+import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
 import barnabas.wire.Writer;
@@ -94,6 +95,15 @@ public final class JournalFormat {
     UnknownFormatException.check(FILE, version, FIRST_VERSION, VERSION);
     int groupVersion = version == FIRST_VERSION ? GROUP_VERSION : block.getInt(68);
     UnknownFormatException.check(FILE + ": a group", groupVersion, GROUP_VERSION, GROUP_VERSION);
+    try {
+      JournalHead head = fields(block, version, groupVersion);
+      return head.isPossible() ? head : null;
+    } catch (MalformedMessageException _) {
+      return null;
+    }
+  }
+
+  private static JournalHead fields(ByteBuffer block, int version, int groupVersion) {
     return new JournalHead(
         version,
         groupVersion,

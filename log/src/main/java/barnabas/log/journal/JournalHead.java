@@ -1,6 +1,7 @@
 package barnabas.log.journal;
 
 import barnabas.wire.UnknownTag;
+import barnabas.world.Folder;
 import java.util.List;
 
 /// What a ring's head blocks say: where its live part begins. Written anew at each checkpoint,
@@ -47,6 +48,18 @@ public record JournalHead(
         settings.groupBytesMax(),
         true,
         List.of());
+  }
+
+  /// Whether a journal can have written it. Its sizes decide what a start allocates and fills.
+  boolean isPossible() {
+    return (capacityBytes | groupBytesMax | basePosition | tailPosition) % Folder.BLOCK_BYTES == 0
+        && 0 < groupBytesMax
+        && groupBytesMax <= JournalSettings.GROUP_BYTES_LIMIT
+        && groupBytesMax <= capacityBytes
+        && capacityBytes <= JournalSettings.RING_BYTES_LIMIT
+        && 0 <= basePosition
+        && basePosition <= tailPosition
+        && tailPosition < Long.MAX_VALUE / 2;
   }
 
   /// The same in the newest version of its format.

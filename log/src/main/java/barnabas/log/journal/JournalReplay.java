@@ -187,6 +187,8 @@ public final class JournalReplay {
     boolean fits =
         frame != null
             && frame.length() >= 0
+            && frame.position() >= 0
+            && frame.position() <= Integer.MAX_VALUE - frame.length()
             && frame.length() <= group.length() - offset - JournalFormat.FRAME_HEAD_BYTES;
     return fits ? frame : null;
   }

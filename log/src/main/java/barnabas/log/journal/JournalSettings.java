@@ -11,6 +11,11 @@ import barnabas.world.Folder;
 public record JournalSettings(
     long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
 
+  /// The largest sizes that the format allows.
+  static final long RING_BYTES_LIMIT = 4L << 30;
+
+  static final int GROUP_BYTES_LIMIT = 16 << 20;
+
   /// A ring of 16 MiB is zero-filled in some 15 ms, so that a first start is quick; at 256 MiB the
   /// files of 1,000 partitions are synced every few seconds at full load. From 64 KiB up, syncing
   /// one file costs less than writing its bytes twice.
@@ -26,7 +31,9 @@ public record JournalSettings(
     if (entryBytesMax < 1
         || JournalFormat.blocks(entryWithHeads) > groupBytesMax
         || ringBytesMin < 4L * groupBytesMax
-        || ringBytesMax < ringBytesMin) {
+        || ringBytesMax < ringBytesMin
+        || ringBytesMax > RING_BYTES_LIMIT
+        || groupBytesMax > GROUP_BYTES_LIMIT) {
       throw new IllegalArgumentException("sizes that don't go together: " + this);
     }
   }
