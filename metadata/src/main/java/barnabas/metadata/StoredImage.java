@@ -18,6 +18,8 @@ public final class StoredImage {
       entries.forEach(entry -> Entries.decode(entry).forEach(draft::apply));
     } catch (IllegalStateException e) {
       throw new MalformedMessageException("the entries contradict each other: " + e.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedMessageException("an entry makes no sense: " + e.getMessage());
     }
     return draft.image();
   }

@@ -1,5 +1,6 @@
 package barnabas.quorum;
 
+import barnabas.wire.MalformedMessageException;
 import java.io.IOException;
 
 /// What is stored contradicts itself or is not what this node wrote, so that starting from it could
@@ -9,5 +10,10 @@ public final class DamagedException extends IOException {
 
   DamagedException(String message) {
     super(message);
+  }
+
+  /// For bytes that make no sense although their checksum holds.
+  DamagedException(String path, MalformedMessageException cause) {
+    super("%s: %s, which this release can't read".formatted(path, cause.getMessage()), cause);
   }
 }

@@ -1,5 +1,7 @@
 package barnabas.quorum;
 
+import barnabas.wire.MalformedMessageException;
+import barnabas.wire.Reader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,19 +52,16 @@ record Group(List<ByteBuffer> records, int size) {
   }
 
   /// Reads the group at a position where [#validAt] holds. The records are slices of `file`.
+  ///
+  /// @throws MalformedMessageException if its records don't fill it exactly
   static Group decode(ByteBuffer file, int position) {
     int size = file.getInt(position + 4);
-    int count = file.getInt(position + 12);
-    List<ByteBuffer> records = new ArrayList<>(count);
-    int at = position + HEADER_BYTES;
-    for (int i = 0; i < count; i++) {
-      int length = file.getInt(at);
-      records.add(file.slice(at + RECORD_HEADER_BYTES, length));
-      at += RECORD_HEADER_BYTES + length;
+    Reader in = new Reader(file.slice(position + 12, size - 12));
+    List<ByteBuffer> records = new ArrayList<>();
+    for (int left = in.int32(); left != 0; left--) {
+      records.add(in.bytes(false));
     }
-    if (at != position + size) {
-      throw new IllegalStateException("group at " + position + " is longer than its records");
-    }
+    in.end();
     return new Group(records, size);
   }
 }

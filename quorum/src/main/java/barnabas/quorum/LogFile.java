@@ -1,6 +1,7 @@
 package barnabas.quorum;
 
 import barnabas.quorum.raft.EntryCodec;
+import barnabas.wire.MalformedMessageException;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.OutOfRoom;
@@ -142,7 +143,7 @@ record LogFile(
     requireHeader(path, bytes);
     long salt = bytes.getLong(16);
     List<Group> groups = new ArrayList<>();
-    int end = groupsIn(bytes, salt, groups);
+    int end = groupsIn(bytes, salt, path, groups);
     int used = endOfData(bytes, end);
     requireNoGroupBetween(bytes, salt, path, end, used);
     EntryCodec codec = bytes.getInt(8) == FIRST_VERSION ? EntryCodec.FIRST : EntryCodec.NEWEST;
@@ -174,12 +175,16 @@ record LogFile(
         && bytes.getInt(12) == headerChecksum(bytes);
   }
 
-  private static int groupsIn(ByteBuffer bytes, long salt, List<Group> groups) {
+  private static int groupsIn(ByteBuffer bytes, long salt, String path, List<Group> groups)
+      throws DamagedException {
     int position = HEADER_BYTES;
     while (Group.validAt(bytes, salt, position)) {
-      Group group = Group.decode(bytes, position);
-      groups.add(group);
-      position += group.size();
+      try {
+        groups.add(Group.decode(bytes, position));
+      } catch (MalformedMessageException e) {
+        throw new DamagedException(path, e);
+      }
+      position += groups.getLast().size();
     }
     return position;
   }

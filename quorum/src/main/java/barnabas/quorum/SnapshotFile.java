@@ -3,6 +3,7 @@ package barnabas.quorum;
 import barnabas.quorum.raft.EntryCodec;
 import barnabas.quorum.raft.LogSnapshot;
 import barnabas.quorum.raft.VoterSet;
+import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
@@ -112,14 +113,19 @@ final class SnapshotFile {
       position += PIECE_HEADER_BYTES + size;
     }
     if (bytes.limit() - position != END_BYTES
+        || pieces.size() < 2
         || bytes.getInt(position + 4) != pieces.size()
         || bytes.getInt(position + 8) != endChecksum(bytes, index, position, pieces.size())) {
       throw damaged(path, position);
     }
     EntryCodec codec = version == FIRST_VERSION ? EntryCodec.FIRST : EntryCodec.NEWEST;
-    VoterSet voters = codec.readVoterSet(new Reader(pieces.getFirst()));
-    return new LogSnapshot(
-        index, (int) bytes.getLong(20), voters, List.copyOf(pieces.subList(2, pieces.size())));
+    try {
+      VoterSet voters = codec.readVoterSet(new Reader(pieces.getFirst()));
+      return new LogSnapshot(
+          index, (int) bytes.getLong(20), voters, List.copyOf(pieces.subList(2, pieces.size())));
+    } catch (MalformedMessageException e) {
+      throw new DamagedException(path, e);
+    }
   }
 
   /// Refuses a snapshot of a version that this release doesn't know.

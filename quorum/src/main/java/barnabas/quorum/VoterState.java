@@ -30,9 +30,7 @@ final class VoterState {
         state.replay(scan.log().codec(), group.records());
       }
     } catch (MalformedMessageException e) {
-      throw new DamagedException(
-          "%s: %s, which this release can't read"
-              .formatted(scan.log().file().path(), e.getMessage()));
+      throw new DamagedException(scan.log().file().path(), e);
     }
     return state;
   }
