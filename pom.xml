@@ -42,6 +42,7 @@
     <module>tools</module>
     <module>workshop/releases</module>
     <module>workshop/rules</module>
+    <module>workshop/fuzz</module>
     <module>workshop/compat</module>
     <module>workshop/ruin</module>
     <module>workshop/bench</module>

@@ -1,0 +1,85 @@
+package barnabas.fuzz;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.auth.PrincipalRules;
+import barnabas.host.StartRefused;
+import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.ConfigReview;
+import barnabas.security.kerberos.LocalNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// A text as a properties file, as a key with its value, as a JAAS line and as mapping rules: each
+/// is understood or refused in words. Nothing is called that would open a file or look up a host
+/// that the text names.
+final class ConfigurationTarget implements Target {
+  private final ConfigCatalogue catalogue = ConfigCatalogue.load();
+  private final HiddenParser settings =
+      new HiddenParser(
+          "barnabas.host.SettingsFile", "read", Path.class, ConfigCatalogue.class, List.class);
+  private final HiddenParser jaas =
+      new HiddenParser("barnabas.security.JaasLine", "parse", String.class, String.class);
+  private final Path file;
+
+  ConfigurationTarget() throws IOException {
+    file = Files.createTempFile("barnabas-fuzz", ".properties");
+    file.toFile().deleteOnExit();
+  }
+
+  @Override
+  public List<byte[]> seeds() {
+    return Stream.of(
+            "# ä\r\nnode.id = 1\nlog.dirs: /a,\\\n  /\\u00e4\n",
+            "log.retention.ms=1000",
+            "log.cleanup.policy=compact,delete",
+            "log.cleaner.min.cleanable.ratio=0.5",
+            "listener.name.a.plain.connections.max.reauth.ms=1",
+            "super.users=User:a;User:b",
+            "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"a\\\"\" /* b */ user_c='d';",
+            "RULE:^CN=(.*?),O=(.*)$/$1@$2/L,DEFAULT",
+            "RULE:[2:$1@$0](.*@R)s/@(.*)/$1/g/U,DEFAULT")
+        .map(text -> text.getBytes(UTF_8))
+        .toList();
+  }
+
+  @Override
+  public boolean run(byte[] input) throws IOException {
+    String text = new String(input, UTF_8);
+    boolean understood =
+        settings.understands(
+            Set.of(StartRefused.class), Files.write(file, input), catalogue, new ArrayList<>());
+    understood |=
+        jaas.understands(Set.of(IllegalArgumentException.class), "sasl.jaas.config", text);
+    understood |= applies(() -> PrincipalRules.parse(text), rules -> rules.principal("CN=a,O=b"));
+    understood |= applies(() -> LocalNames.parse(text, "R"), rules -> rules.user("a/b@R"));
+    String[] pair = text.split("=", 2);
+    understood |=
+        pair.length == 2
+            && ConfigReview.of(catalogue, new TreeMap<>(Map.of(pair[0], pair[1])))
+                .faults()
+                .isEmpty();
+    return understood;
+  }
+
+  /// Rules that a start has taken must not throw at a login.
+  private static <R> boolean applies(Supplier<R> parser, Consumer<R> login) {
+    R rules;
+    try {
+      rules = parser.get();
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+    login.accept(rules);
+    return true;
+  }
+}

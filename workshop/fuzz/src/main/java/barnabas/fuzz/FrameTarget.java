@@ -1,0 +1,65 @@
+package barnabas.fuzz;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.auth.Scram;
+import barnabas.metadata.ClusterImage;
+import barnabas.wire.ApiKey;
+import barnabas.wire.MetadataRequest;
+import barnabas.wire.RequestMessage;
+import barnabas.wire.SaslAuthenticateRequest;
+import barnabas.wire.SaslHandshakeRequest;
+import barnabas.wire.Uuid;
+import java.util.List;
+
+/// A stranger's bytes at a listener with logins, in the pieces in which they arrive: they change no
+/// metadata, and the connection is closed in time. A plain listener gets them too.
+final class FrameTarget implements Target {
+  @Override
+  public List<byte[]> seeds() {
+    Specimens specimens = new Specimens(Uuid.ZERO);
+    RequestMessage handshake = specimens.request(ApiKey.SASL_HANDSHAKE);
+    byte[] versions = specimens.of(ApiKey.API_VERSIONS);
+    byte[] metadata =
+        Specimens.encode(
+            MetadataRequest.DEFAULT.withTopics(
+                List.of(MetadataRequest.MetadataRequestTopic.DEFAULT.withName("new"))),
+            9);
+    byte[] scram =
+        Specimens.encode(SaslHandshakeRequest.DEFAULT.withMechanism(Scram.SHA_256.mechanism()), 1);
+    return List.of(
+        Inputs.join(List.of(Inputs.framed(versions), Inputs.framed(metadata))),
+        Inputs.framed(Specimens.encode(handshake, 0), LoginTarget.PLAIN.getBytes(UTF_8), metadata),
+        Inputs.framed(versions, Specimens.encode(handshake, 1), token(LoginTarget.PLAIN), metadata),
+        Inputs.framed(
+            scram, token(LoginTarget.SCRAM_FIRST), token(LoginTarget.scramFinal("x")), metadata));
+  }
+
+  @Override
+  public boolean run(byte[] input) {
+    SmallBroker broker = new SmallBroker();
+    ClusterImage before = broker.image();
+    RawConnection stranger = broker.connect(SmallBroker.SECURED);
+    send(input, stranger);
+    Promises.require(
+        stranger.closesWithin(2 * LoginTarget.SECURITY.limits().timeoutMs()),
+        "a stranger is closed out");
+    Promises.require(broker.image().equals(before), "a stranger changes nothing");
+    send(input, broker.connect(SmallBroker.PLAIN));
+    broker.stop();
+    return stranger.receive() != null;
+  }
+
+  private static void send(byte[] input, RawConnection connection) {
+    for (byte[] piece : Inputs.split(input)) {
+      connection.send(piece);
+      if (connection.closesWithin(20)) {
+        return;
+      }
+    }
+  }
+
+  private static byte[] token(String text) {
+    return Specimens.encode(SaslAuthenticateRequest.DEFAULT.withAuthBytes(UTF_8.encode(text)), 2);
+  }
+}

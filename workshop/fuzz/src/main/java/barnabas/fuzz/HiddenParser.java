@@ -1,0 +1,32 @@
+package barnabas.fuzz;
+
+import java.lang.reflect.Method;
+import java.util.Set;
+
+/// A static method that is not public, and that shall not become so for a fuzzer's sake.
+final class HiddenParser {
+  private final Method method;
+
+  HiddenParser(String className, String name, Class<?>... parameters) {
+    try {
+      method = Class.forName(className).getDeclaredMethod(name, parameters);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("a parser has moved", e);
+    }
+    method.setAccessible(true);
+  }
+
+  /// Whether it gives something other than null.
+  ///
+  /// @param refusals all that it may throw
+  boolean understands(Set<Class<?>> refusals, Object... arguments) {
+    try {
+      return method.invoke(null, arguments) != null;
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() != null && refusals.contains(e.getCause().getClass())) {
+        return false;
+      }
+      throw new IllegalStateException(method + " has failed", e);
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package barnabas.fuzz;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.auth.Audit;
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.PlainClient;
+import barnabas.auth.PlainServer;
+import barnabas.auth.Principal;
+import barnabas.auth.Scram;
+import barnabas.auth.ScramUsers;
+import barnabas.link.Dialling;
+import barnabas.link.Gate;
+import barnabas.link.Handshake;
+import barnabas.link.Hello;
+import barnabas.link.Links;
+import barnabas.link.Login;
+import barnabas.link.Service;
+import barnabas.link.Trust;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.Writer;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import barnabas.world.Outcome;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The handshake between nodes, at a plain listener and at one with logins: nothing throws, the
+/// latter opens no link, and both close a connection that falls silent. An input is sent as it is,
+/// and again with a length in front of each part.
+final class LinkTarget implements Target {
+  private static final Network.Address ADDRESS = new Network.Address("node", 9093);
+  private static final short MAGIC = (short) 0xBA4B;
+
+  @Override
+  public List<byte[]> seeds() {
+    byte[] hello = encode(new Hello("cluster", 2, 1, (byte) 1, (short) 3, List.of()));
+    String scram = Scram.SHA_256.mechanism();
+    return List.of(
+        Inputs.framed(hello, new byte[8]),
+        Inputs.join(List.of(hello, new byte[8])),
+        Inputs.join(List.of(login(PlainServer.NAME, LoginTarget.PLAIN), hello)),
+        Inputs.join(
+            List.of(
+                login(scram, LoginTarget.SCRAM_FIRST),
+                login(scram, LoginTarget.scramFinal("x")),
+                hello)));
+  }
+
+  @Override
+  public boolean run(byte[] input) {
+    List<byte[]> framed = Inputs.split(input).stream().map(Inputs::framed).toList();
+    boolean answered = false;
+    for (List<byte[]> pieces : List.of(framed, List.of(input))) {
+      answered |= send(pieces, false);
+      answered |= send(pieces, true);
+    }
+    return answered;
+  }
+
+  private static boolean send(List<byte[]> pieces, boolean secured) {
+    SimWorld world = new SimWorld(1);
+    listen(world.node(ADDRESS.host()), secured);
+    RawConnection peer = new RawConnection(world, ADDRESS);
+    for (byte[] piece : pieces) {
+      peer.send(piece);
+      world.runFor(200);
+    }
+    Promises.require(peer.closesWithin(2 * Links.SILENT_MS_MAX), "a silent peer is closed out");
+    return peer.receive() != null;
+  }
+
+  private static void listen(SimNode machine, boolean secured) {
+    Loop loop = machine.loop("loop");
+    Links links = new Links(loop, machine.network(), 1);
+    links.join("cluster");
+    links.serve(
+        Service.QUORUM,
+        () -> {
+          Promises.require(!secured, "no link without a login");
+          return (link, message) -> link.send(out -> out.bytes(message, true));
+        });
+    Supplier<ConnectionHandler> handlers = secured ? gate(machine, links)::accept : links::accept;
+    machine
+        .network()
+        .listen(
+            loop,
+            ADDRESS,
+            List.of(loop),
+            _ -> handlers.get(),
+            Outcome.of(
+                _ -> {},
+                cause -> {
+                  throw new UncheckedIOException(cause);
+                }));
+  }
+
+  private static Gate gate(SimNode machine, Links links) {
+    var own =
+        new Dialling(null, new PlainClient(LoginTarget.USER, LoginTarget.PASSWORD), () -> null);
+    return new Gate(
+        links,
+        new Gate.Listener("NODES", LoginTarget.SECURITY, own),
+        new AllUsers(),
+        new Audit(links.loop(), machine.meter()),
+        new ClientMechanism.Context(
+            links.loop(), machine.work(), machine.randomness(), ADDRESS.host()));
+  }
+
+  private static byte[] login(String mechanism, String token) {
+    return encode(new Login(mechanism, UTF_8.encode(token), List.of()));
+  }
+
+  private static byte[] encode(Handshake step) {
+    Writer out = new Writer();
+    out.int16(MAGIC);
+    step.write(out);
+    return Inputs.bytes(out.toBuffer());
+  }
+
+  /// Whoever logs in is a node, so that only the login keeps a stranger out.
+  private static final class AllUsers implements Trust {
+    @Override
+    public ScramUsers users() {
+      return ScramUsers.none();
+    }
+
+    @Override
+    public boolean isSuperUser(Principal principal) {
+      return true;
+    }
+
+    @Override
+    public boolean hasAcl(Principal principal, String host) {
+      return true;
+    }
+
+    @Override
+    public boolean refusesByDefault() {
+      return false;
+    }
+  }
+}

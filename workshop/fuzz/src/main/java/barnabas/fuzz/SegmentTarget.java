@@ -1,0 +1,61 @@
+package barnabas.fuzz;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.LogId;
+import barnabas.log.recovery.DirectoryFormat;
+import barnabas.log.recovery.DirectoryRecovery;
+import barnabas.log.recovery.LogInspection;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A segment, the small files beside it, and the checkpoint: `barnabas log` can look at them, and
+/// the directory is recovered or refused, with its checkpoint and without.
+final class SegmentTarget implements Target {
+  private final StoredFolder stored;
+  private final LogId log;
+  private final List<String> paths = new ArrayList<>(List.of(Checkpoint.NAME));
+
+  SegmentTarget() {
+    SmallBroker broker = new SmallBroker();
+    broker.writeRecords();
+    broker.stop();
+    stored = new StoredFolder(broker.disk());
+    log = new LogId(broker.specimens().topicId(), 0);
+    paths.addAll(stored.paths(log.folderName()));
+  }
+
+  @Override
+  public List<byte[]> seeds() throws IOException {
+    return stored.seeds(paths);
+  }
+
+  @Override
+  public boolean run(byte[] input) {
+    boolean whole = stored.read(paths, input, this::inspect);
+    whole &= stored.read(paths, input, SegmentTarget::recover);
+    whole &= stored.read(paths, input, SegmentTarget::recoverFromStart);
+    return whole;
+  }
+
+  /// What a start does.
+  static boolean recover(Folder folder) throws IOException {
+    DirectoryFormat.check(folder);
+    return !new DirectoryRecovery(folder, SmallBroker.JOURNAL, 1).run().logs().isEmpty();
+  }
+
+  private static boolean recoverFromStart(Folder folder) throws IOException {
+    folder.delete(Checkpoint.NAME);
+    return recover(folder);
+  }
+
+  private boolean inspect(Folder folder) throws IOException {
+    LogInspection inspection = new LogInspection(folder);
+    boolean whole = inspection.faults(log).isEmpty();
+    for (LogInspection.SegmentFile segment : inspection.segments(log)) {
+      whole &= inspection.check(log, segment).damages().isEmpty();
+    }
+    return whole;
+  }
+}

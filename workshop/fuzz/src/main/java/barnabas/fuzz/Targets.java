@@ -1,0 +1,50 @@
+package barnabas.fuzz;
+
+import java.nio.file.Path;
+import java.util.Locale;
+
+/// All that is fuzzed.
+enum Targets {
+  MESSAGES(MessageTarget.class, "wire"),
+  FRAMES(FrameTarget.class, "auth broker.session"),
+  REQUESTS(RequestTarget.class, "metadata replica coordinator broker"),
+  BATCHES(BatchTarget.class, "record"),
+  JOURNAL(JournalTarget.class, "record log"),
+  SEGMENTS(SegmentTarget.class, "record log"),
+  SNAPSHOTS(SnapshotTarget.class, "auth quorum metadata"),
+  CONFIGURATION(ConfigurationTarget.class, "auth metadata security host"),
+  LOGINS(LoginTarget.class, "auth security"),
+  LINKS(LinkTarget.class, "wire auth link");
+
+  private static final ClassLoader LOADER = new ChecksumlessLoader();
+
+  private final String className;
+  private final String packages;
+
+  /// @param packages whose coverage guides the fuzzer
+  Targets(Class<? extends Target> type, String packages) {
+    this.packages = packages;
+    className = type.getName();
+  }
+
+  Target load() throws ReflectiveOperationException {
+    var constructor = LOADER.loadClass(className).asSubclass(Target.class).getDeclaredConstructor();
+    constructor.setAccessible(true);
+    return constructor.newInstance();
+  }
+
+  /// Its packages as Jazzer takes them.
+  String instrumented() {
+    return "barnabas." + packages.replace(" ", ".**:barnabas.") + ".**";
+  }
+
+  /// The folder of the inputs that once broke a promise. There may be none.
+  Path found() {
+    return Path.of("found", toString());
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
