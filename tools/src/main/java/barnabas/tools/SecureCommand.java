@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,8 +61,8 @@ final class SecureCommand implements Callable<Integer> {
       names = "--days",
       paramLabel = "N",
       scope = ScopeType.INHERIT,
-      description = "How long new certificates last (default: 730).")
-  int days = CertificateRequest.DAYS_DEFAULT;
+      description = "How long new certificates last (default: 730; for renew, as before).")
+  @Nullable Integer days;
 
   @Mixin BrokerPlace place = new BrokerPlace();
 
@@ -208,7 +209,7 @@ final class SecureCommand implements Callable<Integer> {
   }
 
   private AuthorityFolder authority() {
-    if (days < 1 || days > CertificateRequest.DAYS_MAX) {
+    if (days != null && (days < 1 || days > CertificateRequest.DAYS_MAX)) {
       throw ToolFailure.usage("--days: give 1 to " + CertificateRequest.DAYS_MAX);
     }
     return new AuthorityFolder(folder.toAbsolutePath().normalize());
@@ -226,7 +227,9 @@ final class SecureCommand implements Callable<Integer> {
 
   private CertificateRequest request(String name, List<String> hosts) {
     return valid(
-        () -> CertificateRequest.of("CN=" + name, hosts.toArray(String[]::new)).withDays(days));
+        () ->
+            CertificateRequest.of("CN=" + name, hosts.toArray(String[]::new))
+                .withDays(days == null ? CertificateRequest.DAYS_DEFAULT : days));
   }
 
   private void say(String text) {

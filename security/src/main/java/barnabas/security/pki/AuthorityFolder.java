@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// An authority that is kept in a folder, with the keys that it has issued. Each of these is one
 /// PEM file with its certificate.
@@ -81,7 +82,9 @@ public record AuthorityFolder(Path path) {
   }
 
   /// Issues anew what a file says, if this authority has said it.
-  public Identity renew(Path file, int days) throws IOException {
+  ///
+  /// @param days null for as many as before
+  public Identity renew(Path file, @Nullable Integer days) throws IOException {
     Identity old = Identity.read(file);
     try {
       old.certificate().verify(authority().identity().certificate().getPublicKey());
@@ -89,7 +92,9 @@ public record AuthorityFolder(Path path) {
       throw new IOException(file + " was not issued by this authority", e);
     }
     String[] hosts = old.hosts().toArray(String[]::new);
-    return issue(file, CertificateRequest.of(old.subject(), hosts).withDays(days));
+    return issue(
+        file,
+        CertificateRequest.of(old.subject(), hosts).withDays(days == null ? old.days() : days));
   }
 
   private Authority authority() throws IOException {

@@ -11,6 +11,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Collection;
@@ -50,6 +51,11 @@ public record Identity(PrivateKey key, X509Certificate certificate) {
     } catch (CertificateParsingException e) {
       throw new IllegalArgumentException("the hosts of " + subject() + " can't be read", e);
     }
+  }
+
+  /// Its whole lifetime.
+  int days() {
+    return (int) Duration.between(certificate.getNotBefore().toInstant(), expires()).toDays();
   }
 
   public Instant expires() {
