@@ -180,7 +180,7 @@ final class Connecting {
                   },
                   (code, words) -> {
                     // That one broker denies access says more than that another is down.
-                    if (Denial.is(code)) {
+                    if (Denial.is(code) || suspectsProtocol(words)) {
                       failures.addFirst(denied(words));
                     } else {
                       failures.addLast(unreachable(words));
@@ -192,6 +192,11 @@ final class Connecting {
                   });
           admins.forEach(admin -> admin.describe(List.of(), first));
         });
+  }
+
+  /// A listener with another protocol may just hang up. The client then names its suspicion.
+  private static boolean suspectsProtocol(String words) {
+    return words.contains(" TLS") || words.contains("(SASL)");
   }
 
   private String denied(String words) {
