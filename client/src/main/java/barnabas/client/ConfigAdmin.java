@@ -2,6 +2,7 @@ package barnabas.client;
 
 import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
@@ -58,10 +59,19 @@ public final class ConfigAdmin {
     var request =
         DescribeConfigsRequest.DEFAULT.withResources(
             topics.stream().map(ofTopic::withResourceName).toList());
-    admin.anywhere(
+    admin.<DescribeConfigsResponse, DescribeConfigsResponse>anywhere(
         admin.call(request, DescribeConfigsResponse.class),
-        new Admin.Part<>(response -> List.of(values(response, key)), _ -> 0, _ -> null),
-        outcome);
+        new Admin.Part<>(
+            List::of, ConfigAdmin::missingRight, _ -> key + " of a topic can't be read"),
+        outcome.after(response -> outcome.answered(values(response, key))));
+  }
+
+  /// A topic whose configuration is withheld must not pass for one that is gone.
+  private static int missingRight(DescribeConfigsResponse response) {
+    short code = ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
+    return response.results().stream().anyMatch(one -> one.errorCode() == code)
+        ? code
+        : ErrorCode.NONE.code();
   }
 
   private static SortedMap<String, String> values(DescribeConfigsResponse response, String key) {

@@ -62,6 +62,7 @@ abstract sealed class MovingCommand implements Runnable
     Long rate = throttle == null ? null : Sizes.rate(throttle);
     try (var admin = execute ? Administering.patient(connecting) : new Administering(connecting)) {
       ClusterFacts cluster = ClusterFacts.current(admin);
+      HiddenTopics.requireNone(admin);
       check(cluster);
       DiskFacts disks = DiskFacts.of(admin, cluster);
       Agenda agenda = agenda(cluster, disks);

@@ -46,6 +46,7 @@ final class RollingRestart {
 
   void run() {
     ClusterFacts cluster = options.execute ? hold.until(0, this::wellCluster) : cluster();
+    HiddenTopics.requireNone(admin);
     List<Integer> due = plan(cluster);
     due.forEach(id -> refuseDowntime(cluster, id));
     if (due.isEmpty()) {

@@ -49,6 +49,9 @@ final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     try (var admin = new Administering(connecting)) {
       ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.of(admin));
+      if (cluster.quorum().hasLeader() && HiddenTopics.arePossible(admin)) {
+        terminal.err().println("cluster: " + HiddenTopics.WORDS);
+      }
       List<String> advice = ClusterAdvice.on(cluster).stream().map(LauncherName::in).toList();
       DiskFacts disks = DiskFacts.of(admin, cluster);
       List<String> hints =

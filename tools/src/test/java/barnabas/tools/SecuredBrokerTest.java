@@ -124,6 +124,20 @@ class SecuredBrokerTest {
   }
 
   @Test
+  void noNodeIsDrainedOrStoppedByWhoCanNotSeeEveryTopic() {
+    Path ops = temporary.resolve("ops.properties");
+    administer("users add ops --generate --write-config " + ops).done();
+    administer("acls add --user ops --role viewer --cluster").done();
+    assertThat(as(ops, "", "cluster drain 1").refused()).contains("may hide topics");
+
+    administer("acls add --user ops --role viewer --topic *").done();
+    as(ops, "", "cluster fill").done();
+
+    administer("acls add --user ops --deny --role owner --topic-prefix pay").done();
+    assertThat(as(ops, "", "cluster restart").refused()).contains("may hide topics");
+  }
+
+  @Test
   void theAdministratorIsNotLostByAccident() {
     assertThat(administer("users remove admin").refused()).contains("lock yourself out");
     assertThat(administer("users add admin --generate").refused()).contains("is there already");
