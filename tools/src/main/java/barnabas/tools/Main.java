@@ -5,6 +5,7 @@ import barnabas.metadata.NearName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -21,6 +22,23 @@ import picocli.CommandLine.Model.OptionSpec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 public final class Main {
+
+  private static final List<String> NAMES =
+      List.of(
+          "topics",
+          "produce",
+          "consume",
+          "groups",
+          "transactions",
+          "configs",
+          "quotas",
+          "users",
+          "acls",
+          "cluster",
+          "log",
+          "secure",
+          "completion",
+          "start");
 
   /// Wide enough for every example: what is broken in two can't be copied.
   private static final int HELP_COLUMNS = 110;
@@ -44,7 +62,7 @@ public final class Main {
         return ToolFailure.USAGE;
       }
     }
-    CommandLine commands = commands(terminal);
+    CommandLine commands = commands(terminal, needed(args));
     int code;
     try {
       code = commands.execute(OtherTools.inOurWords(commands, args));
@@ -63,42 +81,22 @@ public final class Main {
 
   /// All commands, speaking to a terminal.
   static CommandLine commands(Terminal terminal) {
-    var main =
-        new CommandLine(new Main())
-            .addSubcommand(
-                new CommandLine(new TopicsCommand(terminal))
-                    .addSubcommand(new TrimCommand(terminal))
-                    .addSubcommand(new ProducersCommand(terminal)))
-            .addSubcommand(new ProduceCommand(terminal))
-            .addSubcommand(new ConsumeCommand(terminal))
-            .addSubcommand(
-                new CommandLine(new GroupsCommand(terminal))
-                    .addSubcommand(new ResetCommand(terminal)))
-            .addSubcommand(new TransactionsCommand(terminal))
-            .addSubcommand(new ConfigsCommand(terminal))
-            .addSubcommand(new QuotasCommand(terminal))
-            .addSubcommand(new UsersCommand(terminal))
-            .addSubcommand(new AclsCommand(terminal))
-            .addSubcommand(
-                new CommandLine(new ClusterCommand(terminal))
-                    .addSubcommand(new StatusCommand(terminal))
-                    .addSubcommand(new ReplicateCommand(terminal))
-                    .addSubcommand(new FillCommand(terminal))
-                    .addSubcommand(new DrainCommand(terminal))
-                    .addSubcommand(new ReplaceCommand(terminal))
-                    .addSubcommand(new RemoveCommand(terminal))
-                    .addSubcommand(new MovesCommand(terminal))
-                    .addSubcommand(new MoveDirCommand(terminal))
-                    .addSubcommand(new ReleasesCommand(terminal))
-                    .addSubcommand(new RestartCommand(terminal))
-                    .addSubcommand(new UpgradeCommand(terminal))
-                    .addSubcommand(new FinalizeCommand(terminal))
-                    .addSubcommand(new ElectCommand(terminal)))
-            .addSubcommand(
-                new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal)))
-            .addSubcommand(new SecureCommand(terminal))
-            .addSubcommand(new CompletionCommand(terminal))
-            .addSubcommand(new StartCommand());
+    return commands(terminal, NAMES);
+  }
+
+  /// Reading the annotations of all commands takes longer than most of them run. A line in the
+  /// words of other tools, such as `topics consume`, may need more than its first.
+  private static List<String> needed(String... args) {
+    boolean plain =
+        args.length > 0
+            && NAMES.contains(args[0])
+            && Stream.of(args).skip(1).noneMatch(NAMES::contains);
+    return plain ? List.of(args[0]) : NAMES;
+  }
+
+  private static CommandLine commands(Terminal terminal, List<String> names) {
+    var main = new CommandLine(new Main());
+    names.forEach(name -> main.addSubcommand(command(name, terminal)));
     named(main);
     return main.setExecutionExceptionHandler((problem, command, _) -> failed(problem, command))
         .setParameterExceptionHandler((problem, _) -> misused(problem))
@@ -106,6 +104,45 @@ public final class Main {
         .setErr(Words.help(terminal.err()))
         .setAbbreviatedOptionsAllowed(false)
         .setUsageHelpWidth(HELP_COLUMNS);
+  }
+
+  private static CommandLine command(String name, Terminal terminal) {
+    return switch (name) {
+      case "topics" ->
+          new CommandLine(new TopicsCommand(terminal))
+              .addSubcommand(new TrimCommand(terminal))
+              .addSubcommand(new ProducersCommand(terminal));
+      case "groups" ->
+          new CommandLine(new GroupsCommand(terminal)).addSubcommand(new ResetCommand(terminal));
+      case "cluster" ->
+          new CommandLine(new ClusterCommand(terminal))
+              .addSubcommand(new StatusCommand(terminal))
+              .addSubcommand(new ReplicateCommand(terminal))
+              .addSubcommand(new FillCommand(terminal))
+              .addSubcommand(new DrainCommand(terminal))
+              .addSubcommand(new ReplaceCommand(terminal))
+              .addSubcommand(new RemoveCommand(terminal))
+              .addSubcommand(new MovesCommand(terminal))
+              .addSubcommand(new MoveDirCommand(terminal))
+              .addSubcommand(new ReleasesCommand(terminal))
+              .addSubcommand(new RestartCommand(terminal))
+              .addSubcommand(new UpgradeCommand(terminal))
+              .addSubcommand(new FinalizeCommand(terminal))
+              .addSubcommand(new ElectCommand(terminal));
+      case "log" ->
+          new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal));
+      case "produce" -> new CommandLine(new ProduceCommand(terminal));
+      case "consume" -> new CommandLine(new ConsumeCommand(terminal));
+      case "transactions" -> new CommandLine(new TransactionsCommand(terminal));
+      case "configs" -> new CommandLine(new ConfigsCommand(terminal));
+      case "quotas" -> new CommandLine(new QuotasCommand(terminal));
+      case "users" -> new CommandLine(new UsersCommand(terminal));
+      case "acls" -> new CommandLine(new AclsCommand(terminal));
+      case "secure" -> new CommandLine(new SecureCommand(terminal));
+      case "completion" -> new CommandLine(new CompletionCommand(terminal));
+      case "start" -> new CommandLine(new StartCommand());
+      default -> throw new IllegalArgumentException("no such command: " + name);
+    };
   }
 
   private static void named(CommandLine command) {

@@ -33,6 +33,8 @@ public final class Rehearsal {
         });
     byte[] lines = "one\ntwo\nthree\n".repeat(500).getBytes(StandardCharsets.UTF_8);
     var terminal = new Terminal(new ByteArrayInputStream(lines), System.out, System.err);
+    // So that the classes of commands that are not run here are in the cache too.
+    Main.commands(terminal);
     int code = 0;
     for (String command : COMMANDS) {
       code |= Main.run(terminal, (command + " -b " + address).split(" "));
