@@ -39,11 +39,12 @@ final class Login {
         handshake(mechanism),
         outcome.after(
             response -> {
-              switch (ErrorCode.of(response.errorCode())) {
+              ErrorCode code = ErrorCode.of(response.errorCode());
+              switch (code) {
                 case NONE -> evaluate(exchange, new byte[0]);
                 case UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE ->
                     notOffered(mechanism, response.mechanisms());
-                case ErrorCode other -> refused(other, null);
+                default -> refused(code, null);
               }
             }));
   }
