@@ -1,8 +1,6 @@
 package barnabas.security.kerberos;
 
 import barnabas.auth.ClientExchange;
-import barnabas.auth.ClientExchange.Done;
-import barnabas.auth.ClientExchange.Send;
 import barnabas.auth.ClientMechanism;
 import barnabas.security.provider.Denial;
 import barnabas.security.provider.ProviderThread;
@@ -135,6 +133,7 @@ final class KerberosClient implements ClientMechanism {
       }
       if (sasl.isComplete()) {
         sasl.dispose();
+        subjects.confirm();
         return new Done();
       }
       return new Send(Objects.requireNonNullElse(sasl.evaluateChallenge(challenge), new byte[0]));

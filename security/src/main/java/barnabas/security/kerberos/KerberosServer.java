@@ -2,10 +2,6 @@ package barnabas.security.kerberos;
 
 import barnabas.auth.Principal;
 import barnabas.auth.ServerExchange;
-import barnabas.auth.ServerExchange.Accepted;
-import barnabas.auth.ServerExchange.Challenge;
-import barnabas.auth.ServerExchange.Refused;
-import barnabas.auth.ServerExchange.Unavailable;
 import barnabas.auth.ServerMechanism;
 import java.util.Map;
 import java.util.Objects;

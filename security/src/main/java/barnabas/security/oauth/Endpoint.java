@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,11 @@ final class Endpoint {
               : http.getErrorStream();
       return new Answer(status, Secret.of(body == null ? "" : text(body)));
     } catch (IOException e) {
+      if (e.getCause() instanceof CertificateException refusal) {
+        throw new Denial(
+            "the certificate of %s is not accepted (the JAAS option ssl.truststore.location names its authority): %s"
+                .formatted(this, refusal.getMessage()));
+      }
       throw new IOException("no answer from " + this + ": " + e, e);
     } finally {
       http.disconnect();

@@ -1,9 +1,6 @@
 package barnabas.security.oauth;
 
 import barnabas.auth.ClientExchange;
-import barnabas.auth.ClientExchange.Done;
-import barnabas.auth.ClientExchange.Failed;
-import barnabas.auth.ClientExchange.Send;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.Secret;
 import barnabas.security.provider.Denial;
@@ -34,10 +31,7 @@ final class OAuthClient implements ClientMechanism {
       @Override
       public void evaluate(byte[] challenge, Consumer<Step> then) {
         if (sent) {
-          then.accept(
-              challenge.length == 0
-                  ? new Done()
-                  : new Failed("the server refuses the token", false));
+          then.accept(verdict(challenge));
           return;
         }
         sent = true;
@@ -48,5 +42,14 @@ final class OAuthClient implements ClientMechanism {
                 cause -> then.accept(Denial.failedBy(cause))));
       }
     };
+  }
+
+  /// Any text is an error (RFC 7628, section 3.2.2).
+  private ClientExchange.Step verdict(byte[] answer) {
+    if (answer.length > 0) {
+      return new ClientExchange.Failed("the server refuses the token", false);
+    }
+    tokens.confirm();
+    return new ClientExchange.Done();
   }
 }

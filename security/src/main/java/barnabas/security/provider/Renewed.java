@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A client's token or ticket, fetched when a login needs it. Shared by all loops; only its own
-/// thread changes it.
+/// thread replaces the credential.
 ///
 /// While a credential is valid, no login waits for a provider that is known to be down, and none
 /// fails because of it.
 public final class Renewed<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Renewed.class);
 
-  /// A login with an older credential has the next one fetched in the background. So one that the
-  /// servers have ceased to accept is not shown for hours.
-  private static final long AGE_MS_MAX = 300_000;
+  /// If logins have had no success for so long, the next has a new credential fetched in the
+  /// background: its key may have been withdrawn. A mechanism does not hear of refusals.
+  private static final long DOUBT_MS = 5_000;
 
   /// For so long a failure answers all logins.
   private static final long RETRY_PAUSE_MS = 1_000;
@@ -30,6 +30,9 @@ public final class Renewed<T> {
   private final InstantSource clock;
   private volatile @Nullable Held<T> held;
   private volatile @Nullable Failure failure;
+
+  /// When the first login began that no success has followed.
+  private volatile @Nullable Long unconfirmedSinceMs;
 
   /// @param name what it is, for the log
   /// @param windowFactor the part of its lifetime after which a login waits for a new credential
@@ -47,6 +50,9 @@ public final class Renewed<T> {
 
   /// Delivers a credential on the loop, possibly before this returns.
   public void obtain(Loop loop, Outcome<T> outcome) {
+    if (unconfirmedSinceMs == null) {
+      unconfirmedSinceMs = clock.millis();
+    }
     Held<T> known = held;
     if (known == null || !lasts(known, failure == null ? windowFactor : 1)) {
       thread.run(loop, 0, this::renew, outcome);
@@ -57,6 +63,11 @@ public final class Renewed<T> {
       thread.run(loop, 0, this::renew, Outcome.of(_ -> {}, _ -> {}));
     }
     outcome.done(known.grant.credential);
+  }
+
+  /// A server has accepted the credential.
+  public void confirm() {
+    unconfirmedSinceMs = null;
   }
 
   private T renew() throws IOException {
@@ -84,6 +95,7 @@ public final class Renewed<T> {
       Grant<T> grant = provider.run();
       held = new Held<>(grant, askedMs);
       failure = null;
+      unconfirmedSinceMs = null;
       if (last != null) {
         LOG.info("got a new {} again", name);
       }
@@ -98,7 +110,8 @@ public final class Renewed<T> {
   }
 
   private boolean isFresh(Held<T> known) {
-    return lasts(known, windowFactor) && isWithin(known.sinceMs, AGE_MS_MAX);
+    Long sinceMs = unconfirmedSinceMs;
+    return lasts(known, windowFactor) && (sinceMs == null || isWithin(sinceMs, DOUBT_MS));
   }
 
   private boolean lasts(Held<T> known, double partOfLifetime) {

@@ -23,18 +23,24 @@ class RenewedTest {
       new Renewed<>("token", 0.8, () -> Instant.ofEpochMilli(nowMs), this::issue);
 
   @Test
-  void aCredentialIsUsedUntilItsWindowEnds() {
-    assertThat(List.of(at(0), at(200_000), at(800_000))).containsExactly("t1", "t1", "t2");
+  void aCredentialThatNoServerAcceptsIsReplacedInTheBackground() {
+    at(0);
+    at(1_000);
+
+    String meanwhile = at(6_000);
+    loop.turn();
+
+    assertThat(List.of(meanwhile, at(6_001))).containsExactly("t1", "t2");
   }
 
   @Test
-  void anOldCredentialIsReplacedInTheBackground() {
-    at(0);
+  void aCredentialThatIsAcceptedIsKept() {
+    for (long ms = 0; ms < 800_000; ms += 100_000) {
+      assertThat(at(ms)).isEqualTo("t1");
+      tokens.confirm();
+    }
 
-    String meanwhile = at(300_000);
-    loop.turn();
-
-    assertThat(List.of(meanwhile, at(300_001))).containsExactly("t1", "t2");
+    assertThat(at(800_000)).isEqualTo("t2");
   }
 
   @Test
