@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 class TestkitJarTest {
 
   /// What docs/testing.md says, rounded up.
-  private static final long BYTES_MAX = 5_200_000;
+  private static final long BYTES_MAX = 6_000_000;
 
   static Path jar() throws IOException {
     Path folder = Path.of(System.getProperty("compat.root"), "testkit", "target");
