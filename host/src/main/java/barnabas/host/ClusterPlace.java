@@ -1,6 +1,5 @@
 package barnabas.host;
 
-import barnabas.broker.ClusterSettings;
 import barnabas.quorum.Discovery;
 import barnabas.security.ClientSecurity;
 import java.util.List;
