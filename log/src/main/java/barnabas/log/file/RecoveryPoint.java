@@ -1,5 +1,6 @@
 package barnabas.log.file;
 
+import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.Writer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,11 @@ public record RecoveryPoint(long segmentBase, int position, long offset) {
   }
 
   static RecoveryPoint read(Reader in) {
-    return new RecoveryPoint(in.int64(), in.int32(), in.int64());
+    RecoveryPoint point = new RecoveryPoint(in.int64(), in.int32(), in.int64());
+    if (point.segmentBase < 0 || point.position < 0 || point.offset < 0) {
+      throw new MalformedMessageException("no log has " + point);
+    }
+    return point;
   }
 
   void write(Writer out) {

@@ -62,9 +62,11 @@ final class ConfigurationTarget implements Target {
         jaas.understands(Set.of(IllegalArgumentException.class), "sasl.jaas.config", text);
     understood |= applies(() -> PrincipalRules.parse(text), rules -> rules.principal("CN=a,O=b"));
     understood |= applies(() -> LocalNames.parse(text, "R"), rules -> rules.user("a/b@R"));
+    // Known keys only: the search for a similar one would take nearly all the time.
     String[] pair = text.split("=", 2);
     understood |=
         pair.length == 2
+            && catalogue.broker(pair[0]) != null
             && ConfigReview.of(catalogue, new TreeMap<>(Map.of(pair[0], pair[1])))
                 .faults()
                 .isEmpty();
