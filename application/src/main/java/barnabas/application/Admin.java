@@ -3,11 +3,11 @@ package barnabas.application;
 import barnabas.client.ClientSettings;
 import barnabas.client.CommittedOffset;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.Connector;
 import barnabas.client.ReassignmentAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.client.Transport;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ListGroupsResponse;
@@ -34,9 +34,9 @@ public final class Admin implements AutoCloseable {
   private final ClientThread thread;
   private final barnabas.client.Admin admin;
 
-  Admin(ClientThread thread, Transport transport, ClientSettings settings) {
+  Admin(ClientThread thread, Connector connector, ClientSettings settings) {
     this.thread = thread;
-    this.admin = thread.make(() -> new barnabas.client.Admin(thread.loop(), transport, settings));
+    this.admin = thread.make(() -> new barnabas.client.Admin(thread.loop(), connector, settings));
   }
 
   /// Makes a topic with the cluster's default of copies.

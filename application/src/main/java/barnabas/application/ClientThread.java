@@ -3,7 +3,7 @@ package barnabas.application;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.SecurityProtocol;
 import barnabas.client.ClientSettings;
-import barnabas.client.Transport;
+import barnabas.client.Connector;
 import barnabas.security.ClientSecurity;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostLoop;
@@ -50,16 +50,16 @@ public final class ClientThread implements AutoCloseable {
   /// How clients with these settings connect. Reads the files that they name.
   ///
   /// @throws IllegalArgumentException that names the setting and what is wrong
-  public Transport transport(Map<String, String> settings) {
+  public Connector connector(Map<String, String> settings) {
     if (ClientSettings.of(settings).protocol() == SecurityProtocol.PLAINTEXT) {
-      return Transport.plain(network);
+      return Connector.plain(network);
     }
     ClientSecurity security = ClientSecurity.of(settings);
     ClientMechanism login = security.login();
-    return new Transport(
+    return new Connector(
         security.protocol(),
         security.network(network),
-        login == null ? null : new Transport.Credentials(login, work, randomness));
+        login == null ? null : new Connector.Credentials(login, work, randomness));
   }
 
   public Randomness randomness() {

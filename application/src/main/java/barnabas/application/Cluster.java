@@ -1,9 +1,9 @@
 package barnabas.application;
 
 import barnabas.client.ClientSettings;
+import barnabas.client.Connector;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.ProducerSettings;
-import barnabas.client.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,12 +15,12 @@ public final class Cluster implements AutoCloseable {
 
   private final Map<String, String> common;
   private final ClientThread thread = new ClientThread();
-  private final Transport transport;
+  private final Connector connector;
 
   private Cluster(Map<String, String> common) {
     this.common = common;
     try {
-      this.transport = thread.transport(common);
+      this.connector = thread.connector(common);
     } catch (IllegalArgumentException wrong) {
       thread.close();
       throw wrong;
@@ -52,7 +52,7 @@ public final class Cluster implements AutoCloseable {
   public Producer producer(Map<String, String> settings) {
     return new Producer(
         thread,
-        transport(settings),
+        connector(settings),
         settings(settings, ProducerSettings::of, ProducerSettings::unknownKeys));
   }
 
@@ -62,18 +62,18 @@ public final class Cluster implements AutoCloseable {
     Map<String, String> own = new TreeMap<>(settings);
     PollSettings polls = PollSettings.taken(own);
     ConsumerSettings parsed = settings(own, ConsumerSettings::of, ConsumerSettings::unknownKeys);
-    return new Consumer(thread, transport(own), parsed, polls);
+    return new Consumer(thread, connector(own), parsed, polls);
   }
 
   public Admin admin() {
-    return new Admin(thread, transport, settings(Map.of(), ClientSettings::of, _ -> List.of()));
+    return new Admin(thread, connector, settings(Map.of(), ClientSettings::of, _ -> List.of()));
   }
 
   /// Clients share one, with its keys and tokens, unless they have security settings of their own.
-  private Transport transport(Map<String, String> own) {
-    return own.keySet().stream().anyMatch(ClientSettings::concernsTransport)
-        ? thread.transport(withCommon(own))
-        : transport;
+  private Connector connector(Map<String, String> own) {
+    return own.keySet().stream().anyMatch(ClientSettings::concernsConnector)
+        ? thread.connector(withCommon(own))
+        : connector;
   }
 
   private <S> S settings(

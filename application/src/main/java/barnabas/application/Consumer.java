@@ -1,10 +1,10 @@
 package barnabas.application;
 
 import barnabas.client.CommittedOffset;
+import barnabas.client.Connector;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
-import barnabas.client.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -30,7 +30,7 @@ public final class Consumer implements AutoCloseable {
   private final barnabas.client.Consumer machine;
 
   Consumer(
-      ClientThread thread, Transport transport, ConsumerSettings settings, PollSettings polls) {
+      ClientThread thread, Connector connector, ConsumerSettings settings, PollSettings polls) {
     this.thread = thread;
     this.records = new PolledRecords(thread.loop(), settings, polls);
     this.machine =
@@ -38,7 +38,7 @@ public final class Consumer implements AutoCloseable {
             () -> {
               var made =
                   new barnabas.client.Consumer(
-                      thread.loop(), transport, thread.randomness(), settings, records);
+                      thread.loop(), connector, thread.randomness(), settings, records);
               records.feed(made);
               return made;
             });

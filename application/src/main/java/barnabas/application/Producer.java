@@ -1,12 +1,12 @@
 package barnabas.application;
 
+import barnabas.client.Connector;
 import barnabas.client.Delivery;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
-import barnabas.client.Transport;
 import barnabas.record.BatchBuilder;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
@@ -46,7 +46,7 @@ public final class Producer implements AutoCloseable {
   /// state machine, where it could confirm an earlier transaction. Owned by the loop.
   private @Nullable Refusal notBegun;
 
-  Producer(ClientThread thread, Transport transport, ProducerSettings settings) {
+  Producer(ClientThread thread, Connector connector, ProducerSettings settings) {
     this.thread = thread;
     this.budget = new ByteBudget(settings.bufferBytes());
     this.transactional = settings.transactional() != null;
@@ -54,7 +54,7 @@ public final class Producer implements AutoCloseable {
         thread.make(
             () ->
                 new barnabas.client.Producer(
-                    thread.loop(), transport, thread.randomness(), settings));
+                    thread.loop(), connector, thread.randomness(), settings));
   }
 
   /// Sends text without a key.

@@ -37,20 +37,20 @@ public final class Admin {
   public static final long EARLIEST = OffsetLookup.EARLIEST;
 
   private final Loop loop;
-  private final Transport transport;
+  private final Connector connector;
   private final ClientSettings settings;
   private final Cluster cluster;
 
   /// Without TLS and without a login.
   public Admin(Loop loop, Network network, ClientSettings settings) {
-    this(loop, Transport.plain(network), settings);
+    this(loop, Connector.plain(network), settings);
   }
 
-  public Admin(Loop loop, Transport transport, ClientSettings settings) {
+  public Admin(Loop loop, Connector connector, ClientSettings settings) {
     this.loop = loop;
-    this.transport = transport;
+    this.connector = connector;
     this.settings = settings;
-    this.cluster = new Cluster(loop, transport, settings);
+    this.cluster = new Cluster(loop, connector, settings);
   }
 
   /// What is known of the cluster.
@@ -201,8 +201,8 @@ public final class Admin {
     return loop;
   }
 
-  Transport transport() {
-    return transport;
+  Connector connector() {
+    return connector;
   }
 
   ClientSettings settings() {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerLink {
 
   private final Loop loop;
-  private final Transport transport;
+  private final Connector connector;
   private final ClientSettings settings;
   private final Network.Address address;
   private final ArrayDeque<Pending<?>> queued = new ArrayDeque<>();
@@ -45,13 +45,13 @@ final class BrokerLink {
   /// @param brokerId who gives this address to clients, or [Reach#UNKNOWN]
   BrokerLink(
       Loop loop,
-      Transport transport,
+      Connector connector,
       ClientSettings settings,
       int brokerId,
       Network.Address address) {
     this.loop = loop;
-    this.transport = transport;
-    this.logins = new LoginSchedule(loop, transport.credentials(), brokerId != Reach.UNKNOWN);
+    this.connector = connector;
+    this.logins = new LoginSchedule(loop, connector.credentials(), brokerId != Reach.UNKNOWN);
     this.settings = settings;
     this.address = address;
     this.reach = new Reach(brokerId, address);
@@ -133,7 +133,7 @@ final class BrokerLink {
     made.timer =
         loop.after(settings.connectTimeoutMs(), () -> made.abandon("no connection in time"));
     made.silence = loop.after(settings.silenceMs(), () -> reach.troubled("no answer"));
-    transport.network().connect(loop, address, made);
+    connector.network().connect(loop, address, made);
   }
 
   private void sendQueued() {
@@ -406,7 +406,7 @@ final class BrokerLink {
         }
       } catch (MalformedMessageException e) {
         if (state == State.NEGOTIATING && frames.isTls()) {
-          abandon(Denial.MISMATCH, "speaks TLS, but security.protocol is " + transport.protocol());
+          abandon(Denial.MISMATCH, "speaks TLS, but security.protocol is " + connector.protocol());
         } else if (state == State.NEGOTIATING && frames.isHttp()) {
           abandon("is an HTTP server, no broker");
         } else {
@@ -424,10 +424,10 @@ final class BrokerLink {
       connection = null;
       if (!answers && reason.startsWith(TLS_FAILED)) {
         abandon(Denial.MISMATCH, reason);
-      } else if (silent && state == State.READY && !transport.protocol().hasSasl()) {
+      } else if (silent && state == State.READY && !connector.protocol().hasSasl()) {
         logins.cut();
         abandon(reason + " at the first request; a listener that wants a login (SASL) does so");
-      } else if (silent && state == State.NEGOTIATING && !transport.protocol().hasTls()) {
+      } else if (silent && state == State.NEGOTIATING && !connector.protocol().hasTls()) {
         abandon(reason + " before any answer; a listener with TLS does so");
       } else {
         abandon(reason);

@@ -9,7 +9,7 @@ import java.util.Map;
 /// What every client needs to know. Keys and defaults are Kafka's, but for `connection.silence.ms`.
 ///
 /// @param bootstrap `bootstrap.servers`
-/// @param protocol `security.protocol`; its further keys go into the [Transport]
+/// @param protocol `security.protocol`; its further keys go into the [Connector]
 /// @param clientId `client.id`
 /// @param requestTimeoutMs `request.timeout.ms`
 /// @param connectTimeoutMs `socket.connection.setup.timeout.ms`
@@ -37,7 +37,7 @@ public record ClientSettings(
 
   private static final int PORT_DEFAULT = 9092;
   private static final String PROTOCOL = "security.protocol";
-  private static final List<String> OF_TRANSPORT =
+  private static final List<String> OF_CONNECTOR =
       List.of(PROTOCOL, "sasl.", "ssl.", "config.providers");
 
   /// Settings by their keys; those that don't concern every client are left alone.
@@ -55,8 +55,8 @@ public record ClientSettings(
   }
 
   /// Whether a key has a say in how connections are secured.
-  public static boolean concernsTransport(String key) {
-    return OF_TRANSPORT.stream().anyMatch(key::startsWith);
+  public static boolean concernsConnector(String key) {
+    return OF_CONNECTOR.stream().anyMatch(key::startsWith);
   }
 
   static ClientSettings of(SettingMap map) {
@@ -86,7 +86,7 @@ public record ClientSettings(
 
   /// Who has settings for TLS or a login, but names no protocol, has most likely forgotten it.
   private static SecurityProtocol protocol(SettingMap map) {
-    for (String key : map.takeAll(ClientSettings::concernsTransport)) {
+    for (String key : map.takeAll(ClientSettings::concernsConnector)) {
       if (map.text(PROTOCOL) == null && (key.startsWith("sasl.") || key.startsWith("ssl."))) {
         throw new IllegalArgumentException(
             key

@@ -29,7 +29,7 @@ public final class Cluster {
   private static final int ASKED_BROKERS_MAX = 4;
 
   private final Loop loop;
-  private final Transport transport;
+  private final Connector connector;
   private final ClientSettings settings;
   private final TreeMap<Integer, BrokerLink> links = new TreeMap<>();
   private final List<BrokerLink> bootstrap = new ArrayList<>();
@@ -49,13 +49,13 @@ public final class Cluster {
   private int widened;
   private Loop.@Nullable Timer timer;
 
-  Cluster(Loop loop, Transport transport, ClientSettings settings) {
-    transport.require(settings.protocol());
+  Cluster(Loop loop, Connector connector, ClientSettings settings) {
+    connector.require(settings.protocol());
     this.loop = loop;
-    this.transport = transport;
+    this.connector = connector;
     this.settings = settings;
     for (Network.Address address : settings.bootstrap()) {
-      bootstrap.add(new BrokerLink(loop, transport, settings, Reach.UNKNOWN, address));
+      bootstrap.add(new BrokerLink(loop, connector, settings, Reach.UNKNOWN, address));
     }
   }
 
@@ -210,7 +210,7 @@ public final class Cluster {
   void meet(int brokerId, Network.Address address) {
     BrokerLink known = links.get(brokerId);
     if (known == null || !known.address().equals(address)) {
-      links.put(brokerId, new BrokerLink(loop, transport, settings, brokerId, address));
+      links.put(brokerId, new BrokerLink(loop, connector, settings, brokerId, address));
       if (known != null) {
         known.close("broker " + brokerId + " has moved to " + address);
       }

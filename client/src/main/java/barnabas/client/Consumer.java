@@ -53,20 +53,20 @@ public final class Consumer {
       Randomness randomness,
       ConsumerSettings settings,
       ConsumerListener listener) {
-    this(loop, Transport.plain(network), randomness, settings, listener);
+    this(loop, Connector.plain(network), randomness, settings, listener);
   }
 
   /// @param randomness where a member of the consumer protocol has its id from
   public Consumer(
       Loop loop,
-      Transport transport,
+      Connector connector,
       Randomness randomness,
       ConsumerSettings settings,
       ConsumerListener listener) {
     this.loop = loop;
     this.settings = settings;
     this.listener = listener;
-    this.cluster = new Cluster(loop, transport, settings.client());
+    this.cluster = new Cluster(loop, connector, settings.client());
     if (settings.createTopics()) {
       cluster.createTopics();
     }

@@ -17,14 +17,14 @@ final class LoginSchedule {
   private static final int CUTS_BEFORE_PROBE = 2;
 
   private final Loop loop;
-  private final Transport.@Nullable Credentials credentials;
+  private final Connector.@Nullable Credentials credentials;
   private boolean expires;
   private long renewalNanos;
   private boolean everServed;
   private int cuts;
 
   /// @param everServed whether a broker has served this client on this listener
-  LoginSchedule(Loop loop, Transport.@Nullable Credentials credentials, boolean everServed) {
+  LoginSchedule(Loop loop, Connector.@Nullable Credentials credentials, boolean everServed) {
     this.loop = loop;
     this.credentials = credentials;
     this.everServed = everServed;

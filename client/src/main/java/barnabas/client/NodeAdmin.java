@@ -63,7 +63,7 @@ public final class NodeAdmin {
   private <R extends ResponseMessage> void once(
       Call<R> call, Admin.Part<R, R> whole, Reply<R> outcome) {
     var link =
-        new BrokerLink(admin.loop(), admin.transport(), admin.settings(), Reach.UNKNOWN, address);
+        new BrokerLink(admin.loop(), admin.connector(), admin.settings(), Reach.UNKNOWN, address);
     link.send(
         call,
         Reply.of(

@@ -49,14 +49,14 @@ public final class Producer {
 
   /// Without TLS and without a login.
   public Producer(Loop loop, Network network, Randomness randomness, ProducerSettings settings) {
-    this(loop, Transport.plain(network), randomness, settings);
+    this(loop, Connector.plain(network), randomness, settings);
   }
 
   public Producer(
-      Loop loop, Transport transport, Randomness randomness, ProducerSettings settings) {
+      Loop loop, Connector connector, Randomness randomness, ProducerSettings settings) {
     this.loop = loop;
     this.settings = settings;
-    this.cluster = new Cluster(loop, transport, settings.client());
+    this.cluster = new Cluster(loop, connector, settings.client());
     this.chooser = new PartitionChooser(randomness, settings.batchBytes());
     this.unrouted = new UnroutedRecords(cluster, settings);
     this.ids = new ProducerIds(cluster, this::drainSoon, this::unidentified);

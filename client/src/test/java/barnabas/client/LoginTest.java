@@ -84,7 +84,7 @@ class LoginTest {
     Reading reading = reading();
 
     assertThat(send(producer())).startsWith("SASL_AUTHENTICATION_FAILED");
-    assertThat(describe(transport(node), SASL)).contains("Invalid username or password");
+    assertThat(describe(connector(node), SASL)).contains("Invalid username or password");
     assertThat(world.runUntil(() -> !reading.failures.isEmpty(), 3_000)).isTrue();
     assertThat(reading.failures.getFirst()).startsWith("SASL_AUTHENTICATION_FAILED");
   }
@@ -113,10 +113,10 @@ class LoginTest {
     securedBroker();
     mechanism = new ScramClient(Scram.SHA_256, "alice", Secret.of("right"));
 
-    assertThat(describe(transport(node), SASL))
+    assertThat(describe(connector(node), SASL))
         .endsWith("offers PLAIN, but sasl.mechanism is SCRAM-SHA-256");
     assertThat(
-            describe(Transport.plain(node.network()), Map.of("bootstrap.servers", "broker:9092")))
+            describe(Connector.plain(node.network()), Map.of("bootstrap.servers", "broker:9092")))
         .endsWith("wants a login by PLAIN, but security.protocol has no SASL");
   }
 
@@ -124,9 +124,9 @@ class LoginTest {
   void whoAsksForALoginDoesNotGoOnWithout() {
     new RealBroker(world);
 
-    assertThat(describe(transport(node), SASL)).contains("takes no logins");
+    assertThat(describe(connector(node), SASL)).contains("takes no logins");
     assertThatThrownBy(() -> new Admin(loop, node.network(), ClientSettings.of(SASL)))
-        .hasMessageContaining("but the transport is PLAINTEXT");
+        .hasMessageContaining("but the connector is PLAINTEXT");
   }
 
   private void securedBroker() {
@@ -144,7 +144,7 @@ class LoginTest {
   }
 
   /// Logs in by whatever [#mechanism] is at that time.
-  private Transport transport(SimNode machine) {
+  private Connector connector(SimNode machine) {
     var current =
         new ClientMechanism() {
           @Override
@@ -158,20 +158,20 @@ class LoginTest {
             return mechanism.begin(context);
           }
         };
-    return new Transport(
+    return new Connector(
         SecurityProtocol.SASL_PLAINTEXT,
         machine.network(),
-        new Transport.Credentials(current, machine.work(), machine.randomness()));
+        new Connector.Credentials(current, machine.work(), machine.randomness()));
   }
 
   private Producer producer() {
-    return new Producer(loop, transport(node), node.randomness(), ProducerSettings.of(SASL));
+    return new Producer(loop, connector(node), node.randomness(), ProducerSettings.of(SASL));
   }
 
   private Reading reading() {
     var settings = new TreeMap<>(SASL);
     settings.put("auto.offset.reset", "earliest");
-    var reading = new Reading(world, "reader", RealBroker.ADDRESS, null, settings, this::transport);
+    var reading = new Reading(world, "reader", RealBroker.ADDRESS, null, settings, this::connector);
     reading.run(consumer -> consumer.assign(List.of(new TopicPartition("t", 0))));
     return reading;
   }
@@ -184,9 +184,9 @@ class LoginTest {
     return fates.getFirst();
   }
 
-  private String describe(Transport transport, Map<String, String> settings) {
+  private String describe(Connector connector, Map<String, String> settings) {
     var answer = new Answer<Topology>();
-    loop.post(() -> new Admin(loop, transport, ClientSettings.of(settings)).describe(null, answer));
+    loop.post(() -> new Admin(loop, connector, ClientSettings.of(settings)).describe(null, answer));
     assertThat(world.runUntil(answer::settled, 3_000)).isTrue();
     return answer.failure;
   }

@@ -38,7 +38,7 @@ final class Reading implements ConsumerListener {
       Network.Address bootstrap,
       String group,
       Map<String, String> settings) {
-    this(world, name, bootstrap, group, settings, node -> Transport.plain(node.network()));
+    this(world, name, bootstrap, group, settings, node -> Connector.plain(node.network()));
   }
 
   Reading(
@@ -47,7 +47,7 @@ final class Reading implements ConsumerListener {
       Network.Address bootstrap,
       String group,
       Map<String, String> settings,
-      Function<SimNode, Transport> transport) {
+      Function<SimNode, Connector> connector) {
     this.world = world;
     this.node = world.node(name);
     Map<String, String> all = new TreeMap<>(settings);
@@ -58,7 +58,7 @@ final class Reading implements ConsumerListener {
     consumer =
         new Consumer(
             node.loop("l"),
-            transport.apply(node),
+            connector.apply(node),
             node.randomness(),
             ConsumerSettings.of(all),
             this);

@@ -4,8 +4,8 @@ import barnabas.auth.PlainClient;
 import barnabas.auth.ScramClient;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
+import barnabas.client.Connector;
 import barnabas.client.Reply;
-import barnabas.client.Transport;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ final class Administering implements AutoCloseable {
       connecting.reach(loop);
       admin =
           loop.await(
-              promise -> promise.complete(new Admin(loop.loop(), loop.transport(), settings)));
+              promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
     } catch (ToolFailure unreachable) {
       loop.close();
       throw unreachable;
@@ -56,7 +56,7 @@ final class Administering implements AutoCloseable {
 
   /// Whether it logs in with this user's password.
   boolean logsInAs(String user) {
-    Transport.Credentials own = loop.transport().credentials();
+    Connector.Credentials own = loop.connector().credentials();
     return own != null
         && (own.mechanism() instanceof ScramClient scram && scram.user().equals(user)
             || own.mechanism() instanceof PlainClient plain && plain.user().equals(user));

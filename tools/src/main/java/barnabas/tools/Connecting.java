@@ -170,7 +170,7 @@ final class Connecting {
         promise -> {
           for (Network.Address address : parsed.bootstrap()) {
             settings.put(SERVERS, address.toString());
-            admins.add(new Admin(loop.loop(), loop.transport(), ClientSettings.of(settings)));
+            admins.add(new Admin(loop.loop(), loop.connector(), ClientSettings.of(settings)));
           }
           Reply<Topology> first =
               Reply.of(

@@ -37,7 +37,7 @@ final class LastRecords implements ConsumerListener {
     this.loop = loop;
     this.wanted = wanted;
     this.outcome = outcome;
-    this.consumer = new Consumer(loop.loop(), loop.transport(), loop.randomness(), settings, this);
+    this.consumer = new Consumer(loop.loop(), loop.connector(), loop.randomness(), settings, this);
   }
 
   void find(SortedMap<TopicPartition, Long> firsts, SortedMap<TopicPartition, Long> ends) {

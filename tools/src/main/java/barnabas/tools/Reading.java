@@ -71,8 +71,8 @@ final class Reading implements ConsumerListener {
     this.progress = new Progress(terminal.err(), watched, loop.loop()::nanos);
     this.outage = new Outage(terminal.err(), "consume", loop.loop()::nanos);
     this.key = wish.key() == null ? null : Utf8.bytes(wish.key());
-    this.consumer = new Consumer(loop.loop(), loop.transport(), loop.randomness(), settings, this);
-    this.admin = new Admin(loop.loop(), loop.transport(), settings.client());
+    this.consumer = new Consumer(loop.loop(), loop.connector(), loop.randomness(), settings, this);
+    this.admin = new Admin(loop.loop(), loop.connector(), settings.client());
   }
 
   /// On the loop: reads until there is nothing more to do, then completes the promise.

@@ -45,7 +45,7 @@ final class Rights {
   /// The operations that are named for a resource of a type.
   SortedSet<Operation> on(ResourceType type) {
     var named = new TreeSet<Operation>();
-    roles.forEach(role -> named.addAll(choice("--role", role, Role.values()).operations(type)));
+    roles.forEach(role -> named.addAll(choice("--role", role, AclRole.values()).operations(type)));
     operations.forEach(one -> named.add(choice("--operation", one, Operation.values())));
     return named;
   }

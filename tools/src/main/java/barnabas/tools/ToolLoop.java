@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.application.ClientThread;
-import barnabas.client.Transport;
+import barnabas.client.Connector;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import java.util.Map;
@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 final class ToolLoop implements AutoCloseable {
 
   private final ClientThread thread = new ClientThread();
-  private final Transport transport;
+  private final Connector connector;
 
   /// @throws IllegalArgumentException that names the setting and what is wrong
   ToolLoop(Map<String, String> settings) {
     try {
-      transport = thread.transport(settings);
+      connector = thread.connector(settings);
     } catch (IllegalArgumentException wrong) {
       thread.close();
       throw wrong;
@@ -29,8 +29,8 @@ final class ToolLoop implements AutoCloseable {
     return thread.loop();
   }
 
-  Transport transport() {
-    return transport;
+  Connector connector() {
+    return connector;
   }
 
   Randomness randomness() {

@@ -44,7 +44,7 @@ final class Writing {
         loop.await(
             promise ->
                 promise.complete(
-                    new Producer(loop.loop(), loop.transport(), loop.randomness(), settings)));
+                    new Producer(loop.loop(), loop.connector(), loop.randomness(), settings)));
     this.transactions = settings.transactional() == null ? null : producer.transactions();
     loop.loop().post(this::look);
     if (transactions != null) {

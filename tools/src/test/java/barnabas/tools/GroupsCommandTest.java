@@ -254,7 +254,7 @@ class GroupsCommandTest {
                   promise.complete(
                       new Consumer(
                           loop.loop(),
-                          loop.transport(),
+                          loop.connector(),
                           loop.randomness(),
                           ConsumerSettings.of(settings),
                           this)));

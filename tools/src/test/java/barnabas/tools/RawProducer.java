@@ -20,7 +20,7 @@ final class RawProducer implements AutoCloseable {
                 promise.complete(
                     new Producer(
                         loop.loop(),
-                        loop.transport(),
+                        loop.connector(),
                         loop.randomness(),
                         ProducerSettings.of(Map.of("bootstrap.servers", address)))));
   }

@@ -32,7 +32,7 @@ public final class Session implements ConnectionHandler {
 
   private final Desk desk;
   private final FrameReader frames;
-  private final Gate gate;
+  private final Admission admission;
   private final Pace pace;
   private final InFlight inFlight;
   private @Nullable Connection connection;
@@ -54,7 +54,7 @@ public final class Session implements ConnectionHandler {
     this.frames =
         new FrameReader(
             desk.pool(), desk.limits().frameBytesMax(), () -> desk.loop().atTurnEnd(this::pump));
-    this.gate = new Gate(desk, this);
+    this.admission = new Admission(desk, this);
     this.pace = new Pace(desk);
     this.inFlight = new InFlight(desk);
   }
@@ -73,7 +73,7 @@ public final class Session implements ConnectionHandler {
     } else if (subject != null) {
       identifyByCertificate(subject);
     }
-    gate.arrive();
+    admission.arrive();
     readOrPause();
   }
 
@@ -123,7 +123,7 @@ public final class Session implements ConnectionHandler {
   }
 
   /// Requests may begin, or begin again.
-  void gateOpened() {
+  void admissionOpened() {
     pace.heard(desk.loop().nanos());
     pump();
   }
@@ -163,7 +163,7 @@ public final class Session implements ConnectionHandler {
       LOG.debug("{}: connection ended: {}", whoAndWhere(), reason);
     }
     desk.dismiss(this);
-    gate.close();
+    admission.close();
     if (login != null) {
       login.close();
     }
@@ -242,7 +242,7 @@ public final class Session implements ConnectionHandler {
 
   /// Begins no further request for so long.
   void mute(int ms) {
-    gate.mute(ms);
+    admission.mute(ms);
   }
 
   Desk desk() {
@@ -287,12 +287,12 @@ public final class Session implements ConnectionHandler {
     String fault = null;
     if (frames.inFrame(0) && !paused) {
       fault = pace.slowness(nowNanos);
-    } else if (frames.isWaiting() && !gate.isMuted()) {
+    } else if (frames.isWaiting() && !admission.isMuted()) {
       fault = pace.starvation(nowNanos);
     }
     if (fault != null) {
       refuse(fault);
-    } else if (inFlight.isEmpty() && !gate.isMuted() && pace.isIdle(nowNanos)) {
+    } else if (inFlight.isEmpty() && !admission.isMuted() && pace.isIdle(nowNanos)) {
       close("idle");
     }
   }
@@ -384,7 +384,7 @@ public final class Session implements ConnectionHandler {
     Connection open = connection;
     return !closing
         && !ending
-        && gate.isOpen()
+        && admission.isOpen()
         && (login == null || !login.isBusy())
         && open != null
         && desk.isOpen()

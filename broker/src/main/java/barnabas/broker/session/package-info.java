@@ -6,7 +6,7 @@
 /// that is [barnabas.broker.api].
 ///
 /// A session's parts are what cuts frames ([barnabas.broker.session.FrameReader]), whether requests
-/// may begin ([barnabas.broker.session.Gate]), for how long the client is waited for
+/// may begin ([barnabas.broker.session.Admission]), for how long the client is waited for
 /// ([barnabas.broker.session.Pace]), and what is under way ([barnabas.broker.session.InFlight]).
 /// What all sessions of a listener share is at their [barnabas.broker.session.Desk]. A request and
 /// all that its handler may do with it is a [barnabas.broker.session.RequestContext], and its time

@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /// Whether a session may begin requests at all: not before its address may have one more
 /// connection, and not while its client is held back. Owned by its session.
-final class Gate {
-  private static final Logger LOG = LoggerFactory.getLogger(Gate.class);
+final class Admission {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
   private final Desk desk;
   private final Session session;
@@ -17,7 +17,7 @@ final class Gate {
   private Loop.@Nullable Timer muted;
   private long mutedUntilNanos;
 
-  Gate(Desk desk, Session session) {
+  Admission(Desk desk, Session session) {
     this.desk = desk;
     this.session = session;
   }
@@ -46,7 +46,7 @@ final class Gate {
   private void arrived(int waitMs, boolean waited) {
     if (waitMs == 0) {
       arriving = false;
-      session.gateOpened();
+      session.admissionOpened();
     } else if (waited) {
       session.refuse("too many connections come from its address");
     } else {
@@ -75,7 +75,7 @@ final class Gate {
 
   private void unmute() {
     muted = null;
-    session.gateOpened();
+    session.admissionOpened();
   }
 
   /// The session is over.

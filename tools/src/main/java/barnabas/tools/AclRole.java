@@ -12,7 +12,7 @@ import barnabas.metadata.acl.ResourceType;
 import java.util.List;
 
 /// A usual set of operations. Producer and consumer are those of `kafka-acls`.
-enum Role {
+enum AclRole {
   PRODUCER,
   CONSUMER,
   /// Sees names, offsets and configurations, but no records.

@@ -13,25 +13,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param network encrypts them if the protocol has TLS
 /// @param credentials null exactly if the protocol has no SASL
-public record Transport(
+public record Connector(
     SecurityProtocol protocol, Network network, @Nullable Credentials credentials) {
 
-  public Transport {
+  public Connector {
     if (protocol.hasSasl() != (credentials != null)) {
       throw new IllegalArgumentException("credentials don't fit " + protocol);
     }
   }
 
   /// Without TLS and without a login.
-  public static Transport plain(Network network) {
-    return new Transport(SecurityProtocol.PLAINTEXT, network, null);
+  public static Connector plain(Network network) {
+    return new Connector(SecurityProtocol.PLAINTEXT, network, null);
   }
 
   /// Who asks for TLS or a login must not go on without.
   void require(SecurityProtocol wanted) {
     if (wanted != protocol) {
       throw new IllegalArgumentException(
-          "security.protocol is " + wanted + ", but the transport is " + protocol);
+          "security.protocol is " + wanted + ", but the connector is " + protocol);
     }
   }
 
