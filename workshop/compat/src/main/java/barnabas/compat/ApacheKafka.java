@@ -1,7 +1,6 @@
 package barnabas.compat;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,10 +15,12 @@ public final class ApacheKafka implements Broker {
   private static final long START_TIMEOUT_S = 120;
 
   private final Path folder;
-  private final int port = freePort();
+  private final Setup setup;
+  private final int port = Ports.free();
   private Process process;
 
-  private ApacheKafka(Path folder) throws IOException {
+  private ApacheKafka(Path folder, Setup setup) throws IOException {
+    this.setup = setup;
     this.folder = folder;
     format();
     this.process = launch();
@@ -27,9 +28,14 @@ public final class ApacheKafka implements Broker {
 
   /// A broker with a fresh folder of its own, ready when this returns.
   public static ApacheKafka start() throws IOException, InterruptedException {
+    return start(Setup.NONE);
+  }
+
+  public static ApacheKafka start(Setup setup) throws IOException, InterruptedException {
     Files.createDirectories(BuiltBroker.TARGET);
     var broker =
-        new ApacheKafka(Files.createTempDirectory(BuiltBroker.TARGET.toAbsolutePath(), "kafka"));
+        new ApacheKafka(
+            Files.createTempDirectory(BuiltBroker.TARGET.toAbsolutePath(), "kafka"), setup);
     broker.awaitStarted();
     return broker;
   }
@@ -52,8 +58,8 @@ public final class ApacheKafka implements Broker {
         process.roles=broker,controller
         node.id=1
         controller.quorum.voters=1@127.0.0.1:%2$d
-        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d
+        listeners=%1$s,CONTROLLER://127.0.0.1:%2$d
+        advertised.listeners=%1$s
         controller.listener.names=CONTROLLER
         listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
         log.dirs=%3$s/data
@@ -64,8 +70,8 @@ public final class ApacheKafka implements Broker {
         share.coordinator.state.topic.min.isr=1
         group.initial.rebalance.delay.ms=0
         """
-            .formatted(port, freePort(), folder);
-    format(Files.writeString(folder.resolve("server.properties"), settings));
+            .formatted(setup.listenersWith(port), Ports.free(), folder);
+    format(Files.writeString(folder.resolve("server.properties"), settings + setup.settings()));
   }
 
   /// Prepares the data folder that a file of settings names.
@@ -82,9 +88,8 @@ public final class ApacheKafka implements Broker {
   }
 
   private Process launch() throws IOException {
-    return new ProcessBuilder(
-            command("kafka.Kafka", folder.resolve("server.properties").toString()))
-        .redirectErrorStream(true)
+    return setup
+        .process(command("kafka.Kafka", folder.resolve("server.properties").toString()))
         .redirectOutput(folder.resolve("log").toFile())
         .start();
   }
@@ -100,29 +105,13 @@ public final class ApacheKafka implements Broker {
 
   private void awaitStarted() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_S);
-    while (!answers()) {
+    while (!setup.listensWith(port)) {
       if (!process.isAlive() || System.nanoTime() > deadline) {
         close();
         throw new IOException(
             "Apache Kafka did not start:\n" + Files.readString(folder.resolve("log")));
       }
       process.waitFor(50, TimeUnit.MILLISECONDS);
-    }
-  }
-
-  private boolean answers() {
-    try (var socket = new java.net.Socket("127.0.0.1", port)) {
-      return socket.isConnected();
-    } catch (IOException notYet) {
-      return false;
-    }
-  }
-
-  private static int freePort() {
-    try (var free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
     }
   }
 

@@ -10,7 +10,11 @@ public sealed interface Broker extends AutoCloseable permits ApacheKafka, BuiltB
 
   /// Starts another broker of the kind that this program is played against, for it to kill.
   static Broker startAnother() throws IOException, InterruptedException {
-    return isKafka() ? ApacheKafka.start() : BuiltBroker.start();
+    return startAnother(Setup.NONE);
+  }
+
+  static Broker startAnother(Setup setup) throws IOException, InterruptedException {
+    return isKafka() ? ApacheKafka.start(setup) : BuiltBroker.start(setup);
   }
 
   /// Whether this program is played against Apache Kafka.

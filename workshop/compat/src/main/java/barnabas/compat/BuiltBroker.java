@@ -1,10 +1,8 @@
 package barnabas.compat;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -19,14 +17,14 @@ public final class BuiltBroker implements Broker {
 
   private final Path data;
   private final int port;
-  private final List<String> overrides;
+  private final Setup setup;
   private final Path log;
   private Process process;
 
-  private BuiltBroker(Path data, int port, List<String> overrides) throws IOException {
+  private BuiltBroker(Path data, int port, Setup setup) throws IOException {
     this.data = data;
     this.port = port;
-    this.overrides = overrides;
+    this.setup = setup;
     this.log = TARGET.resolve("broker-" + port + ".log");
     this.process = launch();
   }
@@ -35,9 +33,13 @@ public final class BuiltBroker implements Broker {
   ///
   /// @param overrides settings as `key=value`
   public static BuiltBroker start(String... overrides) throws IOException, InterruptedException {
+    return start(Setup.of(List.of(), String.join("\n", overrides), List.of()));
+  }
+
+  public static BuiltBroker start(Setup setup) throws IOException, InterruptedException {
     Files.createDirectories(TARGET);
     Path data = Files.createTempDirectory(TARGET.toAbsolutePath(), "data");
-    var broker = new BuiltBroker(data, freePort(), List.of(overrides));
+    var broker = new BuiltBroker(data, Ports.free(), setup);
     try {
       broker.awaitAnswer();
     } catch (IOException | InterruptedException e) {
@@ -47,12 +49,6 @@ public final class BuiltBroker implements Broker {
       throw e;
     }
     return broker;
-  }
-
-  private static int freePort() throws IOException {
-    try (var free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    }
   }
 
   @Override
@@ -87,40 +83,23 @@ public final class BuiltBroker implements Broker {
   }
 
   private Process launch() throws IOException {
-    var command =
-        new ArrayList<>(
-            List.of(
-                ROOT.resolve("barnabas").toString(),
-                "start",
-                "--override",
-                "listeners=PLAINTEXT://" + address(),
-                "--override",
-                "log.dirs=" + data));
-    for (String override : overrides) {
-      command.add("--override");
-      command.add(override);
-    }
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
+    Path file = TARGET.resolve("broker-" + port + ".properties");
+    Files.write(
+        file,
+        List.of("listeners=" + setup.listenersWith(port), "log.dirs=" + data, setup.settings()));
+    return setup
+        .process(List.of(ROOT.resolve("barnabas").toString(), "start", file.toString()))
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start();
   }
 
   private void awaitAnswer() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_S);
-    while (!answers()) {
+    while (!setup.listensWith(port)) {
       if (!process.isAlive() || System.nanoTime() > deadline) {
         throw new IOException("the broker did not start:\n" + Files.readString(log));
       }
       process.waitFor(10, TimeUnit.MILLISECONDS);
-    }
-  }
-
-  private boolean answers() {
-    try (var socket = new java.net.Socket("127.0.0.1", port)) {
-      return socket.isConnected();
-    } catch (IOException notYet) {
-      return false;
     }
   }
 

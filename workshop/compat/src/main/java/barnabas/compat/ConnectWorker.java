@@ -47,7 +47,7 @@ final class ConnectWorker implements AutoCloseable {
   private static ConnectWorker start(
       String main, Map<String, String> settings, List<Map<String, String>> connectors)
       throws IOException {
-    int port = JavaProcess.freePort();
+    int port = Ports.free();
     Path folder = JavaProcess.emptyFolder();
     var worker = new ArrayList<String>();
     worker.add("listeners=http://127.0.0.1:" + port);
@@ -118,7 +118,8 @@ final class ConnectWorker implements AutoCloseable {
   /// Makes a connector, or changes it.
   void configure(Map<String, String> connector) throws InterruptedException {
     var settings = new ArrayList<String>();
-    connector.forEach((key, value) -> settings.add("\"" + key + "\":\"" + value + "\""));
+    connector.forEach(
+        (key, value) -> settings.add("\"" + key + "\":\"" + value.replace("\"", "\\\"") + "\""));
     must(
         "PUT",
         "/connectors/" + connector.get("name") + "/config",

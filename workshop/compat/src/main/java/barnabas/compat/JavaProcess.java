@@ -2,7 +2,6 @@ package barnabas.compat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,12 +40,6 @@ final class JavaProcess {
     Path folder = Files.createTempDirectory("compat");
     atTheEnd(() -> delete(folder));
     return folder;
-  }
-
-  static int freePort() throws IOException {
-    try (var free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    }
   }
 
   static void atTheEnd(Runnable deed) {

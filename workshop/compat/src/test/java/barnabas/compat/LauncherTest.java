@@ -104,6 +104,6 @@ class LauncherTest {
             "bash",
             script.toString(),
             BuiltBroker.ROOT.resolve("barnabas").toAbsolutePath().normalize().toString(),
-            String.valueOf(JavaProcess.freePort())));
+            String.valueOf(Ports.free())));
   }
 }

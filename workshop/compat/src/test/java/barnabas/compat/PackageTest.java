@@ -59,7 +59,7 @@ class PackageTest {
                 "bash",
                 script.toString(),
                 BuiltBroker.ROOT.toAbsolutePath().normalize().toString(),
-                String.valueOf(JavaProcess.freePort())));
+                String.valueOf(Ports.free())));
 
     assertThat(ended.output().lines())
         .containsExactly(
