@@ -14,6 +14,7 @@ import barnabas.wire.Uuid;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -77,15 +78,18 @@ final class Asker implements AutoCloseable {
   private final Map<String, Object> variables = new HashMap<>();
   private final Map<Question, Map<String, String>> answers = new LinkedHashMap<>();
   private String script = "";
+  private String user;
   private Link link;
 
   /// @param address as `host:port`
-  Asker(String address) throws IOException {
+  /// @param user as for [#as]
+  Asker(String address, String user) throws IOException {
+    this.user = user;
     int colon = address.lastIndexOf(':');
     host = address.substring(0, colon);
     port = Integer.parseInt(address.substring(colon + 1));
     fields = new Fields(port);
-    link = new Link(host, port);
+    link = connect();
     link.send(
         (short) 4,
         ApiVersionsRequest.DEFAULT.withClientSoftwareName("a").withClientSoftwareVersion("1"));
@@ -120,8 +124,16 @@ final class Asker implements AutoCloseable {
   }
 
   /// Asks on for another script, on a fresh connection.
-  void begin(String nextScript) {
+  void begin(String nextScript, String firstUser) {
     script = nextScript;
+    as(firstUser);
+  }
+
+  /// Asks on as another user, on a fresh connection.
+  ///
+  /// @param nextUser logs in with PLAIN, with its name as its password; empty for no login
+  void as(String nextUser) {
+    user = nextUser;
     reconnect();
   }
 
@@ -276,7 +288,7 @@ final class Asker implements AutoCloseable {
   /// @param hex the bytes, length and all
   void bytes(String words, String hex) {
     String outcome = "an answer";
-    try (var own = new Link(host, port)) {
+    try (var own = connect()) {
       own.send(HexFormat.of().parseHex(hex));
       own.receiveFrame();
     } catch (IOException e) {
@@ -298,7 +310,7 @@ final class Asker implements AutoCloseable {
 
   private static String outcome(IOException e) {
     return switch (e) {
-      case EOFException closed -> "closes the connection";
+      case EOFException _, SocketException _ -> "closes the connection";
       case SocketTimeoutException late -> "no answer";
       default -> e + " " + e.getCause();
     };
@@ -309,7 +321,7 @@ final class Asker implements AutoCloseable {
     RequestMessage request = request(text, 0);
     short version = served.get(request.apiKey()).highest();
     try {
-      var own = new Link(host, port);
+      var own = connect();
       own.send(version, request);
       return new Pending(own, new Question(script, words, request.apiKey(), version));
     } catch (IOException e) {
@@ -363,10 +375,18 @@ final class Asker implements AutoCloseable {
     }
   }
 
+  private Link connect() throws IOException {
+    var fresh = new Link(host, port);
+    if (!user.isEmpty()) {
+      fresh.logIn(user, user);
+    }
+    return fresh;
+  }
+
   private void reconnect() {
     try {
       link.close();
-      link = new Link(host, port);
+      link = connect();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

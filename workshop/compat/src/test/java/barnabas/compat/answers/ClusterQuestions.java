@@ -132,6 +132,9 @@ final class ClusterQuestions {
         tokens               | SaslAuthenticate authBytes: 0x0061
         rules                | DescribeAcls resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1
         rules of no kind     | DescribeAcls resourceTypeFilter: 99, patternTypeFilter: 1, operation: 1, permissionType: 1
+        a new rule           | CreateAcls creations: [{resourceType: 2, resourceName: a, principal: User:a, host: *, operation: 3, permissionType: 3}]
+        rules go             | DeleteAcls filters: [{resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1}]
+        a credential goes    | AlterUserScramCredentials deletions: [{name: alice, mechanism: 1}]
         credentials of all   | DescribeUserScramCredentials users: null
         credentials of none  | DescribeUserScramCredentials users: []
         credentials of one   | DescribeUserScramCredentials users: [{name: alice}]

@@ -43,9 +43,20 @@ final class Fields {
           "entityType",
           "key",
           "user",
+          "mechanism",
           "producerId",
           "logDir",
           "feature");
+
+  /// What identifies a resource or an ACL, all together.
+  private static final List<String> JOINT_IDENTITY =
+      List.of(
+          "resourceType",
+          "resourceName",
+          "patternType",
+          "principal",
+          "operation",
+          "permissionType");
 
   /// Fields whose numbers each broker makes for itself; those below 0 stand for none.
   private static final Set<String> OWN_NUMBERS =
@@ -140,8 +151,8 @@ final class Fields {
       return;
     }
     if (!(list.getFirst() instanceof Record) || list.getFirst() instanceof Uuid) {
-      fields.put(
-          path, list.stream().map(each -> plain(List.class, path, each)).toList().toString());
+      var values = list.stream().map(each -> plain(List.class, path, each));
+      fields.put(path, (path.equals("mechanisms") ? values.sorted() : values).toList().toString());
       return;
     }
     var seen = new HashMap<String, Integer>();
@@ -163,8 +174,10 @@ final class Fields {
         components.put(component.getName(), plain(element.getClass(), component.getName(), value));
       }
     }
-    if (components.containsKey("resourceType")) {
-      return components.get("resourceType") + " " + components.get("resourceName");
+    if (JOINT_IDENTITY.stream().anyMatch(components::containsKey)) {
+      return String.join(
+          " ",
+          JOINT_IDENTITY.stream().filter(components::containsKey).map(components::get).toList());
     }
     return IDENTITIES.stream()
         .filter(components::containsKey)
@@ -189,6 +202,7 @@ final class Fields {
     return switch (value) {
       case null -> "null";
       case Uuid id -> id.isZero() ? "none" : topics.containsKey(id) ? topics.get(id) : "an id";
+      case ByteBuffer bytes when field.equals("authBytes") && bytes.hasRemaining() -> "a token";
       case ByteBuffer bytes -> "0x" + hex(bytes);
       case Long time when Math.abs(time - System.currentTimeMillis()) < ABOUT_NOW_MS -> "now";
       case Number number when number.longValue() >= 0 && isOwn(struct, field) -> "a number";

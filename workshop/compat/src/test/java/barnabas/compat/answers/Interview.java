@@ -18,24 +18,26 @@ record Interview(Map<Difference, List<Short>> differences, Set<ApiKey> unasked) 
   ///
   /// @param kafka the address of an Apache Kafka
   /// @param barnabas that of a Barnabas
-  static Interview play(List<Script> scripts, String kafka, String barnabas) throws Exception {
-    try (var theirs = new Asker(kafka);
-        var ours = new Asker(barnabas);
+  /// @param user who asks at the start of each script; empty for no login
+  static Interview play(List<Script> scripts, String kafka, String barnabas, String user)
+      throws Exception {
+    try (var theirs = new Asker(kafka, user);
+        var ours = new Asker(barnabas, user);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       theirs.agree(ours.served());
       ours.agree(theirs.served());
       var both = new ArrayList<CompletableFuture<Void>>();
       for (Asker asker : List.of(theirs, ours)) {
-        both.add(CompletableFuture.runAsync(() -> play(scripts, asker), threads));
+        both.add(CompletableFuture.runAsync(() -> play(scripts, asker, user), threads));
       }
       both.forEach(CompletableFuture::join);
       return new Interview(Difference.between(theirs.answers(), ours.answers()), ours.unasked());
     }
   }
 
-  private static void play(List<Script> scripts, Asker asker) {
+  private static void play(List<Script> scripts, Asker asker, String user) {
     for (Script script : scripts) {
-      asker.begin(script.name());
+      asker.begin(script.name(), user);
       try {
         script.questions().ask(asker);
       } catch (Asker.NoAnswerException e) {

@@ -8,6 +8,9 @@ import barnabas.wire.RequestHeader;
 import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.SaslAuthenticateRequest;
+import barnabas.wire.SaslAuthenticateResponse;
+import barnabas.wire.SaslHandshakeRequest;
 import barnabas.wire.Writer;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -32,6 +35,20 @@ final class Link implements AutoCloseable {
     socket = new Socket(host, port);
     socket.setSoTimeout(TIMEOUT_MS);
     socket.setTcpNoDelay(true);
+  }
+
+  void logIn(String user, String password) throws IOException {
+    short version = 1;
+    send(version, SaslHandshakeRequest.DEFAULT.withMechanism("PLAIN"));
+    receive(ApiKey.SASL_HANDSHAKE, version);
+    send(
+        version,
+        SaslAuthenticateRequest.DEFAULT.withAuthBytes(
+            Batches.bytes("\0" + user + "\0" + password)));
+    var answer = (SaslAuthenticateResponse) receive(ApiKey.SASL_AUTHENTICATE, version);
+    if (answer.errorCode() != 0) {
+      throw new IOException(user + " can't log in: " + answer.errorMessage());
+    }
   }
 
   /// Whether a version can carry a request: older ones have no null in some places.

@@ -5,8 +5,8 @@ package barnabas.compat.answers;
 final class ReasonTable {
   static final String TEXT =
       """
-      Barnabas has no security yet.
-        ApiVersions | * | apiKeys[30] or apiKeys[31] or apiKeys[38] or apiKeys[39] or apiKeys[40] or apiKeys[41] or apiKeys[51] | there | absent
+      Barnabas has no delegation tokens.
+        ApiVersions | * | apiKeys[38] or apiKeys[39] or apiKeys[40] or apiKeys[41] | there | absent
       A node on its own has no controller listener.
         ApiVersions | * | apiKeys[94] | there | absent
         ApiVersions | * | *Features[kraft.version] or *Features[eligible.leader.replicas.version] | there | absent
@@ -42,6 +42,8 @@ final class ReasonTable {
         DescribeConfigs | settings: of the broker | *[advertised.listeners]* or *[controller.*]* or *[group.initial.rebalance.delay.ms]* or *[listener*]* or *[log.dir*]* or *[process.roles]* or *.replication.factor]* or *.min.isr]* | * | *
       Barnabas has limits where Apache Kafka has none, and its sockets larger buffers.
         DescribeConfigs | settings: of the broker | *[max.connections*].value or *[group.max.size].value or *[socket.send.buffer.bytes].value | * | *
+      Barnabas takes smaller requests before a login.
+        DescribeConfigs | settings: of the broker | *[sasl.server.max.receive.size].value | 524288 | 65536
       Barnabas changes these at a start only.
         DescribeConfigs | settings: of the broker | *.readOnly | false | true
       Keys of Barnabas, and of Apache Kafka that it tells only once they are set.

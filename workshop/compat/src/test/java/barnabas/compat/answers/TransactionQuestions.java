@@ -169,7 +169,7 @@ final class TransactionQuestions {
   }
 
   /// Makes the topic and the transactional id, and gives its producer id, whose epoch is 0.
-  private static long start(Asker broker, String name) {
+  static long start(Asker broker, String name) {
     broker.topic(name, 2, "");
     broker.let("id", name);
     broker.let("topic", broker.topicId(name));
