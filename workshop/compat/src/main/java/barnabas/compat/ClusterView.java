@@ -38,6 +38,15 @@ final class ClusterView {
     return bootstrap;
   }
 
+  /// Makes a topic of one partition, and waits until its leader answers.
+  String ledTopic(String name) throws Exception {
+    String topic = cluster.topic(name, 1);
+    try (var consumer = cluster.consumer("contents", Map.of("allow.auto.create.topics", false))) {
+      consumer.endOffsets(List.of(new TopicPartition(topic, 0)));
+    }
+    return topic;
+  }
+
   /// Offsets of all partitions of a topic.
   Map<TopicPartition, Long> offsets(String topic, OffsetSpec which)
       throws ExecutionException, InterruptedException {

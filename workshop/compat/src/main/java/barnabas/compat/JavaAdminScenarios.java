@@ -5,6 +5,7 @@ import static barnabas.compat.JavaCluster.read;
 import static barnabas.compat.Scenarios.await;
 import static barnabas.compat.Scenarios.check;
 import static barnabas.compat.Scenarios.equal;
+import static barnabas.compat.Scenarios.failsWith;
 
 import java.util.List;
 import java.util.Map;
@@ -39,10 +40,10 @@ final class JavaAdminScenarios {
       var made = admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1)));
       made.all().get();
       equal(made.numPartitions(topic).get(), 2);
-      refused(
+      failsWith(
           TopicExistsException.class,
           () -> admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1))).all().get());
-      refused(
+      failsWith(
           InvalidTopicException.class,
           () -> admin.createTopics(List.of(new NewTopic("a/b", 1, (short) 1))).all().get());
       check(admin.listTopics().names().get().contains(topic), "the topic is not listed");
@@ -158,15 +159,6 @@ final class JavaAdminScenarios {
               .mapToLong(replica -> replica.getValue().size())
               .sum();
       check(size > 0, "the topic has no size");
-    }
-  }
-
-  private static void refused(Class<?> expected, Scenarios.Scenario attempt) throws Exception {
-    try {
-      attempt.run();
-      check(false, "was not refused by " + expected.getSimpleName());
-    } catch (ExecutionException e) {
-      check(expected.isInstance(e.getCause()), "refused by " + e.getCause());
     }
   }
 }

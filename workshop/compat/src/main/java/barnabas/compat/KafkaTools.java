@@ -24,6 +24,7 @@ final class KafkaTools {
 
   private static final Map<String, String> MAIN_CLASSES =
       Map.ofEntries(
+          Map.entry("kafka-acls", "AclCommand"),
           Map.entry("kafka-broker-api-versions", "BrokerApiVersionsCommand"),
           Map.entry("kafka-client-metrics", "ClientMetricsCommand"),
           Map.entry("kafka-cluster", "ClusterTool"),

@@ -19,12 +19,16 @@ final class Page {
       """
       # Tested clients
 
-      `./check clients` runs the same scenarios against Barnabas and Apache Kafka %s, each with default settings and, \
-      unless the table says otherwise, one broker, and writes this page. `./barnabas test` runs the quick ones.
+      `./check clients` runs the same scenarios against Barnabas and Apache Kafka %s, and writes this page. \
+      `./barnabas test` runs the quick ones. Unless the table says otherwise, each is one broker with default settings. \
+      For TLS, SASL and ACLs both get the same settings, with certificates from OpenSSL, tokens from oidc-provider and \
+      tickets from MIT Kerberos.
 
       Another test sends both brokers the same requests, in every version of every API that both support, and compares \
       the answers field by field. \
-      [ReasonTable](../workshop/compat/src/test/java/barnabas/compat/answers/ReasonTable.java) explains the differences.
+      [ReasonTable](../workshop/compat/src/test/java/barnabas/compat/answers/ReasonTable.java) explains the differences. \
+      A third does so with logins, ACLs, SCRAM credentials and requests of users who lack rights; its differences are in \
+      [SecurityReasonTable](../workshop/compat/src/test/java/barnabas/compat/answers/SecurityReasonTable.java).
 
       | client | version | scenarios | pass on Barnabas | pass on Apache Kafka %s |
       |---|---|---|---|---|

@@ -55,5 +55,16 @@ final class Program {
     }
   }
 
+  /// Starts a server that ends with this JVM, and waits until it listens.
+  static Process serve(List<String> command, int port) throws IOException {
+    Path log = JavaProcess.emptyFolder().resolve("log");
+    Process server =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    JavaProcess.atTheEnd(server::destroyForcibly);
+    Scenarios.await(command + " to listen", () -> !server.isAlive() || Ports.listens(port));
+    Scenarios.check(server.isAlive(), command + " failed: " + Files.readString(log));
+    return server;
+  }
+
   private Program() {}
 }

@@ -83,6 +83,17 @@ final class Scenarios {
     check(Objects.deepEquals(actual, expected), "was " + actual + ", expected " + expected);
   }
 
+  /// Checks that a deed throws this, or something that this has caused.
+  static void failsWith(Class<? extends Exception> expected, Scenario deed) {
+    try {
+      deed.run();
+    } catch (Exception e) {
+      check(expected.isInstance(e) || expected.isInstance(e.getCause()), "failed with " + e);
+      return;
+    }
+    throw new AssertionError("no " + expected.getSimpleName());
+  }
+
   /// Asks until the answer is yes, with pauses that leave the cores to those who bring it about.
   static void await(String what, BooleanSupplier holds) {
     await(what, DEADLINE_S, holds);

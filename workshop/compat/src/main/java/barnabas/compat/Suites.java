@@ -44,7 +44,32 @@ final class Suites {
         connect("connect", Pace.LONG, "ConnectScenarios"),
         connect("connect-exactly-once", Pace.LONG, "ConnectExactlyOnceScenarios"),
         mirrorMaker(),
-        flink());
+        flink(),
+        secured(
+            "secured",
+            "Kafka's tools and clients with ACLs",
+            Pace.QUICK,
+            "kafka-tools",
+            "SecuredScenarios"),
+        secured(
+            "logins", "Five clients with TLS and SASL", Pace.LONG, "kafka-tools", "LoginScenarios"),
+        secured(
+            "streams-rights",
+            "Kafka Streams with least rights",
+            Pace.LONG,
+            "streams",
+            "StreamsRightsScenarios"),
+        secured(
+            "connect-rights",
+            "Kafka Connect with least rights",
+            Pace.LONG,
+            "connect",
+            "ConnectRightsScenarios"));
+  }
+
+  /// On a [SecuredBroker] that the program starts.
+  private static Suite secured(String name, String client, Pace pace, String folder, String main) {
+    return java(name, client, "4.3.1", pace, folder, "barnabas.compat." + main);
   }
 
   private static Suite javaClient(String version) {
@@ -189,16 +214,13 @@ final class Suites {
       String name, String client, String version, String made, List<String> command) {
     Path folder = CLIENTS.resolve(name);
     return new Suite(
-        name,
-        client,
-        version,
-        Pace.QUICK,
-        folder,
-        Optional.of(
-            new Preparation(
-                folder.resolve("node_modules").resolve(made),
-                List.of("sh", "-c", NPM, folder.toString()))),
-        command);
+        name, client, version, Pace.QUICK, folder, Optional.of(packages(folder, made)), command);
+  }
+
+  /// Brings the packages that a folder's `package-lock.json` names.
+  static Preparation packages(Path folder, String made) {
+    return new Preparation(
+        folder.resolve("node_modules").resolve(made), List.of("sh", "-c", NPM, folder.toString()));
   }
 
   private static Suite streams(String name, Pace pace, String main) {
