@@ -73,12 +73,14 @@ final class GradualDeletion {
       return null;
     }
     try {
-      return new HeldFile(path);
+      if (HeldFile.canBeCut(path)) {
+        return new HeldFile(path);
+      }
     } catch (IOException e) {
-      DESCRIPTORS.release();
       LOG.debug("{} is freed at once: {}", path, e.getMessage());
-      return null;
     }
+    DESCRIPTORS.release();
+    return null;
   }
 
   private static void free(Path path, HeldFile file, long cuts) {

@@ -13,6 +13,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 
 /// A file that is held open by Linux's own descriptor, so that its blocks outlive its name. Used by
 /// one thread at a time.
@@ -20,6 +21,10 @@ final class HeldFile implements Closeable {
   /// With pages of 4 KiB, no folio of the page cache is larger. A cut inside a folio zeroes the
   /// rest of it, although `sendfile` may have handed that to a socket.
   static final long CUT_BYTES = 2 << 20;
+
+  /// Over a network, FUSE or an overlay, a lease does not know of all readers. And NFS gives a
+  /// deleted file that is open a hidden name, which keeps its folder from being deleted.
+  private static final Set<String> LOCAL_FILE_SYSTEMS = Set.of("ext4", "xfs", "btrfs");
 
   private static final int PAGE_BYTES = 4096;
   private static final int O_RDWR = 2;
@@ -32,12 +37,8 @@ final class HeldFile implements Closeable {
 
   private final int descriptor;
 
-  /// @throws IOException also on a system where files can't be cut safely
+  /// @param path of a file that [#canBeCut]
   HeldFile(Path path) throws IOException {
-    if (!"Linux".equals(System.getProperty("os.name"))
-        || call(link("getpagesize", FunctionDescriptor.of(JAVA_INT))) != PAGE_BYTES) {
-      throw new IOException("this is not Linux with pages of 4 KiB");
-    }
     var open =
         link(
             "open",
@@ -47,6 +48,13 @@ final class HeldFile implements Closeable {
       descriptor =
           checked("open", call(open, arena.allocateFrom(path.toString()), O_RDWR | O_CLOEXEC));
     }
+  }
+
+  /// Whether the checks and the size of cuts here protect all who read this file.
+  static boolean canBeCut(Path path) throws IOException {
+    return "Linux".equals(System.getProperty("os.name"))
+        && LOCAL_FILE_SYSTEMS.contains(Files.getFileStore(path).type())
+        && call(link("getpagesize", FunctionDescriptor.of(JAVA_INT))) == PAGE_BYTES;
   }
 
   /// Leads to the file, with or without a name.

@@ -1,11 +1,21 @@
 package barnabas.host;
 
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +36,31 @@ final class GradualDeletionTest {
   }
 
   @Test
+  void bytesThatWaitInASocketStayAsTheyWere() throws IOException {
+    int end = 4 << 20;
+    int size = 1_000;
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var sender = SocketChannel.open(server.getLocalSocketAddress());
+        var receiver = server.accept()) {
+      try (var file = FileChannel.open(segment, READ, WRITE, TRUNCATE_EXISTING)) {
+        // One large write makes the largest folios.
+        file.write(ByteBuffer.wrap(bytes));
+        assertThat(file.transferTo(end - size, size, sender)).isEqualTo(size);
+      }
+
+      deletion.delete(segment);
+
+      assertThat(receiver.getInputStream().readNBytes(size))
+          .isEqualTo(Arrays.copyOfRange(bytes, end - size, end));
+    }
+  }
+
+  @Test
+  void otherFileSystemsThanTheKnownOnesAreLeftAlone() throws IOException {
+    assertThat(HeldFile.canBeCut(Path.of("/proc/version"))).isFalse();
+  }
+
+  @Test
   void aReaderKeepsTheWholeFile() throws IOException {
     try (InputStream reader = Files.newInputStream(segment)) {
       deletion.delete(segment);
@@ -43,6 +78,7 @@ final class GradualDeletionTest {
 
   @Test
   void aFileWithoutNameOrReaderCanBeCut() throws IOException {
+    assumeTrue(HeldFile.canBeCut(segment));
     try (var held = new HeldFile(segment)) {
       Files.delete(segment);
       assertThat(held.hasName()).isFalse();
