@@ -1,5 +1,6 @@
 package barnabas.security;
 
+import barnabas.auth.Secret;
 import java.io.IOException;
 import java.io.StreamTokenizer;
 import java.io.StringReader;
@@ -9,11 +10,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// Reads `sasl.jaas.config` (KIP-85): `Module required name="value" …;`, with the quotes, escapes
-/// and comments of JAAS files.
+/// Reads and writes `sasl.jaas.config` (KIP-85): `Module required name="value" …;`, with the
+/// quotes, escapes and comments of JAAS files.
 ///
 /// No message repeats a part of the line: behind a misplaced quote, any word may be a password.
-final class JaasLine {
+public final class JaasLine {
   private static final Set<String> FLAGS =
       Set.of("required", "requisite", "sufficient", "optional");
 
@@ -30,6 +31,12 @@ final class JaasLine {
     "\"'".chars().forEach(tokens::quoteChar);
     tokens.slashSlashComments(true);
     tokens.slashStarComments(true);
+  }
+
+  /// The line with which a user logs in by SCRAM. It shows the password.
+  public static String ofScram(String user, Secret password) {
+    return "%s required username=%s password=%s;"
+        .formatted(LoginModule.Kind.SCRAM.className(), quoted(user), quoted(password.reveal()));
   }
 
   /// @param key of the setting, for messages
@@ -61,6 +68,12 @@ final class JaasLine {
       throw malformed("goes on behind the semicolon");
     }
     return new LoginModule(className, options);
+  }
+
+  private static String quoted(String text) {
+    return '"'
+        + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r")
+        + '"';
   }
 
   private static boolean isText(int token) {

@@ -60,6 +60,14 @@ class LoginSettingsTest {
   }
 
   @Test
+  void aLineThatWasWrittenIsReadAsItWasMeant() {
+    Secret password = Secret.of("a\"; //\r\n\\n\\");
+
+    assertThat(client(JaasLine.ofScram("o'é", password)))
+        .isEqualTo(new PlainClient("o'é", password));
+  }
+
+  @Test
   void anotherLoginModuleIsRefusedByName() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> client("com.example.Ldap required username=a password=b;"))

@@ -5,6 +5,7 @@ import barnabas.auth.Secret;
 import barnabas.auth.SecurityProtocol;
 import barnabas.metadata.AlterUsers;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.security.JaasLine;
 import barnabas.security.pki.Authority;
 import barnabas.security.pki.Identity;
 import barnabas.sockets.HostRandomness;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 
 /// How a broker in a test is secured, as settings for its nodes and its clients.
 ///
@@ -120,12 +120,7 @@ record Protection(boolean tls, boolean acls, Map<String, Secret> passwords) {
   }
 
   private String jaas(String user) {
-    return "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=%s;"
-        .formatted(quoted(user), quoted(Objects.requireNonNull(passwords.get(user)).reveal()));
-  }
-
-  private static String quoted(String text) {
-    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    return JaasLine.ofScram(user, Objects.requireNonNull(passwords.get(user)));
   }
 
   private Map<String, Secret> withOwnUser() {
@@ -135,7 +130,7 @@ record Protection(boolean tls, boolean acls, Map<String, Secret> passwords) {
   }
 
   private static Secret randomSecret() {
-    return Secret.of(UUID.randomUUID().toString());
+    return Secret.random(new HostRandomness());
   }
 
   /// Made once for a JVM, when the first broker needs them.

@@ -3,6 +3,7 @@ package barnabas.tools;
 import barnabas.auth.Scram;
 import barnabas.auth.Secret;
 import barnabas.client.ClientSettings;
+import barnabas.security.JaasLine;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,15 +21,8 @@ final class ClientProperties {
     settings.keySet().removeIf(key -> SHARED.stream().noneMatch(key::startsWith));
     settings.put("security.protocol", ClientSettings.of(model).protocol().name());
     settings.put("sasl.mechanism", scram.mechanism());
-    settings.put(
-        "sasl.jaas.config",
-        "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=%s;"
-            .formatted(quoted(user), quoted(password.reveal())));
+    settings.put("sasl.jaas.config", JaasLine.ofScram(user, password));
     return PropertiesFile.lines(settings);
-  }
-
-  private static String quoted(String text) {
-    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
   private ClientProperties() {}
