@@ -4,6 +4,7 @@ import static barnabas.broker.GuardedNode.NAME;
 import static barnabas.broker.GuardedNode.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.broker.api.AdminAudit;
 import barnabas.metadata.ClusterImage;
 import barnabas.wire.ApiKey;
 import barnabas.wire.DescribeLogDirsResponse;
@@ -82,6 +83,17 @@ class ApiRightsTest {
     assertThat(guarded.refusals(key))
         .as("what is allowed is not audited as refused")
         .isEqualTo(refusals);
+  }
+
+  @Test
+  void whatNeedsARightToChangeSomethingIsAudited() {
+    assertThat(servedAfterLogin())
+        .filteredOn(
+            key ->
+                ApiRights.needs(key, key.highestVersion()).stream()
+                    .anyMatch(right -> right.matches("(CREATE|ALTER|DELETE).*")))
+        .isNotEmpty()
+        .allMatch(AdminAudit::covers);
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /// Tells the audit log what clients have administered, and with which outcome. That is left out
 /// where nobody is known and everything is allowed.
-final class AdminAudit {
+public final class AdminAudit {
   private static final Set<ApiKey> ADMINISTERING =
       EnumSet.of(
           ApiKey.CREATE_TOPICS,
@@ -48,10 +48,15 @@ final class AdminAudit {
 
   private AdminAudit() {}
 
+  /// Whether requests of this API are told.
+  public static boolean covers(ApiKey key) {
+    return ADMINISTERING.contains(key);
+  }
+
   /// Has a request told once it is answered, also if its client has gone by then. A client without
   /// rights must not use up the lines for administration.
   static void watch(RequestContext context, ConfigCatalogue catalogue) {
-    if (ADMINISTERING.contains(context.key()) && isAudited(context)) {
+    if (covers(context.key()) && isAudited(context)) {
       Reader body = Objects.requireNonNull(context.bodyAgain(), "held until it is answered");
       RequestMessage request = context.key().readRequest(body, context.version());
       var actions =
