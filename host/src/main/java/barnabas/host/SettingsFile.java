@@ -144,6 +144,9 @@ final class SettingsFile {
     } catch (IOException e) {
       throw new UncheckedIOException("text in memory can't be read", e);
     }
+    if (one.isEmpty()) {
+      throw refused(index, "a \\ continues a line that has no setting; remove it");
+    }
     Map.Entry<Object, Object> pair = one.entrySet().iterator().next();
     return Map.entry((String) pair.getKey(), (String) pair.getValue());
   }
