@@ -36,9 +36,7 @@ public record ClientSecurity(
     SecurityKeys keys = resolved(properties);
     SecurityProtocol protocol = protocol(keys.text(PROTOCOL, "PLAINTEXT"));
     return new ClientSecurity(
-        protocol,
-        protocol.hasTls() ? TlsContext.forClient("client", keys.values()) : null,
-        protocol.hasSasl() ? login(keys) : null);
+        protocol, protocol.hasTls() ? tls(keys) : null, protocol.hasSasl() ? login(keys) : null);
   }
 
   /// What it connects through.
@@ -68,6 +66,24 @@ public record ClientSecurity(
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           PROTOCOL + " must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not " + name, e);
+    }
+  }
+
+  private static TlsContext tls(SecurityKeys keys) {
+    refuseLibrdkafkaKeys(keys, "ssl.ca", "ssl.truststore.location", "ssl.truststore.certificates");
+    refuseLibrdkafkaKeys(keys, "ssl.key", "ssl.keystore.location", "ssl.keystore.key");
+    return TlsContext.forClient("client", keys.values());
+  }
+
+  /// If they were ignored, a client would trust the public authorities in place of the one that was
+  /// named, or show no certificate.
+  private static void refuseLibrdkafkaKeys(
+      SecurityKeys keys, String prefix, String fileKey, String textKey) {
+    for (String key : List.of(prefix + ".location", prefix + ".pem")) {
+      if (keys.has(key) && !keys.has(fileKey) && !keys.has(textKey)) {
+        throw new IllegalArgumentException(
+            key + " is a setting of librdkafka; this client needs " + fileKey + " or " + textKey);
+      }
     }
   }
 
