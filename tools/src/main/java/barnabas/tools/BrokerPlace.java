@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +55,7 @@ final class BrokerPlace {
       names.add(bind);
     }
     if (names.isEmpty()) {
-      names.addAll(ownName());
-      names.addAll(ownAddresses());
+      names.addAll(ownNames(localHost(), ownAddresses()));
     }
     names.addAll(LOOPBACK);
     return List.copyOf(names);
@@ -109,21 +109,37 @@ final class BrokerPlace {
     return path.toAbsolutePath().normalize().toString();
   }
 
-  /// None if even this machine can't resolve it.
-  private static List<String> ownName() {
+  /// A name that leads only to loopback, as installers put it into `/etc/hosts`, is often unknown
+  /// to other machines. Then the addresses come first.
+  ///
+  /// @param named this machine's name with its address; null if it can't resolve that
+  static List<String> ownNames(@Nullable InetAddress named, List<String> addresses) {
+    var names = new ArrayList<>(addresses);
+    if (named != null && CertificateRequest.isHost(named.getHostName())) {
+      names.add(named.isLoopbackAddress() ? names.size() : 0, named.getHostName());
+    }
+    return names;
+  }
+
+  private static @Nullable InetAddress localHost() {
     try {
-      String name = InetAddress.getLocalHost().getHostName();
-      return CertificateRequest.isHost(name) && !LOOPBACK.contains(name)
-          ? List.of(name)
-          : List.of();
+      return InetAddress.getLocalHost();
     } catch (UnknownHostException _) {
-      return List.of();
+      return null;
     }
   }
 
-  /// Of IPv4 only: many of IPv6 last for a day.
+  /// Of IPv4 only: many of IPv6 last for a day. The oldest interface comes first, since those of
+  /// containers and tunnels are made later.
   private static List<String> ownAddresses() throws SocketException {
-    return NetworkInterface.networkInterfaces()
+    List<NetworkInterface> running = new ArrayList<>();
+    for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {
+      if (one.isUp()) {
+        running.add(one);
+      }
+    }
+    return running.stream()
+        .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
         .flatMap(NetworkInterface::inetAddresses)
         .filter(
             one ->

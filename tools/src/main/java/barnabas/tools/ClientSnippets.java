@@ -49,13 +49,18 @@ record ClientSnippets(SecureSetup setup, String address) {
 
   private String files() {
     return """
-        Java, and Kafka's scripts by --command-config:
+        Java, and Kafka's scripts:
           properties.load(new FileReader(%s));
+          kafka-topics.sh --bootstrap-server %s --command-config %s --list
 
         librdkafka (kcat, confluent-kafka) takes the settings in this file:
           kcat -F %s -L
         """
-        .formatted(Json.of(setup.adminFile()), word(setup.librdkafkaFile()));
+        .formatted(
+            Json.of(setup.adminFile()),
+            address,
+            word(setup.adminFile()),
+            word(setup.librdkafkaFile()));
   }
 
   private String kafkajs() {

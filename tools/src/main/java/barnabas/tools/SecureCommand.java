@@ -80,10 +80,12 @@ final class SecureCommand implements Callable<Integer> {
       keep(setup);
     } else {
       List<String> names = place.names();
+      boolean fresh = !Files.exists(setup.authority().trustFile());
       setup.create(
           request(AuthorityFolder.NODE_NAME, names), place.settings(names.getFirst(), folder));
       say(
-          "Made an authority, the user admin, and a certificate for "
+          (fresh ? "Made an authority, the user admin," : "Kept the authority. Made settings")
+              + " and a certificate for "
               + String.join(", ", names)
               + ".");
     }

@@ -7,6 +7,7 @@ import barnabas.application.Cluster;
 import barnabas.application.Received;
 import barnabas.security.pki.Identity;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -150,6 +151,17 @@ class SecuredBrokerTest {
         .contains("wants a login");
     assertThat(broker.run("topics", "list", "-X", "security.protocol=SSL").refused())
         .contains("TLS failed");
+    assertThat(as(folder.resolve("admin.librdkafka.conf"), "", "topics list").err())
+        .contains("ssl.ca.location is a setting of librdkafka");
+  }
+
+  @Test
+  void clientsAreNotToldANameThatLeadsOnlyToLoopback() throws IOException {
+    var local = InetAddress.getByAddress("box", new byte[] {127, 0, 1, 1});
+    var known = InetAddress.getByAddress("box", new byte[] {10, 0, 0, 7});
+
+    assertThat(BrokerPlace.ownNames(local, List.of("10.0.0.7"))).containsExactly("10.0.0.7", "box");
+    assertThat(BrokerPlace.ownNames(known, List.of("10.0.0.7"))).containsExactly("box", "10.0.0.7");
   }
 
   @Test
