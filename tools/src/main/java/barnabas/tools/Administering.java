@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// An admin client that the main thread can wait for.
 final class Administering implements AutoCloseable {
@@ -25,22 +26,27 @@ final class Administering implements AutoCloseable {
 
   /// Finds its broker, or fails soon.
   Administering(Connecting connecting) {
-    this(connecting, false);
+    this(connecting, false, connecting::reach);
   }
 
   /// For long work: once it has found a broker, it rides out nodes that fail.
   static Administering patient(Connecting connecting) {
-    return new Administering(connecting, true);
+    return new Administering(connecting, true, connecting::reach);
   }
 
-  private Administering(Connecting connecting, boolean patient) {
+  /// Only to [#probe] nodes by their addresses: it looks for no broker.
+  static Administering forSingleNodes(Connecting connecting) {
+    return new Administering(connecting, false, _ -> {});
+  }
+
+  private Administering(Connecting connecting, boolean patient, Consumer<ToolLoop> reach) {
     this.patient = patient;
     ClientSettings settings =
         connecting.settings(
             patient ? PATIENCE : Map.of(), ClientSettings::of, ClientSettings::unknownKeys);
     loop = connecting.loop();
     try {
-      connecting.reach(loop);
+      reach.accept(loop);
       admin =
           loop.await(
               promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));

@@ -62,6 +62,14 @@ final class Connecting {
   /// Read once, since it may be a pipe.
   private @Nullable Map<String, String> filed;
 
+  /// For the same cluster, with no other properties than those of `file`.
+  Connecting withOnly(String file) {
+    var other = new Connecting();
+    other.bootstrap = servers();
+    other.config = file;
+    return other;
+  }
+
   /// A loop for clients that connect as the settings say.
   ToolLoop loop() {
     return settings(Map.of(), ToolLoop::new, _ -> List.of());
@@ -180,7 +188,7 @@ final class Connecting {
                   },
                   (code, words) -> {
                     // That one broker denies access says more than that another is down.
-                    if (Denial.is(code) || suspectsProtocol(words)) {
+                    if (Denial.is(code) || concernsSecurity(words)) {
                       failures.addFirst(denied(words));
                     } else {
                       failures.addLast(unreachable(words));
@@ -194,9 +202,10 @@ final class Connecting {
         });
   }
 
-  /// A listener with another protocol may just hang up. The client then names its suspicion.
-  private static boolean suspectsProtocol(String words) {
-    return words.contains(" TLS") || words.contains("(SASL)");
+  /// A listener with another protocol may just hang up. The client then names its suspicion. And a
+  /// login fails, although the broker answers, while the identity provider is down.
+  private static boolean concernsSecurity(String words) {
+    return words.contains(" TLS") || words.contains("(SASL)") || words.contains("the login failed");
   }
 
   private String denied(String words) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 final class FinalizeCommand implements Runnable {
   private final Terminal terminal;
 
-  @Mixin Connecting connecting = new Connecting();
+  @Mixin NodeAccess.Options access = new NodeAccess.Options();
 
   @Option(names = "--execute", description = "Do it; else it is only shown.")
   boolean execute;
@@ -30,8 +30,8 @@ final class FinalizeCommand implements Runnable {
 
   @Override
   public void run() {
-    try (var admin = new Administering(connecting)) {
-      Releases releases = Releases.of(admin);
+    try (var nodes = new NodeAccess(access)) {
+      Releases releases = Releases.of(nodes);
       String obstacle = releases.obstacle();
       if (obstacle != null) {
         throw new ToolFailure(obstacle);
@@ -42,7 +42,8 @@ final class FinalizeCommand implements Runnable {
       } else if (execute) {
         terminal
             .out()
-            .println(UpgradeCommand.changeLevel(admin, Features.BARNABAS_VERSION, level, false));
+            .println(
+                UpgradeCommand.changeLevel(nodes.admin(), Features.BARNABAS_VERSION, level, false));
       } else {
         terminal
             .out()

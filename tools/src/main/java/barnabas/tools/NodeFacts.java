@@ -10,30 +10,39 @@ import java.util.List;
 
 /// What a running node says of itself.
 ///
+/// @param admin the client that it has answered
 /// @param release empty if it tells none
 /// @param startedMs differs after each start; -1 if it does not tell
 /// @param level of `barnabas.version` in the cluster, as far as the node has heard
 /// @param levelMax the highest that its release knows
 record NodeFacts(
-    int id, Network.Address address, String release, long startedMs, int level, int levelMax) {
+    int id,
+    Network.Address address,
+    Administering admin,
+    String release,
+    long startedMs,
+    int level,
+    int levelMax) {
 
   /// @throws ToolFailure if it does not answer
   static NodeFacts of(Administering admin, ClusterFacts cluster, int id) {
     Network.Address address = address(cluster, id);
-    try {
-      ApiVersionsResponse served =
-          admin.probe((one, reply) -> new NodeAdmin(one, id, address).apis(reply));
-      DescribeNodeResponse process =
-          admin.probe(
-              Administering.unless(
-                  List.of(ErrorCode.UNSUPPORTED_VERSION),
-                  DescribeNodeResponse.DEFAULT,
-                  (one, reply) -> new NodeAdmin(one, id, address).describe(reply)));
-      return new NodeFacts(
-          id, address, process.release(), process.startedMs(), level(served), levelMax(served));
-    } catch (ToolFailure e) {
-      throw new ToolFailure("node " + id + " can't be asked: " + e.getMessage());
-    }
+    ApiVersionsResponse served =
+        admin.probe((one, reply) -> new NodeAdmin(one, id, address).apis(reply));
+    DescribeNodeResponse process =
+        admin.probe(
+            Administering.unless(
+                List.of(ErrorCode.UNSUPPORTED_VERSION),
+                DescribeNodeResponse.DEFAULT,
+                (one, reply) -> new NodeAdmin(one, id, address).describe(reply)));
+    return new NodeFacts(
+        id,
+        address,
+        admin,
+        process.release(),
+        process.startedMs(),
+        level(served),
+        levelMax(served));
   }
 
   /// Whether its release serves DescribeNode and RestartNode.
@@ -54,7 +63,7 @@ record NodeFacts(
     }
     var listener = cluster.quorum().listener(id);
     if (listener == null) {
-      throw new ToolFailure("node " + id + " has no known address");
+      throw new ToolFailure("it has no known address");
     }
     return new Network.Address(listener.host(), listener.port());
   }

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// @param troubles why the others don't, a line for each
 record Releases(List<NodeFacts> nodes, List<String> troubles) {
 
-  static Releases of(Administering admin) {
+  static Releases of(NodeAccess access) {
+    Administering admin = access.admin();
     ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.of(admin));
     var releases = new Releases(new ArrayList<>(), new ArrayList<>());
     for (int id : cluster.nodeIds()) {
       try {
-        releases.nodes.add(NodeFacts.of(admin, cluster, id));
+        releases.nodes.add(access.facts(cluster, id));
       } catch (ToolFailure e) {
         releases.troubles.add(String.valueOf(e.getMessage()));
       }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class ReleasesCommand implements Runnable {
   private final Terminal terminal;
 
-  @Mixin Connecting connecting = new Connecting();
+  @Mixin NodeAccess.Options access = new NodeAccess.Options();
 
   @Option(names = "--json", description = "As a JSON list.")
   boolean json;
@@ -25,8 +25,8 @@ final class ReleasesCommand implements Runnable {
 
   @Override
   public void run() {
-    try (var admin = new Administering(connecting)) {
-      Releases releases = Releases.of(admin);
+    try (var nodes = new NodeAccess(access)) {
+      Releases releases = Releases.of(nodes);
       var table = new Table("NODE", "ADDRESS", "RELEASE", "LEVEL", "HIGHEST", "STARTED AT");
       for (NodeFacts node : releases.nodes()) {
         Object started = json ? (Object) node.startedMs() : Instant.ofEpochMilli(node.startedMs());

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 final class RestartCommand implements Runnable {
   private final Terminal terminal;
 
-  @Mixin Connecting connecting = new Connecting();
+  @Mixin NodeAccess.Options access = new NodeAccess.Options();
   @Mixin RestartOptions options = new RestartOptions();
 
   RestartCommand(Terminal terminal) {
@@ -27,8 +27,8 @@ final class RestartCommand implements Runnable {
 
   @Override
   public void run() {
-    try (var admin = new Administering(connecting)) {
-      new RollingRestart(admin, terminal, options, RollingRestart.Aim.RESTART).run();
+    try (var nodes = new NodeAccess(access)) {
+      new RollingRestart(nodes, terminal, options, RollingRestart.Aim.RESTART).run();
     }
   }
 }

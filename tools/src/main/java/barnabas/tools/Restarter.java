@@ -18,7 +18,7 @@ sealed interface Restarter {
   void restart(NodeFacts node);
 
   /// The node does it, and starts the release that is installed on its host.
-  record Itself(Administering admin) implements Restarter {
+  record Itself() implements Restarter {
     @Override
     public String target(NodeFacts node) {
       return ask(node, true).release();
@@ -37,13 +37,14 @@ sealed interface Restarter {
       // A node that stops may take its answer with it. The time of its start will tell.
       List<ErrorCode> harmless = validateOnly ? List.of() : List.of(ErrorCode.NETWORK_EXCEPTION);
       try {
-        return admin.probe(
-            Administering.unless(
-                harmless,
-                RestartNodeResponse.DEFAULT,
-                (one, reply) ->
-                    new NodeAdmin(one, node.id(), node.address())
-                        .restart(node.startedMs(), validateOnly, reply)));
+        return node.admin()
+            .probe(
+                Administering.unless(
+                    harmless,
+                    RestartNodeResponse.DEFAULT,
+                    (one, reply) ->
+                        new NodeAdmin(one, node.id(), node.address())
+                            .restart(node.startedMs(), validateOnly, reply)));
       } catch (ToolFailure e) {
         throw new ToolFailure(refusal + e.getMessage());
       }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 /// Restarts nodes one at a time, each when all is well. It stores nothing, so it may be interrupted
 /// anywhere. Owned by one command.
 final class RollingRestart {
+  private final NodeAccess nodes;
   private final Administering admin;
   private final Terminal terminal;
   private final RestartOptions options;
@@ -31,14 +32,15 @@ final class RollingRestart {
     UPGRADE
   }
 
-  RollingRestart(Administering admin, Terminal terminal, RestartOptions options, Aim aim) {
-    this.admin = admin;
+  RollingRestart(NodeAccess nodes, Terminal terminal, RestartOptions options, Aim aim) {
+    this.nodes = nodes;
+    this.admin = nodes.admin();
     this.terminal = terminal;
     this.options = options;
     this.aim = aim;
     this.restarter =
         options.command == null
-            ? new Restarter.Itself(admin)
+            ? new Restarter.Itself()
             : new Restarter.ByCommand(options.command, options.holdMs());
     this.hold = new Hold(admin, terminal, options.holdMs());
     this.pauseMs = options.pauseMs();
@@ -80,7 +82,7 @@ final class RollingRestart {
         table.add(id, null, null, due.size(), rules.downtime(id));
         continue;
       }
-      NodeFacts node = NodeFacts.of(admin, cluster, id);
+      NodeFacts node = nodes.facts(cluster, id);
       String runs = NodeFacts.words(node.release());
       String target = NodeFacts.words(restarter.target(node));
       if (aim == Aim.UPGRADE && runs.equals(target)) {
@@ -123,7 +125,7 @@ final class RollingRestart {
         int id = new RestartRules(cluster).order(left).getFirst();
         refuseDowntime(cluster, id);
         say("node " + id + " restarts");
-        String outcome = restart(NodeFacts.of(admin, cluster, id));
+        String outcome = restart(nodes.facts(cluster, id));
         left.remove(id);
         say(left.isEmpty() ? outcome : outcome + "; left: " + option(left));
       }
@@ -148,7 +150,7 @@ final class RollingRestart {
   /// The node's next process, if all is well with it. Only what is seen after its answer counts:
   /// before, the last process may still be listed as in sync.
   private NodeFacts successor(NodeFacts before) {
-    NodeFacts now = NodeFacts.of(admin, wellCluster(), before.id());
+    NodeFacts now = nodes.facts(wellCluster(), before.id());
     if (before.tellsOfItself() && now.startedMs() == before.startedMs()) {
       throw new ToolFailure("node " + before.id() + " has not stopped");
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 final class UpgradeCommand implements Runnable {
   private final Terminal terminal;
 
-  @Mixin Connecting connecting = new Connecting();
+  @Mixin NodeAccess.Options access = new NodeAccess.Options();
   @Mixin RestartOptions options = new RestartOptions();
 
   @Parameters(
@@ -53,13 +53,13 @@ final class UpgradeCommand implements Runnable {
     if (level != null && (options.command != null || !options.nodes.isEmpty())) {
       throw ToolFailure.usage("--node and --run don't go with a FEATURE");
     }
-    try (var admin = new Administering(connecting)) {
+    try (var nodes = new NodeAccess(access)) {
       if (feature != null && level != null) {
-        terminal.out().println(changeLevel(admin, feature, level, lower));
+        terminal.out().println(changeLevel(nodes.admin(), feature, level, lower));
       } else {
-        new RollingRestart(admin, terminal, options, RollingRestart.Aim.UPGRADE).run();
+        new RollingRestart(nodes, terminal, options, RollingRestart.Aim.UPGRADE).run();
         if (options.execute) {
-          terminal.out().println(Releases.of(admin).summary());
+          terminal.out().println(Releases.of(nodes).summary());
         }
       }
     }

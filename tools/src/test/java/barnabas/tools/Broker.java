@@ -29,7 +29,8 @@ final class Broker implements AutoCloseable {
                 "2"));
     keys.putAll(settings);
     server = Server.start(keys, reason -> {});
-    address = server.listeners().getFirst().replaceFirst(".*//", "");
+    // A node that is only a controller has none.
+    address = server.listeners().stream().findFirst().orElse("").replaceFirst(".*//", "");
   }
 
   /// Runs a command with this broker.
