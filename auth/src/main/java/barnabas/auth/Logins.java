@@ -111,11 +111,13 @@ public final class Logins {
   record Check(String host, Supplier<Step> task, Consumer<Step> then) {
 
     /// Libraries read a stranger's bytes here. If one throws, that ends the login, not the node.
+    /// The JDK reads nested ASN.1 by recursion.
+    ///
     /// The exception's message is left out, because it may quote the token.
     private Step compute() {
       try {
         return task.get();
-      } catch (RuntimeException bug) {
+      } catch (RuntimeException | StackOverflowError bug) {
         StackTraceElement[] trace = bug.getStackTrace();
         String where = trace.length == 0 ? "" : " at " + trace[0];
         return new ServerExchange.Refused("", "its check met " + bug.getClass().getName() + where);

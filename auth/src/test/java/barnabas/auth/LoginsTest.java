@@ -66,6 +66,18 @@ class LoginsTest {
     assertThat(checked).containsExactly("next");
   }
 
+  @Test
+  void soDoesOneThatExhaustsItsStack() {
+    Supplier<Step> deep =
+        () -> {
+          throw new StackOverflowError();
+        };
+    talk.logins.add(new Logins.Check("first", deep, steps::add));
+    talk.world.runFor(100);
+
+    assertThat(steps).singleElement().isInstanceOf(Refused.class);
+  }
+
   private Logins.Check check(String host) {
     Supplier<Step> task =
         () -> {

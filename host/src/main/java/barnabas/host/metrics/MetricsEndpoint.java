@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -121,7 +120,7 @@ public final class MetricsEndpoint implements AutoCloseable {
     HttpServer server =
         guard == null ? HttpServer.create(address, BACKLOG) : guard.listen(address, BACKLOG);
     var endpoint = new MetricsEndpoint(server, guard, node, meter, pageNanos);
-    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+    server.setExecutor(exchange -> Thread.startVirtualThread(() -> serve(exchange)));
     server.createContext("/", endpoint::handle);
     server.start();
     return endpoint;
@@ -135,6 +134,15 @@ public final class MetricsEndpoint implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+  }
+
+  /// The JDK reads the ASN.1 in a TLS handshake by recursion, as deep as a stranger likes.
+  private static void serve(Runnable exchange) {
+    try {
+      exchange.run();
+    } catch (StackOverflowError _) {
+      LOG.debug("a handshake is nested too deeply; its connection ends with its time limit");
+    }
   }
 
   private void handle(HttpExchange exchange) throws IOException {

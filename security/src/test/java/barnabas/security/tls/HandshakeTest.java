@@ -145,6 +145,36 @@ class HandshakeTest {
     assertThat(rig.accepted).isEmpty();
   }
 
+  /// Octet strings within each other, as a responder's id in the extension status_request.
+  @Test
+  void aHelloThatExhaustsTheStackFailsAtOnce() throws Exception {
+    var nested = new StringBuilder("047e" + "00".repeat(126)).repeat("0400", 64);
+    while (nested.length() < 65_200) {
+      nested.insert(0, "2482" + length(nested));
+    }
+    String request =
+        "0005" + sized("01" + sized(sized("a282" + sized(nested.toString()))) + "0000");
+    String hello = "0100" + sized("0303" + "00".repeat(33) + "0002c02b0100" + sized(request));
+    String records =
+        "160303" + sized(hello.substring(0, 32_768)) + "160303" + sized(hello.substring(32_768));
+    rig.listen(being(BROKER));
+    Socket client = rig.plain();
+
+    client.getOutputStream().write(HexFormat.of().parseHex(records));
+    client.shutdownOutput();
+
+    // Whether the stack suffices depends on the platform.
+    assertThat(rig.failures.take()).doesNotContain("too many");
+  }
+
+  private static String sized(String hex) {
+    return length(hex) + hex;
+  }
+
+  private static String length(CharSequence hex) {
+    return HexFormat.of().toHexDigits((short) (hex.length() / 2));
+  }
+
   @Test
   void aSilentPeerHasTenSecondsInWhichTheLoopRan() throws Exception {
     rig.listen(being(BROKER));
