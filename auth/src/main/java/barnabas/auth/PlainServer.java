@@ -3,6 +3,7 @@ package barnabas.auth;
 import barnabas.auth.ServerExchange.Accepted;
 import barnabas.auth.ServerExchange.Refused;
 import barnabas.auth.ServerExchange.Step;
+import barnabas.auth.ServerExchange.Unavailable;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ public record PlainServer(Map<String, Secret> passwords) implements ServerMechan
     Secret password = Secret.of(parts[2]);
     if (!actsAs.isEmpty() && !actsAs.equals(user)) {
       then.accept(Refused.actingAsAnother(user));
+    } else if (passwords.isEmpty() && !context.users().areKnown()) {
+      then.accept(Unavailable.USERS_UNKNOWN);
     } else if (passwords.isEmpty()) {
       ScramUsers users = context.users();
       context.check(() -> verdict(user, faultByScram(users, user, password)), then);

@@ -2,6 +2,7 @@ package barnabas.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// The client derives the key. What is left for the server takes microseconds, and is done on the
 /// loop: so a flood of costly logins of other kinds delays none of these.
 public record ScramServer(Scram scram) implements ServerMechanism {
+
+  /// Every connection can have so much kept until its second message. The longest name fits.
+  private static final int FIRST_BYTES_MAX = 1024;
 
   @Override
   public String name() {
@@ -25,7 +29,7 @@ public record ScramServer(Scram scram) implements ServerMechanism {
   private static final class Exchange implements ServerExchange {
     private final Scram scram;
     private final Context context;
-    private @Nullable FirstRound first;
+    private @Nullable Kept first;
 
     Exchange(Scram scram, Context context) {
       this.scram = scram;
@@ -34,11 +38,12 @@ public record ScramServer(Scram scram) implements ServerMechanism {
 
     @Override
     public void evaluate(byte[] token, Consumer<Step> then) {
-      then.accept(first == null ? challenge(token) : verify(first, token));
+      then.accept(first == null ? challenge(token) : verify(first.round(), token));
     }
 
     private Step challenge(byte[] token) {
-      Matcher message = ScramText.parse(ScramText.CLIENT_FIRST, token);
+      Matcher message =
+          token.length > FIRST_BYTES_MAX ? null : ScramText.parse(ScramText.CLIENT_FIRST, token);
       if (message == null) {
         return new Refused("", "a malformed first SCRAM message");
       }
@@ -50,19 +55,14 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       if (message.group("extensions").contains(",tokenauth=true")) {
         return new Refused(user, "delegation tokens are not supported");
       }
+      if (!context.users().areKnown()) {
+        return Unavailable.USERS_UNKNOWN;
+      }
       ScramCredential credential = Account.of(context.users(), user, scram).credential();
-      String nonce = message.group("nonce") + ScramText.random(context.randomness());
-      String challenge =
-          "r="
-              + nonce
-              + ",s="
-              + ScramText.encode(credential.salt())
-              + ",i="
-              + credential.iterations();
-      String messages = message.group("bare") + "," + challenge;
-      first =
-          new FirstRound(user, message.group("header"), message.group("nonce"), nonce, messages);
-      return new Challenge(challenge.getBytes(UTF_8));
+      String parameters =
+          ",s=" + ScramText.encode(credential.salt()) + ",i=" + credential.iterations();
+      first = new Kept(token, ScramText.random(context.randomness()), parameters);
+      return new Challenge(first.challenge(message).getBytes(UTF_8));
     }
 
     private Step verify(FirstRound round, byte[] token) {
@@ -87,6 +87,28 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       }
       String signature = "v=" + ScramText.encode(scram.hmac(credential.serverKey(), authMessage));
       return new Accepted(Principal.user(round.user), signature.getBytes(UTF_8), Accepted.NEVER);
+    }
+  }
+
+  /// The first round while the second is awaited. As text it would take six times the memory.
+  ///
+  /// @param parameters the challenge's salt and iterations
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Kept(byte[] token, String serverNonce, String parameters) {
+
+    String challenge(Matcher message) {
+      return "r=" + message.group("nonce") + serverNonce + parameters;
+    }
+
+    FirstRound round() {
+      Matcher message = Objects.requireNonNull(ScramText.parse(ScramText.CLIENT_FIRST, token));
+      String clientNonce = message.group("nonce");
+      return new FirstRound(
+          ScramText.unescape(message.group("user")),
+          message.group("header"),
+          clientNonce,
+          clientNonce + serverNonce,
+          message.group("bare") + "," + challenge(message));
     }
   }
 

@@ -15,6 +15,11 @@ public interface ScramUsers {
   /// What the salts of unknown users follow from: not empty, and the same on all nodes, for ever.
   Secret decoyKey();
 
+  /// If not, clients are neither accepted nor refused, but have to try again.
+  default boolean areKnown() {
+    return true;
+  }
+
   /// These users and one more credential, which takes precedence: a node's own.
   default ScramUsers with(String name, ScramCredential credential) {
     ScramUsers others = this;
@@ -41,7 +46,21 @@ public interface ScramUsers {
 
   /// No users, and so nothing to hide.
   static ScramUsers none() {
+    return empty(true);
+  }
+
+  /// For a node whose metadata may still have passwords that were changed while it was down.
+  static ScramUsers unknown() {
+    return empty(false);
+  }
+
+  private static ScramUsers empty(boolean known) {
     return new ScramUsers() {
+      @Override
+      public boolean areKnown() {
+        return known;
+      }
+
       @Override
       public @Nullable ScramCredential find(String user, Scram scram) {
         return null;

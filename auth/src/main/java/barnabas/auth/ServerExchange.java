@@ -47,5 +47,8 @@ public interface ServerExchange {
 
   /// The login can't be judged now. The connection is closed without an error, so that the client
   /// tries again: after a refusal it would give up.
-  record Unavailable(String reason) implements Step {}
+  record Unavailable(String reason) implements Step {
+    static final Unavailable USERS_UNKNOWN =
+        new Unavailable("the node has not caught up with the metadata, which has the users");
+  }
 }

@@ -3,6 +3,7 @@ package barnabas.auth;
 import static barnabas.auth.Conversation.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,8 +129,8 @@ class ScramTest {
 
   @Test
   void messagesAreReadUpToTheirLimit() {
-    assertThat(talk.ask(talk.server(SERVER), "n,,n=u,r=a" + ",x=".repeat(1300))).startsWith("r=a");
-    assertThat(words(talk.tell(talk.server(SERVER), "n,,n=u,r=" + "a".repeat(5000))))
+    assertThat(talk.ask(talk.server(SERVER), "n,,n=u,r=a" + ",x=".repeat(338))).startsWith("r=a");
+    assertThat(words(talk.tell(talk.server(SERVER), "n,,n=u,r=" + "a".repeat(1016))))
         .contains("malformed");
   }
 
@@ -150,6 +151,24 @@ class ScramTest {
     talk.ask(client, talk.ask(talk.server(SERVER), talk.ask(client, "")));
 
     assertThat(talk.tell(client, last)).isInstanceOf(ClientExchange.Failed.class);
+  }
+
+  @Test
+  void theLongestNameFits() {
+    var client = new ScramClient(SCRAM, "€".repeat(255), PENCIL);
+    talk.users = talk.users.with(client.user(), CREDENTIAL);
+
+    assertThat(talk.logIn(client, SERVER)).isEqualTo("User:" + client.user());
+  }
+
+  @Test
+  void whileTheUsersAreUnknownClientsAreToTryAgain() {
+    talk.users = ScramUsers.unknown();
+
+    assertThat(talk.tell(talk.server(SERVER), "n,,n=user,r=a"))
+        .isInstanceOf(ServerExchange.Unavailable.class);
+    assertThat(talk.tell(talk.server(new PlainServer(Map.of())), "\0user\0pencil"))
+        .isInstanceOf(ServerExchange.Unavailable.class);
   }
 
   private String saltAndIterations(String user) {

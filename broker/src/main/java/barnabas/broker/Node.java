@@ -109,7 +109,7 @@ public final class Node {
     }
     Shard.introduce(shards);
     shards.forEach(shard -> addReception(shard.loop(), () -> shard.image().users()));
-    addReception(world.quorumLoop(), () -> metadata.image().users());
+    addReception(world.quorumLoop(), this::currentUsers);
 
     ReplicaSelector.warnIfUnknown(settings.configs());
     for (Shard shard : shards) {
@@ -126,6 +126,10 @@ public final class Node {
     for (Shard shard : shards) {
       desks.add(desks(shard, quotas.get(shard.number())));
     }
+  }
+
+  private ScramUsers currentUsers() {
+    return metadata.hasCaughtUp() ? metadata.image().users() : ScramUsers.unknown();
   }
 
   private void addReception(Loop loop, Supplier<ScramUsers> users) {

@@ -16,6 +16,8 @@ import barnabas.auth.ScramClient;
 import barnabas.auth.Secret;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerMechanism;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Requests;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
@@ -28,6 +30,7 @@ import barnabas.wire.RequestHeader;
 import barnabas.wire.SaslAuthenticateResponse;
 import barnabas.wire.SaslHandshakeResponse;
 import barnabas.wire.Writer;
+import barnabas.world.Network;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,6 +227,68 @@ class LoginTest {
     broker.world.runFor(1_000);
 
     assertThat(broker.failures()).isEqualTo(1);
+  }
+
+  @Test
+  void aClientIdIsCutUntilTheLogin() {
+    List<Integer> lengths = new ArrayList<>();
+    broker.nodes.interception = (_, handlers) -> new ClientIds(handlers, lengths);
+    broker.nodes.machine(1).kill();
+    broker.nodes.start(1);
+    var wordy =
+        new Caller(
+            broker.world.node("client"),
+            new Network.Address(Nodes.host(1), 9094),
+            "x".repeat(30_000));
+
+    broker.logIn(wordy, ALICE);
+    assertServed(wordy);
+
+    assertThat(lengths).containsExactly(103, 103, 103, 30_000);
+  }
+
+  @Test
+  void aStoredPasswordDoesNotCountBeforeTheNodeHasCaughtUp() {
+    Nodes nodes = new SaslNodes(2, 0, Map.of()).nodes;
+    nodes.machine(1).kill();
+    nodes.machine(2).kill();
+    nodes.launch(1);
+    nodes.world.runFor(1_000);
+    assertThat(metricsForAlice(nodes)).containsExactly(MetricsAccess.Verdict.UNAVAILABLE);
+
+    nodes.start(2);
+    nodes.await("node 1 serves", () -> nodes.serves(1));
+    assertThat(metricsForAlice(nodes)).containsExactly(MetricsAccess.Verdict.ALLOWED);
+  }
+
+  private static List<MetricsAccess.Verdict> metricsForAlice(Nodes nodes) {
+    Node node = nodes.node(1);
+    List<MetricsAccess.Verdict> verdicts = new ArrayList<>();
+    new MetricsAccess(node, "METRICS", node.settings().listeners().getLast().security())
+        .byPassword(
+            new Network.Address("client", 1),
+            Bytes.copy(token("\0alice\0pencil").authBytes()),
+            verdicts::add);
+    nodes.world.runFor(500);
+    return verdicts;
+  }
+
+  private record ClientIds(Requests handlers, List<Integer> lengths) implements Requests {
+    @Override
+    public void handle(RequestContext request) {
+      lengths.add(request.clientId().length());
+      handlers.handle(request);
+    }
+
+    @Override
+    public void refuse(RequestContext request, ErrorCode error, String message) {
+      handlers.refuse(request, error, message);
+    }
+
+    @Override
+    public void failed(RequestContext request, RuntimeException bug) {
+      handlers.failed(request, bug);
+    }
   }
 
   private static ByteBuffer framed(byte[] bytes) {

@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.auth.InitialUser;
 import barnabas.auth.ListenerSecurity;
 import barnabas.broker.measure.NodeReading;
+import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
 import barnabas.link.Peer;
 import barnabas.log.directory.LogDirectorySettings;
@@ -44,6 +45,9 @@ final class Nodes {
 
   /// Why nodes did not start or could not go on, by id.
   final SortedMap<Integer, String> failures = new TreeMap<>();
+
+  /// For nodes that are started from now on.
+  Interception interception = Interception.NONE;
 
   private final int count;
   private final int voters;
@@ -125,7 +129,7 @@ final class Nodes {
             machine.work(),
             machine.randomness(),
             machine.meter());
-    Node node = new Node(ports, settings(id), reason -> failures.put(id, reason));
+    Node node = new Node(ports, settings(id), interception, reason -> failures.put(id, reason));
     running.put(id, node);
     machine.onDeath(
         () -> {

@@ -100,12 +100,14 @@ final class AcceptedLogin extends LoginPhase {
       return;
     }
     mechanism = first.mechanism();
+    // The message is not kept: its tagged fields can take many times their bytes.
+    byte[] token = bytes(first.token());
     gate.beginLogin(
         this,
         offer.mechanism(),
         begun -> {
           login = begun;
-          begun.evaluate(bytes(first.token()), this::proceed);
+          begun.evaluate(token, this::proceed);
         });
   }
 

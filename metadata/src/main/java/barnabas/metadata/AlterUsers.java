@@ -24,7 +24,7 @@ public record AlterUsers(List<Change> changes, Secret decoyKey, boolean initial)
 
   static final int CREDENTIALS_MAX = 50_000;
 
-  private static final int NAME_CHARACTERS_MAX = 1_000;
+  private static final int NAME_CHARACTERS_MAX = 255;
   private static final int SALT_BYTES_MAX = 256;
 
   public AlterUsers {

@@ -35,9 +35,7 @@ public final class Login {
   /// The request whose answer all later ones wait for.
   private @Nullable RequestContext awaited;
 
-  /// The handshake of version 0 whose tokens are awaited. A bug that they meet counts as its.
-  private @Nullable RequestContext bareHandshake;
-
+  private @Nullable BareHandshake bareHandshake;
   private @Nullable LoginAttempt attempt;
   private @Nullable Grant grant;
   private boolean failed;
@@ -66,7 +64,8 @@ public final class Login {
       answerLate(request, offered.withErrorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code()));
     } else {
       attempt = new LoginAttempt(this, session, offer);
-      bareHandshake = request.version() == 0 ? request : null;
+      bareHandshake =
+          request.version() == 0 ? new BareHandshake(request, request.holdChunk()) : null;
       request.answer(offered);
     }
   }
@@ -92,7 +91,7 @@ public final class Login {
   void bareToken(ByteBuffer token) {
     LoginAttempt current = Objects.requireNonNull(attempt);
     var reply = new TokenReply.Bare(session, connection, session.holdChunk(), current.mechanism());
-    Objects.requireNonNull(bareHandshake).step(() -> current.evaluate(token, reply));
+    Objects.requireNonNull(bareHandshake).request.step(() -> current.evaluate(token, reply));
   }
 
   /// Whether the client has logged in, be it long ago.
@@ -114,11 +113,11 @@ public final class Login {
     boolean sasl = key == ApiKey.SASL_HANDSHAKE || key == ApiKey.SASL_AUTHENTICATE;
     if (sasl || grant == null) {
       awaited = request;
-      clientId = request.clientId();
       request.hurryEarlier();
     }
     String fault = null;
     if (grant == null) {
+      clientId = request.clientId();
       fault = earlyFault(key, sasl);
     } else if (!sasl && grant.hasExpired(nowNanos)) {
       fault = "its login has expired, and it has not logged in again";
@@ -133,6 +132,7 @@ public final class Login {
   /// The connection has ended.
   void close() {
     deadline.cancel();
+    endBareTokens();
     if (attempt != null) {
       attempt.abandon();
     }
@@ -158,7 +158,7 @@ public final class Login {
     long lifetimeMs = lifetimeMs(offer.reauthMs(), accepted.expiresAtMs());
     deadline.cancel();
     attempt = null;
-    bareHandshake = null;
+    endBareTokens();
     grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs);
     session.identify(accepted.principal(), grant.mechanism, clientId);
     return lifetimeMs;
@@ -210,8 +210,15 @@ public final class Login {
   }
 
   private void answerLate(RequestContext request, ResponseMessage answer) {
-    request.releaseBytes();
     afterDelay(() -> request.answerLast(answer));
+  }
+
+  private void endBareTokens() {
+    BareHandshake ended = bareHandshake;
+    bareHandshake = null;
+    if (ended != null) {
+      ended.chunk.release();
+    }
   }
 
   private void timeOut() {
@@ -227,6 +234,11 @@ public final class Login {
       deadline = loop.after(limits.timeoutMs(), this::timeOut);
     }
   }
+
+  /// A handshake of version 0 whose tokens are awaited. A bug that they meet counts as its.
+  ///
+  /// @param chunk to which the request refers, and which therefore still counts against its pool
+  private record BareHandshake(RequestContext request, Chunk chunk) {}
 
   /// A login that has succeeded.
   ///

@@ -72,13 +72,20 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     this.key = key;
     this.version = header.apiVersion();
     this.correlationId = header.correlationId();
-    this.clientId = header.clientId() == null ? "" : header.clientId();
+    this.clientId = header.clientId() == null ? "" : kept(session, header.clientId());
     this.frame = frame;
     this.body = body;
     this.bodyBytes = body.remaining();
     Desk desk = session.desk();
     this.counts = desk.counts().of(key);
     this.timeline = new Timeline(desk.loop(), counts, session.heardNanos(), beganNanos);
+  }
+
+  /// A stranger's client id stays on the heap for the audit log, and could take 64 KiB of it.
+  private static String kept(Session session, String clientId) {
+    return clientId.length() > LOGGED_CHARACTERS_MAX && session.isStranger()
+        ? printable(clientId)
+        : clientId;
   }
 
   /// Reads the header of a frame.
@@ -363,6 +370,12 @@ public final class RequestContext implements Consumer<ByteBuffer> {
   /// Whether the answer may leave.
   boolean isReady() {
     return response != null;
+  }
+
+  /// Holds its memory once more, for whoever keeps the request beyond its answer.
+  Chunk holdChunk() {
+    chunk.hold();
+    return chunk;
   }
 
   boolean isLast() {
