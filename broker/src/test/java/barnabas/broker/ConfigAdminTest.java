@@ -3,6 +3,7 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import barnabas.broker.session.SessionLimits;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.AlterConfigsResponse;
@@ -19,6 +20,7 @@ import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -201,6 +203,30 @@ class ConfigAdminTest {
     assertThat(response.responses().getFirst().errorCode()).isZero();
     assertThat(value("max.message.bytes")).isEqualTo("2000");
     assertThat(value("retention.ms")).isEqualTo("604800000");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "listener.name.a.ssl.keystore.location, /a.pem, NONE",
+    "listener.name.A.ssl.keystore.location, /a.pem, NONE",
+    "listener.name.b.ssl.keystore.location, /all.pem, NONE",
+    "listener.name.a.ssl.truststore.type, PEM, NONE",
+    "listener.name.a.ssl.keystore.location, /all.pem, INVALID_REQUEST",
+    "listener.name.a.ssl.keystore.password, secret, INVALID_REQUEST"
+  })
+  void aStoreCanBeReloadedButNotChanged(String key, String value, ErrorCode expected) {
+    String location = "listener.name.a.ssl.keystore.location";
+    String password = "listener.name.a.ssl.keystore.password";
+    var settings =
+        Map.of("ssl.keystore.location", "/all.pem", location, "/a.pem", password, "secret");
+    caller = new OneNode(new SimWorld(1), 1, SessionLimits.DEFAULT, settings).caller();
+
+    assertThat(alter(BROKER, "1", config(key, SET, value))).isEqualTo(expected.code());
+
+    assertThat(described(BROKER, "1", List.of(location, password)).configs())
+        .extracting(
+            DescribeConfigsResourceResult::value, DescribeConfigsResourceResult::configSource)
+        .containsExactly(tuple("/a.pem", (byte) 4), tuple(null, (byte) 4));
   }
 
   private String value(String key) {

@@ -180,7 +180,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   public List<ConfigEntry> describeBroker(ClusterImage image, int brokerId) {
     List<ConfigEntry> entries = new ArrayList<>();
     Map<String, ConfigKey> coarse = coarse();
-    for (ConfigKey key : catalogue.brokerKeys()) {
+    for (ConfigKey key : brokerKeys()) {
       if (key.shown()) {
         List<Synonym> synonyms = brokerSynonyms(image, brokerId, key.name());
         ConfigKey topics = coarse.get(key.name());
@@ -191,6 +191,18 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
       }
     }
     return entries;
+  }
+
+  /// Those of the catalogue, and those that are configured for one listener.
+  private List<ConfigKey> brokerKeys() {
+    List<ConfigKey> keys = new ArrayList<>(catalogue.brokerKeys());
+    for (String name : fixed.keySet()) {
+      ConfigKey key = catalogue.brokerNames().contains(name) ? null : catalogue.broker(name);
+      if (key != null) {
+        keys.add(key);
+      }
+    }
+    return keys;
   }
 
   /// The topics' keys by the broker's keys that give their defaults where there are coarser ones

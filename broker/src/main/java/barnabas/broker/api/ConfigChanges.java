@@ -59,7 +59,11 @@ final class ConfigChanges {
     } else if (fault != null) {
       refuse(type, name, fault);
     } else {
-      changes.add(new AlterConfigs.Change(new ConfigResource(kind, name), operations));
+      List<Operation> changing =
+          kind == ConfigResource.Kind.BROKER
+              ? StoreReloads.without(parts.configs(), name, operations)
+              : operations;
+      changes.add(new AlterConfigs.Change(new ConfigResource(kind, name), changing));
       asked.add(new Asked(type, name, null));
     }
   }
