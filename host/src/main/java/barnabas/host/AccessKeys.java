@@ -7,6 +7,7 @@ import static barnabas.metadata.acl.AccessPolicy.SUPER_USERS_KEY;
 import barnabas.auth.Principal;
 import barnabas.auth.SecurityProtocol;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.acl.Subjects;
 import barnabas.security.ClientSecurity;
 import barnabas.security.ServerSecurity;
 import java.util.ArrayList;
@@ -73,6 +74,10 @@ final class AccessKeys {
             "%s has %s, which is nobody; its form is User:alice;User:bob"
                 .formatted(SUPER_USERS_KEY, principal));
       }
+      String misspelling = Subjects.misspelling(principal);
+      if (misspelling != null) {
+        warnings.add(SUPER_USERS_KEY + ": " + misspelling);
+      }
     }
   }
 
@@ -136,7 +141,8 @@ final class AccessKeys {
 
   private void checkClientAuth(String listener, ServerSecurity security) {
     String own = LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + ".ssl.client.auth";
-    boolean expected = text("ssl.client.auth").equals("required") && !given.containsKey(own);
+    boolean expected =
+        text("ssl.client.auth").equalsIgnoreCase("required") && !given.containsKey(own);
     if (expected && security.sessions().protocol() == SecurityProtocol.SASL_SSL) {
       warnings.add(
           "ssl.client.auth does not hold for %s, which has logins; set %s"

@@ -86,6 +86,7 @@ class SecuritySettingsTest {
           authorizer.class.name= | may do everything
           super.users= | nobody may create a first ACL
           super.users=User:a,User:b | which is nobody
+          super.users=User:CN=a,emailAddress=b | which is User:CN=a,1.2.840.113549.1.9.1=#160162
           super.users=admin | which is nobody
           ssl.client.auth=required | set listener.name.sasl_ssl.ssl.client.auth
           listener.name.sasl.ssl.ssl.client.auth=required | no such listener

@@ -2,6 +2,7 @@ package barnabas.metadata;
 
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.Acls;
+import barnabas.metadata.acl.Subjects;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,10 +79,15 @@ public record CreateAcls(List<Acl> acls) implements Command<CreateAcls.Answer> {
     }
     String created = "ACLs created, as a client asked: " + added.size();
     long useless = added.stream().filter(acl -> !acl.hasUsableHost()).count();
-    return List.of(
-        useless == 0
-            ? Note.info(created)
-            : Note.warning(
-                created + "; without effect, since the host is no IP address: " + useless));
+    long misspelt =
+        added.stream()
+            .map(Acl::principal)
+            .distinct()
+            .filter(each -> Subjects.misspelling(each) != null)
+            .count();
+    String doubts =
+        (useless == 0 ? "" : "; without effect, since the host is no IP address: " + useless)
+            + (misspelt == 0 ? "" : "; subjects that are not spelt as in RFC 2253: " + misspelt);
+    return List.of(doubts.isEmpty() ? Note.info(created) : Note.warning(created + doubts));
   }
 }

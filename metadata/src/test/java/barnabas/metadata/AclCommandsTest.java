@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Proves what the controller makes of requests to create and delete ACLs.
@@ -62,6 +63,17 @@ class AclCommandsTest {
 
     assertThat(rulings.image.acls().all()).hasSize(1);
     assertThat(rulings.warnings).singleElement().asString().contains("without effect");
+  }
+
+  @Test
+  void aSubjectAsKeytoolOrOpenSslPrintsItIsStoredWithAWarning() {
+    create(
+        Stream.of("CN=a, O=b", "CN = a", "CN=a,O=b", "no=subject")
+            .map(name -> acl(ResourceType.TOPIC, "orders", "User:" + name, "*"))
+            .toList());
+
+    assertThat(rulings.image.acls().all()).hasSize(4);
+    assertThat(rulings.warnings).singleElement().asString().endsWith("RFC 2253: 2");
   }
 
   @Test

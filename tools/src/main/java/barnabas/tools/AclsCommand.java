@@ -8,8 +8,10 @@ import barnabas.metadata.acl.IpAddress;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.acl.Subjects;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Predicate;
@@ -83,6 +85,12 @@ final class AclsCommand {
       mixinStandardHelpOptions = true)
   void add(@Mixin Connecting here, @Mixin AclChange change) {
     SortedSet<Acl> acls = change.acls();
+    acls.stream()
+        .map(Acl::principal)
+        .distinct()
+        .map(Subjects::misspelling)
+        .filter(Objects::nonNull)
+        .forEach(warning -> terminal.err().println("warning: " + warning));
     try (var admin = new Administering(here)) {
       var cluster = new ClusterAcls(admin);
       SortedSet<Acl> before = cluster.all();

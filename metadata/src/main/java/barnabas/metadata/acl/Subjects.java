@@ -1,0 +1,28 @@
+package barnabas.metadata.acl;
+
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/// Principals that name a certificate's subject. They are compared as text, in the spelling of RFC
+/// 2253, but keytool and OpenSSL print other spellings.
+public final class Subjects {
+  private static final String USER = "User:";
+
+  private Subjects() {}
+
+  /// A warning if the principal is a subject in another spelling, else null. It is no fault, since
+  /// mapping rules and logins can give any name.
+  public static @Nullable String misspelling(String principal) {
+    if (!principal.startsWith(USER) || !principal.contains("=")) {
+      return null;
+    }
+    try {
+      String spelt = USER + new X500Principal(principal.substring(USER.length())).getName();
+      return spelt.equals(principal)
+          ? null
+          : principal + " does not match a certificate with that subject, which is " + spelt;
+    } catch (IllegalArgumentException _) {
+      return null; // It is no subject.
+    }
+  }
+}
