@@ -112,12 +112,14 @@ final class ClusterKeys {
     ListenerProtocols protocols = listeners.protocols();
     Map<String, ClientSecurity> dialling = new TreeMap<>();
     for (String name : listeners.controllerNames()) {
-      dialling.put(name, protocols.client(name, "sasl.mechanism.controller.protocol"));
+      dialling.put(name, protocols.client(name, "sasl.mechanism.controller.protocol", !single));
     }
     for (ListenerSetting each : forClients) {
+      boolean needed = !single && each.name().equals(interBroker);
       try {
         dialling.put(
-            each.name(), protocols.client(each.name(), "sasl.mechanism.inter.broker.protocol"));
+            each.name(),
+            protocols.client(each.name(), "sasl.mechanism.inter.broker.protocol", needed));
       } catch (StartRefused lack) {
         // A listener that only clients use needs no login for the node.
         if (each.name().equals(interBroker)) {

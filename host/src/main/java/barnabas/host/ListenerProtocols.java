@@ -4,6 +4,7 @@ import barnabas.auth.SecurityProtocol;
 import barnabas.security.ClientSecurity;
 import barnabas.security.ListenerKeys;
 import barnabas.security.ServerSecurity;
+import barnabas.security.tls.TlsContext;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -66,10 +67,17 @@ final class ListenerProtocols {
   /// How to dial other nodes' listeners of that name. Asked after the node's own were read.
   ///
   /// @param mechanismKey of the setting that says how to log in
-  ClientSecurity client(String listener, String mechanismKey) throws StartRefused {
+  /// @param needed whether the node depends on reaching others there
+  ClientSecurity client(String listener, String mechanismKey, boolean needed) throws StartRefused {
     try {
-      return new ListenerKeys(listener, of(listener), given)
-          .client(mechanismKey, secured.get(listener));
+      ClientSecurity client =
+          new ListenerKeys(listener, of(listener), given)
+              .client(mechanismKey, secured.get(listener));
+      TlsContext tls = client.tls();
+      if (needed && tls != null) {
+        tls.useBetweenNodes();
+      }
+      return client;
     } catch (IllegalArgumentException e) {
       throw new StartRefused("to reach other nodes at " + listener + ": " + e.getMessage());
     }

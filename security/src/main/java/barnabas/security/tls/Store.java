@@ -11,11 +11,13 @@ import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Keys or trusted certificates, in the form that the JDK takes.
@@ -26,6 +28,7 @@ record Store(@Nullable KeyStore entries, List<X509Certificate> certificates) {
   private static final Store NONE = new Store(null, List.of());
   private static final int JKS_MAGIC = 0xfeedfeed;
   private static final int JCEKS_MAGIC = 0xcececece;
+  private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
   /// The password of keys in [#entries], which never leave the memory.
   static char[] noPassword() {
@@ -76,9 +79,30 @@ record Store(@Nullable KeyStore entries, List<X509Certificate> certificates) {
       }
       return of(
           entries,
-          "shows no trusted certificate; is " + TlsSettings.TRUSTSTORE_PASSWORD + " missing?");
+          "shows no trusted certificate; is "
+              + TlsSettings.TRUSTSTORE_PASSWORD
+              + " missing? If OpenSSL made this file, name the PEM file instead");
     } catch (GeneralSecurityException | IOException e) {
       throw trusted.source().refusal(e.getMessage());
+    }
+  }
+
+  /// Whether it has a key whose certificate a server accepts from a client, by its extended usage.
+  boolean servesClient() {
+    if (entries == null) {
+      return false;
+    }
+    try {
+      var forClients = new X509CertSelector();
+      forClients.setExtendedKeyUsage(Set.of(CLIENT_AUTH));
+      for (String alias : Collections.list(entries.aliases())) {
+        if (forClients.match(entries.getCertificate(alias))) {
+          return true;
+        }
+      }
+      return false;
+    } catch (KeyStoreException | IOException e) {
+      throw new IllegalStateException("a loaded store can't be searched", e);
     }
   }
 

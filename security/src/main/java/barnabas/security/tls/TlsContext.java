@@ -30,6 +30,7 @@ public final class TlsContext {
   private final WatchedStore keys;
   private final WatchedStore trusted;
   private volatile Engines engines;
+  private boolean dialsNodes;
   private Instant readAt;
   private Instant warnedAt = Instant.EPOCH;
   private List<String> warned = List.of();
@@ -84,6 +85,15 @@ public final class TlsContext {
     return settings.requiresClientCertificate();
   }
 
+  /// Says that this end dials nodes with the same settings. If they require a certificate, its own
+  /// must serve a client, now and after each renewal.
+  ///
+  /// @throws IllegalArgumentException if it does not
+  public synchronized void useBetweenNodes() {
+    dialsNodes = true;
+    requireUsage(keys.store());
+  }
+
   /// The subject of this end's certificate (RFC 2253), if it has one. Does not block.
   public @Nullable String subject() {
     return engines.chain().stream().findFirst().map(Validity::subject).orElse(null);
@@ -121,7 +131,16 @@ public final class TlsContext {
     return engines;
   }
 
-  private static Store requireValid(Store keys, Instant now) {
+  private void requireUsage(Store keys) {
+    if (dialsNodes && requiresClientCertificate() && !keys.servesClient()) {
+      throw TlsSettings.refusal(
+          TlsSettings.KEYSTORE,
+          "other nodes require a certificate whose extended key usage includes clientAuth");
+    }
+  }
+
+  private Store requireValid(Store keys, Instant now) {
+    requireUsage(keys);
     Optional<String> fault = Validity.fault(keys.certificates().getFirst(), now);
     if (fault.isPresent()) {
       throw new IllegalArgumentException("the new certificate: " + fault.get());

@@ -9,6 +9,7 @@ import static barnabas.security.tls.Certificates.being;
 import static barnabas.security.tls.Certificates.chain;
 import static barnabas.security.tls.Certificates.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.security.pki.Identity;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLSocket;
@@ -81,6 +84,30 @@ class ReloadTest {
     assertThat(subjectOf(client)).isNull();
   }
 
+  @Test
+  void aCertificateForServersOnlyIsNotUsedBetweenNodes() throws Exception {
+    TlsContext forClients = listen("ssl.client.auth", "required");
+    TlsContext forNodes = listen("ssl.client.auth", "required");
+    forNodes.useBetweenNodes();
+
+    mount(ALICE.keyPem() + withoutClientAuth(ALICE), ROOT.identity());
+    forClients.refreshed();
+    forNodes.refreshed();
+
+    assertThat(forNodes.subject()).isEqualTo("CN=broker");
+    assertThat(forClients.subject()).isEqualTo("CN=alice,O=shop");
+    assertThatThrownBy(forClients::useBetweenNodes).hasMessageContaining("clientAuth");
+  }
+
+  /// With codeSigning in its place. Only peers would notice the wrong signature.
+  private static String withoutClientAuth(Identity identity) throws Exception {
+    String hex = HexFormat.of().formatHex(identity.certificate().getEncoded());
+    byte[] changed = HexFormat.of().parseHex(hex.replace("2b06010505070302", "2b06010505070303"));
+    return "-----BEGIN CERTIFICATE-----\n"
+        + Base64.getEncoder().encodeToString(changed)
+        + "\n-----END CERTIFICATE-----\n";
+  }
+
   private String subjectOf(TlsContext client) throws Exception {
     Rig.assertEchoes(rig.secured(client));
     return rig.accepted.take().opened.get().peerSubject();
@@ -91,7 +118,7 @@ class ReloadTest {
     Map<String, String> settings = trusting(ROOT, more);
     settings.put("ssl.keystore.location", folder.resolve("..data/tls.pem").toString());
     settings.put("ssl.truststore.certificates", folder.resolve("..data/ca.crt").toString());
-    settings.put("ssl.client.auth", "requested");
+    settings.putIfAbsent("ssl.client.auth", "requested");
     var context = new TlsContext("SSL", new TlsSettings(settings), () -> now);
     rig.listen(context);
     return context;
