@@ -82,14 +82,19 @@ add_options() {
   flags=("${kept[@]}" ${given[@]+"${given[@]}"})
 }
 
-# Kafka's users name their files for JAAS and Kerberos in KAFKA_OPTS. The rest there, such as agents, is for Kafka.
-add_login_files() {
+# Kafka's users set the JDK's security in KAFKA_OPTS: without that, revoked certificates would get in. The rest there,
+# such as agents, is for Kafka. Passwords stay off the command line.
+add_security_options() {
   local word words=()
   [ -n "${KAFKA_OPTS:-}" ] || return 0
   read -ra words <<<"${KAFKA_OPTS//[$'\r\n']/ }"
   for word in ${words[@]+"${words[@]}"}; do
     word=${word//[\"\']/}
-    case $word in -Djava.security.auth.login.config=* | -Djava.security.krb5.*) flags+=("$word") ;; esac
+    case ${word%%=*} in
+      *Password) ;;
+      -Djava.security.auth.login.config | -Djava.security.krb5.* | -Djava.security.properties | -Dsun.security.* | \
+        -Dcom.sun.security.* | -Dcom.sun.net.ssl.* | -Djavax.net.ssl.* | -Djdk.tls.*) flags+=("$word") ;;
+    esac
   done
 }
 
@@ -104,7 +109,7 @@ launch() {
   # Which of standard input, output and error a person sits at: Java can't tell of each.
   for stream in 0 1 2; do [ -t $stream ] && screens+=$stream; done
   flags+=(-Dbarnabas.screens="$screens")
-  add_login_files
+  add_security_options
   if [ "$1" = start ]; then
     shift
     # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +93,21 @@ class LauncherTest {
 
     assertThat(ended.output()).contains(flag);
     assertThat(ended.code()).isZero();
+  }
+
+  @Test
+  void securityOptionsAreTakenFromKafkaOpts() throws Exception {
+    Path script = folder.resolve("script");
+    Files.writeString(
+        script,
+        """
+        export KAFKA_OPTS='-Dcom.sun.net.ssl.checkRevocation=true -Djavax.net.ssl.trustStorePassword=hunter2'
+        BARNABAS_OPTS=-XshowSettings:properties "$1" start --help 2>&1
+        """);
+
+    assertThat(run("C", script).output())
+        .contains("checkRevocation = true")
+        .doesNotContain("hunter2");
   }
 
   private Program.Ended run(String locale, Path script) throws IOException {
