@@ -230,6 +230,21 @@ class LoginTest {
   }
 
   @Test
+  void stalledConnectionsFromOneAddressDelayNoTokenFromAnother() {
+    for (int i = 0; i < 200; i++) {
+      broker.caller().sendBytes(ByteBuffer.allocate(20_000).putInt(0, 64_000));
+    }
+    broker.world.runFor(1_000);
+    var other = new Caller(broker.world.node("other"), new Network.Address(Nodes.host(1), 9094));
+
+    other.call(handshake("PLAIN"), SaslHandshakeResponse.class);
+    other.send(token("x".repeat(2_000)), 2);
+    broker.world.runFor(500);
+
+    assertThat(other.hasFrame()).isTrue();
+  }
+
+  @Test
   void aClientIdIsCutUntilTheLogin() {
     List<Integer> lengths = new ArrayList<>();
     broker.nodes.interception = (_, handlers) -> new ClientIds(handlers, lengths);

@@ -133,6 +133,7 @@ public final class Login {
   void close() {
     deadline.cancel();
     endBareTokens();
+    session.reception().leave(session);
     if (attempt != null) {
       attempt.abandon();
     }
@@ -159,6 +160,7 @@ public final class Login {
     deadline.cancel();
     attempt = null;
     endBareTokens();
+    session.reception().leave(session);
     grant = new Grant(offer.mechanism().name(), loop.nanos(), lifetimeMs);
     session.identify(accepted.principal(), grant.mechanism, clientId);
     return lifetimeMs;

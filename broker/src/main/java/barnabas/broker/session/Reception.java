@@ -7,6 +7,10 @@ import barnabas.auth.Secret;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import barnabas.world.Work;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +19,17 @@ import org.jspecify.annotations.Nullable;
 public final class Reception {
   private static final long MEMORY_BYTES = 4 << 20;
 
+  /// So many logins of one address can't use up a pool, whatever they send.
+  private static final int FIRST_LOGINS_PER_HOST = 4;
+
   private final Loop loop;
   private final Work work;
   private final Randomness randomness;
   private final Supplier<ScramUsers> users;
   private final Audit audit;
+  private final Map<String, List<Session>> firstByHost = new HashMap<>();
   private @Nullable Logins logins;
-  private @Nullable BufferPool pool;
+  private @Nullable Pools pools;
 
   /// @param randomness the world's own, not one that follows from a seed
   public Reception(
@@ -49,16 +57,35 @@ public final class Reception {
     return logins;
   }
 
-  /// Memory for what clients send before their login, so that they take none from those after it.
-  BufferPool pool() {
-    if (pool == null) {
-      pool = new BufferPool(MEMORY_BYTES);
+  /// Memory for what a client sends before its login, so that it takes none from those after it.
+  BufferPool enter(Session stranger) {
+    if (pools == null) {
+      pools = new Pools(new BufferPool(MEMORY_BYTES), new BufferPool(MEMORY_BYTES));
     }
-    return pool;
+    List<Session> first = firstByHost.computeIfAbsent(stranger.host(), _ -> new ArrayList<>());
+    if (first.size() == FIRST_LOGINS_PER_HOST) {
+      return pools.further;
+    }
+    first.add(stranger);
+    return pools.first;
+  }
+
+  /// The client has logged in or gone. May be called again.
+  void leave(Session client) {
+    List<Session> first = firstByHost.get(client.host());
+    if (first != null && first.remove(client) && first.isEmpty()) {
+      firstByHost.remove(client.host());
+    }
   }
 
   /// See [BufferPool#trim].
   boolean trim() {
-    return pool != null && pool.trim();
+    boolean first = pools != null && pools.first.trim();
+    boolean further = pools != null && pools.further.trim();
+    return first || further;
   }
+
+  /// For each address's first logins and for its further ones, so that stalled connections from one
+  /// address don't keep the tokens of another waiting.
+  private record Pools(BufferPool first, BufferPool further) {}
 }

@@ -69,7 +69,7 @@ public final class Session implements ConnectionHandler {
     String subject = opened.peerSubject();
     if (desk.security().protocol().hasSasl()) {
       login = new Login(this, opened);
-      frames.continueWith(reception().pool(), desk.security().limits().frameBytesMax());
+      frames.continueWith(reception().enter(this), desk.security().limits().frameBytesMax());
     } else if (subject != null) {
       identifyByCertificate(subject);
     }
