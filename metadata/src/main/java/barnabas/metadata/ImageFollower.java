@@ -48,15 +48,23 @@ final class ImageFollower {
     }
   }
 
+  /// Reads one piece at a time: the heap has to hold the old image and the new one already.
   void restore(long snapshotIndex, List<ByteBuffer> pieces) {
-    List<Event> events = new ArrayList<>();
-    if (pieces.stream().allMatch(piece -> readable(piece, events))) {
-      ClusterImage before = image;
-      image = ClusterImage.EMPTY.with(events);
-      index = lastEntry(snapshotIndex, events);
-      if (publishing) {
-        changes.accept(ClusterDelta.between(index, before, image));
+    ImageDraft draft = new ImageDraft(ClusterImage.EMPTY);
+    long lastIndex = snapshotIndex;
+    for (ByteBuffer piece : pieces) {
+      List<Event> events = new ArrayList<>();
+      if (!readable(piece, events)) {
+        return;
       }
+      events.forEach(draft::apply);
+      lastIndex = lastEntry(events, lastIndex);
+    }
+    ClusterImage before = image;
+    image = draft.image();
+    index = lastIndex;
+    if (publishing) {
+      changes.accept(ClusterDelta.between(index, before, image));
     }
   }
 
@@ -82,13 +90,13 @@ final class ImageFollower {
   }
 
   /// Snapshots of earlier releases don't say it.
-  private static long lastEntry(long snapshotIndex, List<Event> events) {
+  private static long lastEntry(List<Event> events, long otherwise) {
     for (Event event : events.reversed()) {
       if (event instanceof BrokerEpochsTaken taken && taken.lastEntryIndex() >= 0) {
         return taken.lastEntryIndex();
       }
     }
-    return snapshotIndex;
+    return otherwise;
   }
 
   /// Reads the events of an entry. One that can't be read was written by a newer release (its bytes

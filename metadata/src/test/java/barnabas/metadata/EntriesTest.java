@@ -11,6 +11,7 @@ import barnabas.wire.MalformedMessageException;
 import barnabas.wire.UnknownTag;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +91,20 @@ class EntriesTest {
     assertThat(again.failures).hasSize(1);
     assertThat(again.deltas).isEmpty();
     assertThat(again.image()).isEqualTo(before);
+  }
+
+  @Test
+  void aSnapshotCountsWithAllItsPiecesOrNotAtAll() {
+    List<String> failures = new ArrayList<>();
+    var follower = new ImageFollower(ConfigCatalogue.load(), _ -> {}, failures::add);
+    List<Event> first = List.of(new BrokerEpochsTaken(4, 9, List.of()));
+
+    follower.restore(10, List.of(Entries.encode(first), Entries.encode(events)));
+    follower.restore(20, List.of(Entries.encode(events), ByteBuffer.wrap(new byte[] {7})));
+
+    assertThat(follower.image()).isEqualTo(ClusterImage.EMPTY.with(first).with(events));
+    assertThat(follower.index()).isEqualTo(9);
+    assertThat(failures).hasSize(1);
   }
 
   @Test
