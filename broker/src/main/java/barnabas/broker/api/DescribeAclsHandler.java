@@ -4,18 +4,12 @@ import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.AclFilter;
 import barnabas.metadata.acl.Operation;
-import barnabas.metadata.acl.ResourcePattern;
 import barnabas.wire.DescribeAclsRequest;
 import barnabas.wire.DescribeAclsResponse;
-import barnabas.wire.DescribeAclsResponse.AclDescription;
-import barnabas.wire.DescribeAclsResponse.DescribeAclsResource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// DescribeAcls, key 29, versions 1 to 3: lists ACLs (KIP-140).
@@ -44,7 +38,8 @@ final class DescribeAclsHandler implements Handler {
       context.answer(refused(ErrorCode.INVALID_REQUEST, unknownCode.getMessage()));
       return;
     }
-    context.answer(response(parts.shard().image().acls().matching(filter)));
+    List<Acl> acls = parts.shard().image().acls().matching(filter);
+    context.answer(DescribeAclsResponse.DEFAULT.withResources(new DescribedAcls(acls)));
   }
 
   @Override
@@ -65,28 +60,5 @@ final class DescribeAclsHandler implements Handler {
         asked.hostFilter(),
         asked.operation(),
         asked.permissionType());
-  }
-
-  private static DescribeAclsResponse response(List<Acl> acls) {
-    Map<ResourcePattern, List<AclDescription>> byPattern = new LinkedHashMap<>();
-    for (Acl acl : acls) {
-      byPattern.computeIfAbsent(acl.pattern(), _ -> new ArrayList<>(1)).add(described(acl));
-    }
-    List<DescribeAclsResource> resources = new ArrayList<>();
-    byPattern.forEach(
-        (pattern, its) ->
-            resources.add(
-                new DescribeAclsResource(
-                    pattern.type().code(),
-                    pattern.name(),
-                    pattern.patternType().code(),
-                    its,
-                    List.of())));
-    return DescribeAclsResponse.DEFAULT.withResources(resources);
-  }
-
-  private static AclDescription described(Acl acl) {
-    return new AclDescription(
-        acl.principal(), acl.host(), acl.operation().code(), acl.permission().code(), List.of());
   }
 }
