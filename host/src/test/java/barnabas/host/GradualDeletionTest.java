@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,7 +77,6 @@ final class GradualDeletionTest {
 
   @Test
   void aFileWithoutNameOrReaderCanBeCut() throws IOException {
-    assumeTrue(HeldFile.canBeCut(segment));
     try (var held = new HeldFile(segment)) {
       Files.delete(segment);
       assertThat(held.hasName()).isFalse();
