@@ -2,7 +2,7 @@ package barnabas.security.kerberos;
 
 import barnabas.auth.ClientExchange;
 import barnabas.auth.ClientMechanism;
-import barnabas.security.provider.Denial;
+import barnabas.security.provider.DeniedException;
 import barnabas.security.provider.ProviderThread;
 import barnabas.security.provider.Renewed;
 import barnabas.world.Outcome;
@@ -72,7 +72,9 @@ final class KerberosClient implements ClientMechanism {
         subject.getPrivateCredentials(KerberosTicket.class).stream()
             .findFirst()
             .orElseThrow(
-                () -> new Denial("with the JAAS option isInitiator=false there is no ticket"));
+                () ->
+                    new DeniedException(
+                        "with the JAAS option isInitiator=false there is no ticket"));
     return new Renewed.Grant<>(
         subject, Duration.between(Instant.now(), ticket.getEndTime().toInstant()).toMillis());
   }
@@ -81,7 +83,7 @@ final class KerberosClient implements ClientMechanism {
     String reason = Kerberos.reason(cause);
     return Kerberos.causes(cause).stream().anyMatch(KerberosClient::isOutage)
         ? new IOException(what + ": the KDC can't be reached: " + reason, cause)
-        : new Denial(what + ": " + reason);
+        : new DeniedException(what + ": " + reason);
   }
 
   private static boolean isOutage(Throwable cause) {
@@ -103,7 +105,7 @@ final class KerberosClient implements ClientMechanism {
 
     @Override
     public void evaluate(byte[] challenge, Consumer<Step> then) {
-      Consumer<IOException> failed = cause -> then.accept(Denial.failedBy(cause));
+      Consumer<IOException> failed = cause -> then.accept(DeniedException.failedBy(cause));
       Consumer<Subject> proceed =
           known -> {
             subject = known;

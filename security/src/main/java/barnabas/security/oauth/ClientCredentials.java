@@ -3,7 +3,7 @@ package barnabas.security.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Secret;
-import barnabas.security.provider.Denial;
+import barnabas.security.provider.DeniedException;
 import barnabas.security.provider.Options;
 import barnabas.security.provider.ProviderThread;
 import barnabas.security.provider.Renewed;
@@ -72,7 +72,7 @@ final class ClientCredentials implements ProviderThread.Task<Renewed.Grant<Secre
         status >= HttpURLConnection.HTTP_INTERNAL_ERROR
             || status == HttpURLConnection.HTTP_CLIENT_TIMEOUT
             || status == TOO_MANY_REQUESTS;
-    return passing ? new IOException(reason) : new Denial(reason);
+    return passing ? new IOException(reason) : new DeniedException(reason);
   }
 
   /// None if it is no JSON, such as a proxy's error page.

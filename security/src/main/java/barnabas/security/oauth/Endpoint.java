@@ -3,7 +3,7 @@ package barnabas.security.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Secret;
-import barnabas.security.provider.Denial;
+import barnabas.security.provider.DeniedException;
 import barnabas.security.provider.Options;
 import barnabas.security.tls.TlsContext;
 import java.io.ByteArrayOutputStream;
@@ -52,7 +52,7 @@ final class Endpoint {
       try (InputStream in = Files.newInputStream(Path.of(url.getPath()))) {
         return text(in);
       } catch (IOException e) {
-        throw new Denial(this + " can't be read: " + e);
+        throw new DeniedException(this + " can't be read: " + e);
       }
     }
     Answer answer = call(_ -> {});
@@ -102,7 +102,7 @@ final class Endpoint {
       return new Answer(status, Secret.of(body == null ? "" : text(body)));
     } catch (IOException e) {
       if (e.getCause() instanceof CertificateException refusal) {
-        throw new Denial(
+        throw new DeniedException(
             "the certificate of %s is not accepted (the JAAS option ssl.truststore.location names its authority): %s"
                 .formatted(this, refusal.getMessage()));
       }

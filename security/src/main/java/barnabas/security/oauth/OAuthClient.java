@@ -3,7 +3,7 @@ package barnabas.security.oauth;
 import barnabas.auth.ClientExchange;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.Secret;
-import barnabas.security.provider.Denial;
+import barnabas.security.provider.DeniedException;
 import barnabas.security.provider.Renewed;
 import barnabas.world.Outcome;
 import java.util.function.Consumer;
@@ -39,7 +39,7 @@ final class OAuthClient implements ClientMechanism {
             context.loop(),
             Outcome.of(
                 token -> then.accept(new Send(BearerMessage.encode(token, extensions))),
-                cause -> then.accept(Denial.failedBy(cause))));
+                cause -> then.accept(DeniedException.failedBy(cause))));
       }
     };
   }

@@ -15,7 +15,7 @@ record Buffers(ByteBuffer incoming, ByteBuffer outgoing, ByteBuffer decrypted) {
 
   /// What one system call moves: the 128 KiB that a send queue gathers, and the room that an engine
   /// wants to see before it writes another record.
-  private static final int BATCH_BYTES = (128 << 10) + 2 * Records.BYTES_MAX;
+  private static final int BATCH_BYTES = (128 << 10) + 2 * TlsRecords.BYTES_MAX;
 
   private static final ThreadLocal<Buffers> OWN =
       ThreadLocal.withInitial(
@@ -23,7 +23,7 @@ record Buffers(ByteBuffer incoming, ByteBuffer outgoing, ByteBuffer decrypted) {
               new Buffers(
                   ByteBuffer.allocate(BATCH_BYTES),
                   ByteBuffer.allocate(BATCH_BYTES),
-                  ByteBuffer.allocate(Records.BYTES_MAX)));
+                  ByteBuffer.allocate(TlsRecords.BYTES_MAX)));
 
   static Buffers ofThread() {
     return OWN.get();

@@ -26,7 +26,7 @@ final class Handshake implements Places.Applicant {
   private static final long LINGER_MS = 1_000;
 
   private final NewSocket socket;
-  private final Lane lane;
+  private final HandshakePool pool;
   private final End end;
   private Loop.@Nullable Timer timer;
 
@@ -37,9 +37,9 @@ final class Handshake implements Places.Applicant {
   private int peerTicks;
   private boolean over;
 
-  Handshake(NewSocket socket, Lane lane, End end) {
+  Handshake(NewSocket socket, HandshakePool pool, End end) {
     this.socket = socket;
-    this.lane = lane;
+    this.pool = pool;
     this.end = end;
   }
 
@@ -62,11 +62,11 @@ final class Handshake implements Places.Applicant {
   /// The peer's time begins anew: until now it was in nobody's way.
   private void askForPlace() {
     peerTicks = 0;
-    lane.places().ask(this);
+    pool.places().ask(this);
   }
 
   private void compute(Supplier<Step> work) {
-    lane.threads()
+    pool.threads()
         .execute(
             () -> {
               Step step = work.get();
@@ -121,7 +121,7 @@ final class Handshake implements Places.Applicant {
   }
 
   private int peerTicksMax() {
-    return lane.places().isInTheWay(this) ? PEER_TICKS_IN_A_CROWD_MAX : PEER_TICKS_MAX;
+    return pool.places().isInTheWay(this) ? PEER_TICKS_IN_A_CROWD_MAX : PEER_TICKS_MAX;
   }
 
   private void abort(String reason) {
@@ -144,7 +144,7 @@ final class Handshake implements Places.Applicant {
     over = true;
     whenPeerIsReady = null;
     Objects.requireNonNull(timer).cancel();
-    lane.places().leave(this);
+    pool.places().leave(this);
   }
 
   /// The server's or the client's end. It hears one outcome, on the loop.

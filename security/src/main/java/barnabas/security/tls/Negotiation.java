@@ -23,7 +23,7 @@ final class Negotiation {
 
   private final NewSocket socket;
   private final SSLEngine engine;
-  private final RecordWriter writer;
+  private final TlsWriter writer;
   private ByteBuffer unread = Buffers.NOTHING;
   private int receivedBytes;
   private boolean begun;
@@ -31,7 +31,7 @@ final class Negotiation {
   Negotiation(NewSocket socket, SSLEngine engine) {
     this.socket = socket;
     this.engine = engine;
-    this.writer = new RecordWriter(engine, socket.channel());
+    this.writer = new TlsWriter(engine, socket.channel());
   }
 
   /// Goes on as far as that is possible without waiting for the peer.
@@ -67,7 +67,7 @@ final class Negotiation {
       } else if (status == HandshakeStatus.NEED_WRAP) {
         writer.queueOwnMessages();
         requireOpen();
-      } else if (status == HandshakeStatus.NEED_UNWRAP && Records.beginWhole(records)) {
+      } else if (status == HandshakeStatus.NEED_UNWRAP && TlsRecords.beginWhole(records)) {
         consume(records);
       } else {
         requireOpen();
@@ -106,7 +106,7 @@ final class Negotiation {
     if (receivedBytes >= RECEIVED_BYTES_MAX) {
       throw new SSLException("the handshake is larger than " + RECEIVED_BYTES_MAX + " bytes");
     }
-    int count = socket.channel().read(records.compact().limit(Records.BYTES_MAX));
+    int count = socket.channel().read(records.compact().limit(TlsRecords.BYTES_MAX));
     records.flip();
     if (count < 0) {
       throw new EOFException();
@@ -116,7 +116,7 @@ final class Negotiation {
   }
 
   private TlsTransport transport() throws SSLException {
-    var reader = new RecordReader(engine, socket.channel(), writer, unread);
+    var reader = new TlsReader(engine, socket.channel(), writer, unread);
     String subject = peerSubject();
     return new TlsTransport(socket, reader, writer, subject, subject == null ? excessBytes() : 0);
   }

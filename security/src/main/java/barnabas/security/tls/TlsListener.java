@@ -15,7 +15,7 @@ final class TlsListener implements Opening {
   private static final long REFRESH_MS = 60_000;
 
   private final TlsContext context;
-  private final Lane lane;
+  private final HandshakePool pool;
   private final Warnings warnings = new Warnings();
   private final Meter.Counter handshakes;
   private final Meter.Counter failures;
@@ -23,14 +23,14 @@ final class TlsListener implements Opening {
 
   TlsListener(TlsContext context, Meter meter) {
     this.context = context;
-    this.lane = Lane.named(context.name());
+    this.pool = HandshakePool.named(context.name());
     this.handshakes = meter.counter("tls_handshakes", "listener", context.name());
     this.failures = meter.counter("tls_handshake_failures", "listener", context.name());
   }
 
   @Override
   public void begin(NewSocket socket, Network.Acceptor acceptor) {
-    new Handshake(socket, lane, new ServerEnd(socket, acceptor)).begin(SelectionKey.OP_READ);
+    new Handshake(socket, pool, new ServerEnd(socket, acceptor)).begin(SelectionKey.OP_READ);
   }
 
   /// Called on `owner` once the port is open; gives the listener that its user sees.
@@ -52,7 +52,7 @@ final class TlsListener implements Opening {
 
   private void refreshLater(Loop owner) {
     if (!closed) {
-      owner.after(REFRESH_MS, () -> lane.threads().execute(() -> refresh(owner)));
+      owner.after(REFRESH_MS, () -> pool.threads().execute(() -> refresh(owner)));
     }
   }
 

@@ -21,14 +21,14 @@ public final class TlsNetwork implements Network {
   private final HostNetwork tcp;
   private final TlsContext context;
   private final Meter meter;
-  private final Lane dialling;
+  private final HandshakePool dialling;
 
   /// @param tcp counts the connections against its limits, also during their handshakes
   public TlsNetwork(HostNetwork tcp, TlsContext context, Meter meter) {
     this.tcp = tcp;
     this.context = context;
     this.meter = meter;
-    this.dialling = Lane.named(context.name() + " dialling");
+    this.dialling = HandshakePool.named(context.name() + " dialling");
   }
 
   @Override

@@ -16,8 +16,8 @@ final class TlsTransport implements Transport, Leftovers.Holder {
       "stalled within a TLS record while memory for those ran out; a larger heap allows more";
 
   private final NewSocket socket;
-  private final RecordReader reader;
-  private final RecordWriter writer;
+  private final TlsReader reader;
+  private final TlsWriter writer;
   private final @Nullable String peerSubject;
   private int excessBytes;
   private boolean holding;
@@ -26,8 +26,8 @@ final class TlsTransport implements Transport, Leftovers.Holder {
   /// @param excessBytes what a stranger's bloated handshake may have left in the engine
   TlsTransport(
       NewSocket socket,
-      RecordReader reader,
-      RecordWriter writer,
+      TlsReader reader,
+      TlsWriter writer,
       @Nullable String peerSubject,
       int excessBytes) {
     this.socket = socket;

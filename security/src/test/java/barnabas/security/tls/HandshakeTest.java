@@ -206,7 +206,7 @@ class HandshakeTest {
   @Test
   void stalledHandshakesMakeWayForThoseThatWait() throws Exception {
     rig.listen(being(BROKER));
-    for (int i = 0; i < Lane.PLACES - 1; i++) {
+    for (int i = 0; i < HandshakePool.PLACES - 1; i++) {
       rig.plain().getOutputStream().write(22);
     }
     Rig.assertEchoes(rig.secured());

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import javax.net.ssl.SSLException;
 
 /// TLS records as they look from outside (RFC 8446, 5.1): a type, a version, a length, the content.
-final class Records {
+final class TlsRecords {
   private static final int HEADER_BYTES = 5;
   private static final int LENGTH_AT = 3;
   private static final int TYPE_MIN = 20;
@@ -14,7 +14,7 @@ final class Records {
   /// The largest record of either version, with its header.
   static final int BYTES_MAX = HEADER_BYTES + (16 << 10) + 2048;
 
-  private Records() {}
+  private TlsRecords() {}
 
   /// Whether a whole record lies at the buffer's position.
   ///

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 
 /// Encrypts, and sends many records with one system call. Owned by whoever has the engine.
-final class RecordWriter {
+final class TlsWriter {
   private static final ByteBuffer[] NO_DATA = {};
 
   /// What may pile up while a peer asks for new keys and does not read the answers.
@@ -20,7 +20,7 @@ final class RecordWriter {
   private final SocketChannel channel;
   private ByteBuffer unsent = Buffers.NOTHING;
 
-  RecordWriter(SSLEngine engine, SocketChannel channel) {
+  TlsWriter(SSLEngine engine, SocketChannel channel) {
     this.engine = engine;
     this.channel = channel;
   }

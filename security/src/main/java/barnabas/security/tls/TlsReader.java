@@ -12,8 +12,8 @@ import javax.net.ssl.SSLException;
 /// Decrypts what arrives after the handshake. Owned by the connection's loop.
 ///
 /// It takes from the socket as much as its caller has room for, or else one record. So between two
-/// calls it holds at most [Records#BYTES_MAX].
-final class RecordReader {
+/// calls it holds at most [TlsRecords#BYTES_MAX].
+final class TlsReader {
   /// Bytes of records without data in a row. A client has only key updates to send that way, a
   /// server also session tickets.
   private static final int OVERHEAD_OF_CLIENT_BYTES_MAX = 2 << 10;
@@ -25,7 +25,7 @@ final class RecordReader {
 
   private final SSLEngine engine;
   private final SocketChannel channel;
-  private final RecordWriter writer;
+  private final TlsWriter writer;
   private ByteBuffer encrypted;
   private ByteBuffer decrypted = Buffers.NOTHING;
   private boolean mayHoldRecord;
@@ -33,7 +33,7 @@ final class RecordReader {
   private boolean ended;
 
   /// @param early what came behind the handshake's last message
-  RecordReader(SSLEngine engine, SocketChannel channel, RecordWriter writer, ByteBuffer early) {
+  TlsReader(SSLEngine engine, SocketChannel channel, TlsWriter writer, ByteBuffer early) {
     this.engine = engine;
     this.channel = channel;
     this.writer = writer;
@@ -75,7 +75,7 @@ final class RecordReader {
     boolean socketHasMore = true;
     int count = 0;
     while (target.hasRemaining() && !ended) {
-      if (Records.beginWhole(records)) {
+      if (TlsRecords.beginWhole(records)) {
         decrypt(records, target);
         count++;
       } else if (socketHasMore && count < RECORDS_MAX) {
@@ -84,14 +84,14 @@ final class RecordReader {
         break;
       }
     }
-    mayHoldRecord = !ended && Records.beginWhole(records);
+    mayHoldRecord = !ended && TlsRecords.beginWhole(records);
     encrypted = ended ? Buffers.NOTHING : Buffers.keep(records);
-    assert heldBytes() <= Records.BYTES_MAX;
+    assert heldBytes() <= TlsRecords.BYTES_MAX;
   }
 
   /// @return whether the socket gave all that was asked for
   private boolean fill(ByteBuffer records, int room) throws IOException {
-    records.compact().limit(Math.clamp(room, Records.BYTES_MAX, records.capacity()));
+    records.compact().limit(Math.clamp(room, TlsRecords.BYTES_MAX, records.capacity()));
     // Many clients hang up without close_notify. Frames have lengths, so a cut is noticed anyway.
     ended = channel.read(records) < 0;
     boolean full = !records.hasRemaining();
