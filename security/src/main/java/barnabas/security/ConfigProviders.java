@@ -1,5 +1,6 @@
 package barnabas.security;
 
+import barnabas.security.options.Options;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -77,8 +78,7 @@ public final class ConfigProviders {
           default -> "";
         };
     String name = option(provider, "class", usual);
-    if (name.isEmpty()
-        && SecurityKeys.elements(settings.getOrDefault(KEY, "")).contains(provider)) {
+    if (name.isEmpty() && Options.elements(settings.getOrDefault(KEY, "")).contains(provider)) {
       throw new IOException(KEY + "." + provider + ".class is not set");
     }
     return name;
@@ -118,7 +118,7 @@ public final class ConfigProviders {
   }
 
   private void requireAllowed(String provider, Path file) throws IOException {
-    List<String> allowed = SecurityKeys.elements(option(provider, "param.allowed.paths", ""));
+    List<String> allowed = Options.elements(option(provider, "param.allowed.paths", ""));
     if (!allowed.isEmpty() && allowed.stream().noneMatch(file::startsWith)) {
       throw new IOException("the provider's allowed.paths exclude it");
     }

@@ -6,6 +6,7 @@ import barnabas.auth.ListenerSecurity.Limits;
 import barnabas.auth.ListenerSecurity.Offer;
 import barnabas.auth.PrincipalRules;
 import barnabas.auth.SecurityProtocol;
+import barnabas.security.options.Options;
 import barnabas.security.tls.TlsContext;
 import java.util.List;
 import java.util.Locale;
@@ -87,7 +88,7 @@ public final class ListenerKeys {
 
   private List<String> enabled() {
     String list = keys.text(MECHANISMS, MechanismSettings.USUAL).toUpperCase(Locale.ROOT);
-    return SecurityKeys.elements(list).stream().distinct().toList();
+    return Options.elements(list).stream().distinct().toList();
   }
 
   private MechanismSettings mechanism(String key, String mechanism) {

@@ -1,10 +1,9 @@
 package barnabas.security;
 
+import barnabas.security.options.Options;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// Settings as they hold for one client, listener or mechanism of a listener.
 ///
@@ -44,8 +43,7 @@ record SecurityKeys(String prefix, Map<String, String> values) {
 
   /// An empty value counts as none.
   String text(String key, String fallback) {
-    String text = values.getOrDefault(key, "").strip();
-    return text.isEmpty() ? fallback : text;
+    return new Options(values).text(key, fallback);
   }
 
   long number(String key, long fallback) {
@@ -61,10 +59,6 @@ record SecurityKeys(String prefix, Map<String, String> values) {
               + text(key, "")
               + ", but no plug-ins are loaded; only Kafka's own classes are understood");
     }
-  }
-
-  static List<String> elements(String list) {
-    return Stream.of(list.split(",")).map(String::strip).filter(each -> !each.isEmpty()).toList();
   }
 
   /// Without the values, some of which are secrets.

@@ -2,7 +2,7 @@ package barnabas.security.kerberos;
 
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.ServerMechanism;
-import barnabas.security.provider.Options;
+import barnabas.security.options.Options;
 import java.io.File;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package barnabas.security.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Secret;
-import barnabas.security.provider.Options;
+import barnabas.security.options.Options;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

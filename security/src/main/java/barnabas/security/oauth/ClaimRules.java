@@ -1,6 +1,6 @@
 package barnabas.security.oauth;
 
-import barnabas.security.provider.Options;
+import barnabas.security.options.Options;
 import com.nimbusds.jwt.JWTClaimsSet;
 import java.time.Instant;
 import java.util.List;

@@ -3,8 +3,8 @@ package barnabas.security.oauth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Secret;
+import barnabas.security.options.Options;
 import barnabas.security.provider.DeniedException;
-import barnabas.security.provider.Options;
 import barnabas.security.tls.TlsContext;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package barnabas.security.oauth;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.Secret;
 import barnabas.auth.ServerMechanism;
-import barnabas.security.provider.Options;
+import barnabas.security.options.Options;
 import barnabas.security.provider.ProviderThread;
 import barnabas.security.provider.Renewed;
 import java.io.IOException;

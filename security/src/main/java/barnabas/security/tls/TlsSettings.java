@@ -1,5 +1,6 @@
 package barnabas.security.tls;
 
+import barnabas.security.options.Options;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What is wrong with them is thrown as [IllegalArgumentException], whose message begins with the
 /// key and contains no secret.
-public final class TlsSettings {
+final class TlsSettings {
   static final String KEYSTORE = "ssl.keystore.location";
   static final String KEYSTORE_PASSWORD = "ssl.keystore.password";
   static final String KEY = "ssl.keystore.key";
@@ -34,7 +35,7 @@ public final class TlsSettings {
   private static final String ENGINE_FACTORY = "ssl.engine.factory.class";
 
   /// All keys that are read.
-  public static final Set<String> KEYS =
+  private static final Set<String> KEYS =
       Set.of(
           KEYSTORE,
           KEYSTORE_TYPE,
@@ -57,10 +58,6 @@ public final class TlsSettings {
           IDENTIFICATION,
           ENGINE_FACTORY);
 
-  /// The keys whose values are never shown.
-  public static final Set<String> SECRET_KEYS =
-      Set.of(KEYSTORE_PASSWORD, KEY, KEY_PASSWORD, CHAIN, TRUSTSTORE_PASSWORD, TRUSTED);
-
   private static final String TLS_1_2 = "TLSv1.2";
   private static final String TLS_1_3 = "TLSv1.3";
 
@@ -68,14 +65,16 @@ public final class TlsSettings {
   private static final Set<String> OBSOLETE = Set.of("TLSv1.1", "TLSv1", "SSLv3", "SSLv2Hello");
 
   private final Map<String, String> values = new HashMap<>();
+  private final Options options;
 
   TlsSettings(Map<String, String> given) {
     for (String key : KEYS) {
       String value = given.get(key);
       if (value != null) {
-        values.put(key, value.strip());
+        values.put(key, value);
       }
     }
+    options = new Options(values);
     for (String key : List.of(KEYSTORE_TYPE, TRUSTSTORE_TYPE)) {
       requireOneOf(key, "PEM", "PKCS12", "JKS", "JCEKS");
     }
@@ -96,18 +95,15 @@ public final class TlsSettings {
 
   /// Empty if the key is not set.
   String text(String key) {
-    return values.getOrDefault(key, "");
+    return options.text(key);
   }
 
   String text(String key, String otherwise) {
-    return has(key) ? text(key) : otherwise;
+    return options.text(key, otherwise);
   }
 
   List<String> list(String key) {
-    return Arrays.stream(text(key).split(","))
-        .map(String::strip)
-        .filter(s -> !s.isEmpty())
-        .toList();
+    return options.list(key);
   }
 
   char @Nullable [] password(String key) {

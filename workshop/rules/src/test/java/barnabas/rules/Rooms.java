@@ -43,6 +43,7 @@ final class Rooms {
           "barnabas.client",
           "barnabas.sim",
           "barnabas.sockets",
+          "barnabas.security.options",
           "barnabas.security.tls",
           "barnabas.security.pki",
           "barnabas.security.provider",

@@ -1,4 +1,4 @@
-package barnabas.security.provider;
+package barnabas.security.options;
 
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +28,12 @@ public final class Options {
 
   /// The values between commas.
   public List<String> list(String key) {
-    return Stream.of(text(key).split(",", -1))
+    return elements(text(key));
+  }
+
+  /// What stands between the commas of a text.
+  public static List<String> elements(String list) {
+    return Stream.of(list.split(",", -1))
         .map(String::strip)
         .filter(item -> !item.isEmpty())
         .toList();
