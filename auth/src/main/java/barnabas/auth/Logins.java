@@ -5,9 +5,6 @@ import barnabas.auth.ServerExchange.Unavailable;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import barnabas.world.Work;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -24,8 +21,7 @@ public final class Logins {
   private final Work work;
   private final Randomness randomness;
   private final Supplier<ScramUsers> users;
-  private final SequencedMap<String, ArrayDeque<Check>> waitingByHost = new LinkedHashMap<>();
-  private int waiting;
+  private final FairQueue<Check> waiting = new FairQueue<>();
   private boolean checking;
 
   /// @param randomness fit for nonces: the system's own, not one that follows from a seed
@@ -62,40 +58,28 @@ public final class Logins {
       check.then.accept(new Unavailable("too many logins wait to be checked"));
       return;
     }
-    waitingByHost.computeIfAbsent(check.host, _ -> new ArrayDeque<>()).addLast(check);
-    waiting++;
+    waiting.add(check.host, check);
     runNext();
   }
 
   /// Drops a check, unless it has begun.
   void withdraw(Check check) {
-    ArrayDeque<Check> queue = waitingByHost.get(check.host);
-    if (queue != null && queue.remove(check)) {
-      waiting--;
-      if (queue.isEmpty()) {
-        waitingByHost.remove(check.host);
-      }
-    }
+    waiting.remove(check.host, check);
   }
 
   /// Half of the places are kept for addresses that have none.
   private boolean isFullFor(String host) {
-    ArrayDeque<Check> queue = waitingByHost.get(host);
-    return queue == null
-        ? waiting >= WAITING_MAX
-        : waiting >= WAITING_MAX / 2 || queue.size() >= WAITING_PER_HOST_MAX;
+    int own = waiting.sizeOf(host);
+    return own == 0
+        ? waiting.size() >= WAITING_MAX
+        : waiting.size() >= WAITING_MAX / 2 || own >= WAITING_PER_HOST_MAX;
   }
 
   private void runNext() {
-    if (checking || waiting == 0) {
+    if (checking || waiting.isEmpty()) {
       return;
     }
-    ArrayDeque<Check> queue = waitingByHost.pollFirstEntry().getValue();
-    Check check = queue.removeFirst();
-    waiting--;
-    if (!queue.isEmpty()) {
-      waitingByHost.putLast(check.host, queue);
-    }
+    Check check = waiting.next();
     checking = true;
     work.run(
         loop,

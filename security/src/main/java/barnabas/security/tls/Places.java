@@ -1,9 +1,7 @@
 package barnabas.security.tls;
 
-import java.util.LinkedHashMap;
+import barnabas.auth.FairQueue;
 import java.util.LinkedHashSet;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.Set;
 
 /// Bounds the handshakes that are under way. Shared by all loops.
@@ -13,24 +11,21 @@ import java.util.Set;
 final class Places {
   private final int count;
   private final Set<Applicant> admitted = new LinkedHashSet<>();
-  private final SequencedMap<String, SequencedSet<Applicant>> waiting = new LinkedHashMap<>();
+  private final FairQueue<Applicant> waiting = new FairQueue<>();
 
   Places(int count) {
     this.count = count;
   }
 
   synchronized void ask(Applicant applicant) {
-    waiting.computeIfAbsent(applicant.host(), _ -> new LinkedHashSet<>()).add(applicant);
+    waiting.add(applicant.host(), applicant);
     admitNext();
   }
 
   /// Gives up the place or the wait, whichever the applicant has.
   synchronized void leave(Applicant applicant) {
     admitted.remove(applicant);
-    Set<Applicant> line = waiting.get(applicant.host());
-    if (line != null && line.remove(applicant) && line.isEmpty()) {
-      waiting.remove(applicant.host());
-    }
+    waiting.remove(applicant.host(), applicant);
     admitNext();
   }
 
@@ -43,11 +38,7 @@ final class Places {
     if (admitted.size() == count || waiting.isEmpty()) {
       return;
     }
-    SequencedSet<Applicant> line = waiting.pollFirstEntry().getValue();
-    Applicant next = line.removeFirst();
-    if (!line.isEmpty()) {
-      waiting.put(next.host(), line);
-    }
+    Applicant next = waiting.next();
     admitted.add(next);
     next.admitted();
   }
