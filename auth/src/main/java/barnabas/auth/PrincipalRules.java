@@ -61,6 +61,11 @@ public final class PrincipalRules {
     return endsInDefault ? named(subject) : null;
   }
 
+  /// Why a peer is refused whose subject has no [#principal].
+  public static String refusal(String subject) {
+    return "none of ssl.principal.mapping.rules gives a name to " + subject;
+  }
+
   private static @Nullable Principal named(String name) {
     return name.isEmpty() ? null : Principal.user(name);
   }

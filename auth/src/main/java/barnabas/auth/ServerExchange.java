@@ -36,6 +36,11 @@ public interface ServerExchange {
       this(user, reason, null);
     }
 
+    /// The principal that was claimed, for the audit log; empty if that is not known.
+    public String claimed() {
+      return user.isEmpty() ? "" : Principal.user(user).toString();
+    }
+
     /// For a client whose authorization id is not its own name.
     public static Refused actingAsAnother(String user) {
       return new Refused(

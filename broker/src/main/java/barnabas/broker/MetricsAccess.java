@@ -4,6 +4,7 @@ import barnabas.auth.Audit;
 import barnabas.auth.ListenerSecurity;
 import barnabas.auth.PlainServer;
 import barnabas.auth.Principal;
+import barnabas.auth.PrincipalRules;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerMechanism;
 import barnabas.broker.session.Reception;
@@ -52,7 +53,7 @@ public final class MetricsAccess {
   public void byCertificate(Address from, String subject, Consumer<Verdict> then) {
     Principal principal = security.principalRules().principal(subject);
     if (principal == null) {
-      loop.post(() -> fail(who("", from), "SSL", "no mapping rule matches " + subject, then));
+      loop.post(() -> fail(who("", from), "SSL", PrincipalRules.refusal(subject), then));
     } else {
       loop.post(() -> then.accept(authorize(from, principal.toString())));
     }
@@ -63,11 +64,7 @@ public final class MetricsAccess {
       case ServerExchange.Accepted accepted ->
           then.accept(authorize(from, accepted.principal().toString()));
       case ServerExchange.Refused refused ->
-          fail(
-              who(refused.user().isEmpty() ? "" : Principal.user(refused.user()).toString(), from),
-              PlainServer.NAME,
-              refused.reason(),
-              then);
+          fail(who(refused.claimed(), from), PlainServer.NAME, refused.reason(), then);
       case ServerExchange.Unavailable _ -> then.accept(Verdict.UNAVAILABLE);
       case ServerExchange.Challenge _ -> throw new IllegalStateException("PLAIN has one step");
     }

@@ -1,5 +1,6 @@
 package barnabas.client;
 
+import barnabas.auth.Bytes;
 import barnabas.auth.ClientExchange;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ResponseMessage;
@@ -112,9 +113,7 @@ final class Login {
       return;
     }
     lifetimeMs = response.sessionLifetimeMs();
-    byte[] challenge = new byte[response.authBytes().remaining()];
-    response.authBytes().duplicate().get(challenge);
-    evaluate(exchange, challenge);
+    evaluate(exchange, Bytes.copy(response.authBytes()));
   }
 
   private void refused(ErrorCode code, @Nullable String words) {

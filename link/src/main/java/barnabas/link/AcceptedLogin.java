@@ -1,8 +1,10 @@
 package barnabas.link;
 
 import barnabas.auth.Audit;
+import barnabas.auth.Bytes;
 import barnabas.auth.ListenerSecurity;
 import barnabas.auth.Principal;
+import barnabas.auth.PrincipalRules;
 import barnabas.auth.SecurityProtocol;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerLogin;
@@ -10,6 +12,7 @@ import barnabas.world.ConnectionHandler;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A login at the end that has accepted: finds the peer's principal, and makes a link if that is a
@@ -53,7 +56,7 @@ final class AcceptedLogin extends LoginPhase {
     if (!(step instanceof Login next)) {
       failOpenly("this listener needs a login, for its protocol is " + security.protocol());
     } else if (login != null) {
-      login.evaluate(bytes(next.token()), this::proceed);
+      login.evaluate(Bytes.copy(next.token()), this::proceed);
     } else if (!security.protocol().hasSasl() && next.mechanism().isEmpty()) {
       takeCertificate();
     } else {
@@ -87,7 +90,7 @@ final class AcceptedLogin extends LoginPhase {
     String subject = connection().peerSubject();
     Principal principal = gate.principalOf(subject);
     if (principal == null) {
-      failOpenly("no rule of ssl.principal.mapping.rules fits " + subject);
+      failOpenly(PrincipalRules.refusal(Objects.requireNonNull(subject)));
     } else {
       loggedIn(principal, new byte[0]);
     }
@@ -101,7 +104,7 @@ final class AcceptedLogin extends LoginPhase {
     }
     mechanism = first.mechanism();
     // The message is not kept: its tagged fields can take many times their bytes.
-    byte[] token = bytes(first.token());
+    byte[] token = Bytes.copy(first.token());
     gate.beginLogin(
         this,
         offer.mechanism(),
@@ -117,8 +120,7 @@ final class AcceptedLogin extends LoginPhase {
       case ServerExchange.Accepted accepted -> loggedIn(accepted.principal(), accepted.token());
       case ServerExchange.Unavailable unavailable -> abort(unavailable.reason());
       case ServerExchange.Refused refusal -> {
-        String claimed = refusal.user().isEmpty() ? "" : Principal.user(refusal.user()).toString();
-        gate.audit().loginFailed(who(claimed), mechanism, refusal.reason());
+        gate.audit().loginFailed(who(refusal.claimed()), mechanism, refusal.reason());
         refuse("invalid credentials for " + mechanism);
       }
     }
@@ -160,7 +162,9 @@ final class AcceptedLogin extends LoginPhase {
   /// @return the reason
   private String auditNoNode(Principal principal) {
     String reason = principal + " may not act as a node; if it is one, add it to super.users";
-    gate.audit().refused(who(principal.toString()), "Link", "CLUSTER_ACTION", "cluster", reason);
+    gate.audit()
+        .refused(
+            who(principal.toString()), "Link", "CLUSTER_ACTION", "CLUSTER:kafka-cluster", reason);
     return reason;
   }
 

@@ -1,5 +1,6 @@
 package barnabas.link;
 
+import barnabas.auth.Bytes;
 import barnabas.auth.ClientExchange;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.ListenerSecurity;
@@ -59,7 +60,7 @@ final class DialledLogin extends LoginPhase {
     if (exchange == null) {
       handOver(link);
     } else {
-      exchange.evaluate(bytes(challenge.token()), this::proceed);
+      exchange.evaluate(Bytes.copy(challenge.token()), this::proceed);
     }
   }
 

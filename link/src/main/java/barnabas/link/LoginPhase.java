@@ -115,10 +115,4 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
       ended(reason);
     }
   }
-
-  static byte[] bytes(ByteBuffer token) {
-    byte[] bytes = new byte[token.remaining()];
-    token.get(token.position(), bytes);
-    return bytes;
-  }
 }

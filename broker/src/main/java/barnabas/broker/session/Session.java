@@ -2,6 +2,7 @@ package barnabas.broker.session;
 
 import barnabas.auth.Audit;
 import barnabas.auth.Principal;
+import barnabas.auth.PrincipalRules;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Payload;
 import barnabas.world.Connection;
@@ -80,7 +81,7 @@ public final class Session implements ConnectionHandler {
   private void identifyByCertificate(String subject) {
     Principal named = desk.security().principalRules().principal(subject);
     if (named == null) {
-      String reason = "none of ssl.principal.mapping.rules gives its certificate a name";
+      String reason = PrincipalRules.refusal(subject);
       audit().loginFailed(who(Principal.user(subject).toString(), ""), "SSL", reason);
       close(reason);
     } else {

@@ -52,11 +52,6 @@ public record AclFilter(
         permission == ANY_CODE ? null : Permission.of(permission));
   }
 
-  /// Kafka's number for a component of a filter.
-  public static byte code(@Nullable Coded component) {
-    return component == null ? ANY_CODE : component.code();
-  }
-
   public boolean matches(Acl acl) {
     return fits(type, acl.pattern().type())
         && fits(operation, acl.operation())
