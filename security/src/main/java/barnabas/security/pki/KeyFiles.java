@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -36,9 +37,20 @@ public final class KeyFiles {
           posix.setOwner(Files.getOwner(file));
         }
       }
-      return Files.move(next, file, ATOMIC_MOVE);
+      Files.move(next, file, ATOMIC_MOVE);
+      if (posix != null) {
+        syncName(file);
+      }
+      return file;
     } finally {
       Files.deleteIfExists(next);
+    }
+  }
+
+  /// Else a power cut could take the only copy of a password that a broker has stored by then.
+  private static void syncName(Path file) throws IOException {
+    try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
+      folder.force(true);
     }
   }
 
