@@ -93,7 +93,8 @@ final class SecureCommand implements Callable<Integer> {
         new ClientSnippets(setup, SecureSetup.address(PropertiesFile.read(setup.serverFile())))
             .all());
     String toLauncher = System.getProperty(START_PROPERTY);
-    if (noStart || toLauncher == null) {
+    // If a wrapper of java has closed the launcher's pipe, its number is now a file of the JVM's.
+    if (noStart || toLauncher == null || Files.isRegularFile(Path.of(toLauncher))) {
       say("To run it: ./barnabas start " + ClientSnippets.word(setup.serverFile()));
     } else {
       Files.writeString(Path.of(toLauncher), setup.serverFile().toString());
