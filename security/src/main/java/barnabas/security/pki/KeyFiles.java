@@ -3,19 +3,22 @@ package barnabas.security.pki;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// Writes keys, certificates and passwords. A reader finds the old file or the new one, never a
 /// part, and a secret is at no moment readable by others.
 public final class KeyFiles {
 
-  /// Only the owner can read it.
+  /// Only the owner can read it, and a group that was given the file which it replaces.
   public static Path writeSecret(Path file, String text) throws IOException {
     return write(file, text, "rw-------");
   }
@@ -33,8 +36,7 @@ public final class KeyFiles {
       if (posix != null) {
         posix.setPermissions(PosixFilePermissions.fromString(mode));
         if (Files.exists(file)) {
-          // When root renews a service's key, the service must still be able to read it.
-          posix.setOwner(Files.getOwner(file));
+          keepAccess(file, posix);
         }
       }
       Files.move(next, file, ATOMIC_MOVE);
@@ -45,6 +47,17 @@ public final class KeyFiles {
     } finally {
       Files.deleteIfExists(next);
     }
+  }
+
+  /// When root renews a service's key, the service must still be able to read it, as its owner or
+  /// by its group. A file that everybody could read says nothing about its group.
+  private static void keepAccess(Path old, PosixFileAttributeView next) throws IOException {
+    PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
+    if (before.permissions().contains(GROUP_READ) && !before.permissions().contains(OTHERS_READ)) {
+      next.setGroup(before.group());
+      next.setPermissions(before.permissions());
+    }
+    next.setOwner(before.owner());
   }
 
   /// Else a power cut could take the only copy of a password that a broker has stored by then.
