@@ -175,7 +175,10 @@ final class HostListener implements Network.Listener, Waiting.Ready {
     if (!warnedOfLimit) {
       warnedOfLimit = true;
       LOG.warn(
-          "{}: too many connections, no room for a client from {}", address, from.getHostAddress());
+          "{}: too many connections, no room for a client from {}; see max.connections"
+              + " and max.connections.per.ip",
+          address,
+          from.getHostAddress());
       owner().after(WARNING_INTERVAL_MS, () -> warnedOfLimit = false);
     }
   }
