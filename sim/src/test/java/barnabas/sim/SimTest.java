@@ -18,6 +18,7 @@ final class SimTest {
   /// The same in each run; those of a longer one come from all over their range.
   private static final int FIRST_SEEDS = 200;
 
+  private static final int EMPTY_DISKS = 10;
   private static final int CLUSTERS = 40;
   private static final int SECURED = 3;
   private static final int OPERATIONS = 8;
@@ -25,7 +26,9 @@ final class SimTest {
   @Test
   void everyPromiseHoldsAndEveryFaultIsMet() {
 
-    LongStream first = LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed);
+    LongStream first =
+        LongStream.concat(
+            LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed), withEmptyDisks());
     LongStream others = Seeds.alone(System.nanoTime(), Math.max(0, SEEDS - FIRST_SEEDS));
     // A concatenation is split at its seam, which can leave this thread without work.
     Tally tally = play(LongStream.of(LongStream.concat(first, others).toArray()));
@@ -107,6 +110,16 @@ final class SimTest {
     return Stream.of(Seeds.PLAIN, Seeds.TRANSACTIONS, Seeds.OPERATIONS)
         .map(range -> range.first() + index)
         .toList();
+  }
+
+  /// Few stories draw this fault, and it strikes only a broker that is well just then.
+  private static LongStream withEmptyDisks() {
+    return LongStream.iterate(FIRST_SEEDS, seed -> seed + 1)
+        .filter(
+            seed ->
+                StoryDraw.draw(seed).acts().stream()
+                    .anyMatch(each -> each.act() instanceof Act.SwapDisk swap && !swap.older()))
+        .limit(EMPTY_DISKS);
   }
 
   /// Every second one has transactions.

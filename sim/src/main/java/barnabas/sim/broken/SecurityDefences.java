@@ -26,7 +26,7 @@ final class SecurityDefences {
                 callsInstead("metadata.ImageDraft", "setAcl", "minus", "plus")),
             late(
                 "keep ACLs in snapshots",
-                leavesOut("metadata.ImageEvents", "acls", "acls", "EMPTY")),
+                leavesOut("metadata.ImageEvents", "iterator", "acls", "EMPTY")),
             late("refuse what no ACL allows", gives("metadata.acl.Access", "allowed", 1)))
         .map(each -> each.in(Seeds.SECURITY))
         .toList();
