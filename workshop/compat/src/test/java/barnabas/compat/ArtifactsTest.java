@@ -112,7 +112,9 @@ class ArtifactsTest {
     assertThat(classes(client()).keySet())
         .isNotEmpty()
         .allMatch(
-            name -> name.matches("barnabas/(application|client|sockets|world|record|wire)/.+"));
+            name ->
+                name.matches(
+                    "barnabas/(application|client|security|auth|sockets|world|record|wire)/.+"));
   }
 
   @Test
