@@ -30,7 +30,9 @@ const written = []
 while (!ends) {
   const number = written.length
   const commitsBefore = commits
-  await producer.send({ topic, messages: seen.map((_, partition) => ({ partition, value: `${number}` })) })
+  // One send for each partition. When kafkajs repeats a send, it skips the brokers that have answered, and with them
+  // the partitions that they have taken over since.
+  await Promise.all(seen.map((_, partition) => producer.send({ topic, messages: [{ partition, value: `${number}` }] })))
   written.push(number)
   do await pause(10)
   while (!seen.every(numbers => numbers.has(number)))
