@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes `sasl.jaas.config` (KIP-85): `Module required name="value" …;`, with the
 /// quotes, escapes and comments of JAAS files.
@@ -37,6 +38,15 @@ public final class JaasLine {
   public static String ofScram(String user, Secret password) {
     return "%s required username=%s password=%s;"
         .formatted(LoginModule.Kind.SCRAM.className(), quoted(user), quoted(password.reveal()));
+  }
+
+  /// The option `username` of a line; null if it has none, or is malformed.
+  public static @Nullable String user(String line) {
+    try {
+      return parse("", line).options().get("username");
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
   }
 
   /// @param key of the setting, for messages

@@ -1,7 +1,9 @@
 package barnabas.tools;
 
+import barnabas.metadata.TopicNames;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.PatternType;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
@@ -102,12 +104,26 @@ final class AclChange {
               + pattern.name()
               + "': * works only as a whole name; for a prefix give --topic-prefix or the like, without *");
     }
+    requireTopicName(pattern);
     if (!acl.hasUsableHost()) {
       throw ToolFailure.usage("--host: '" + acl.host() + "' is no IP address or subnet");
     }
     String fault = acl.fault();
     if (fault != null) {
       throw ToolFailure.usage(fault);
+    }
+  }
+
+  private static void requireTopicName(ResourcePattern pattern) {
+    String name = pattern.name();
+    if (pattern.type() != ResourceType.TOPIC || name.equals(ResourcePattern.WILDCARD)) {
+      return;
+    }
+    // Dots alone are no name, but may begin one.
+    boolean dots = pattern.patternType() == PatternType.PREFIXED && name.matches("\\.+");
+    String fault = dots ? null : TopicNames.fault(name);
+    if (fault != null) {
+      throw ToolFailure.usage("'" + name + "': " + fault + " For several, repeat the option");
     }
   }
 }

@@ -4,6 +4,7 @@ import barnabas.auth.Scram;
 import barnabas.auth.Secret;
 import barnabas.client.ClientSettings;
 import barnabas.security.JaasLine;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,14 @@ final class ClientProperties {
     settings.put("sasl.mechanism", scram.mechanism());
     settings.put("sasl.jaas.config", JaasLine.ofScram(user, password));
     return PropertiesFile.lines(settings);
+  }
+
+  /// Whether a file has no settings, or this user's. Any other may be the only copy of a password.
+  static boolean mayReplace(Path file, String user) {
+    Map<String, String> settings = PropertiesFile.read(file);
+    return settings.isEmpty()
+        || user.equals(settings.get("sasl.username"))
+        || user.equals(JaasLine.user(settings.getOrDefault("sasl.jaas.config", "")));
   }
 
   private ClientProperties() {}

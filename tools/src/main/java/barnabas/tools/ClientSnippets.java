@@ -13,20 +13,15 @@ record ClientSnippets(SecureSetup setup, String address) {
 
   /// As `kcat -F` reads it: without escapes.
   String librdkafka(Secret password) {
-    return """
-        bootstrap.servers=%s
-        security.protocol=SASL_SSL
-        ssl.ca.location=%s
-        sasl.mechanism=%s
-        sasl.username=%s
-        sasl.password=%s
-        """
-        .formatted(
-            address,
-            trustFile(),
-            SecureSetup.MECHANISM.mechanism(),
-            SecureSetup.ADMIN,
-            password.reveal());
+    return librdkafkaPlace()
+        + "sasl.mechanism=%s\nsasl.username=%s\nsasl.password=%s\n"
+            .formatted(SecureSetup.MECHANISM.mechanism(), SecureSetup.ADMIN, password.reveal());
+  }
+
+  /// The lines of that file which say where the broker is, and how to recognise it.
+  String librdkafkaPlace() {
+    return "bootstrap.servers=%s\nsecurity.protocol=SASL_SSL\nssl.ca.location=%s\n"
+        .formatted(address, trustFile());
   }
 
   /// A path as one word of a shell.

@@ -210,7 +210,7 @@ final class Connecting {
 
   private String denied(String words) {
     return words
-        + (config == null
+        + (config == null || config.isEmpty()
             ? "; give the client's properties with " + CONFIG + " FILE"
             : "; the settings are in " + config);
   }

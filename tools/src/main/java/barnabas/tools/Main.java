@@ -4,6 +4,9 @@ import barnabas.host.Release;
 import barnabas.metadata.NearName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -161,12 +164,20 @@ public final class Main {
       return failed(cause, command);
     }
     if (problem instanceof IOException unreadable) {
-      tell(
-          command,
-          "%s (%s)".formatted(unreadable.getMessage(), unreadable.getClass().getSimpleName()));
+      tell(command, words(unreadable));
       return ToolFailure.REFUSED;
     }
     throw problem;
+  }
+
+  /// The message of these exceptions is only a path.
+  private static String words(IOException problem) {
+    return switch (problem) {
+      case NoSuchFileException missing -> "there is no file or folder " + missing.getFile();
+      case AccessDeniedException denied -> denied.getFile() + ": permission denied for this user";
+      case FileAlreadyExistsException taken -> taken.getFile() + " is in the way";
+      default -> "%s (%s)".formatted(problem.getMessage(), problem.getClass().getSimpleName());
+    };
   }
 
   private static int misused(CommandLine.ParameterException problem) {

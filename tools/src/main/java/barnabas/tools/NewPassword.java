@@ -40,7 +40,7 @@ final class NewPassword {
   int iterations = Scram.ITERATIONS_DEFAULT;
 
   /// Refuses, before anything is changed, what can be known to fail.
-  void check(Connecting connecting) {
+  void check(Connecting connecting, String user) {
     if (generate && file != null) {
       throw ToolFailure.usage("--generate, --password-file: give one of them");
     }
@@ -57,6 +57,11 @@ final class NewPassword {
     }
     if (config != null && Files.exists(config) && !Files.isRegularFile(config, NOFOLLOW_LINKS)) {
       throw new ToolFailure("--write-config: " + config + " is not a regular file");
+    }
+    if (config != null && Files.exists(config) && !ClientProperties.mayReplace(config, user)) {
+      throw new ToolFailure(
+          "--write-config: %s is there, and is not the file of %s; remove it, or name another"
+              .formatted(config, user));
     }
   }
 

@@ -29,8 +29,15 @@ final class Rights {
       description = "By Kafka's name, such as read, write, describe-configs or all.")
   List<String> operations = new ArrayList<>();
 
-  /// The principal for a name that may have its type already.
+  /// The principal for a name that may have its type already. Without the type, what looks like a
+  /// list or like a misspelled type is refused: its ACLs would apply to nobody.
   static String principal(String user) {
+    boolean list = user.contains(",") && !user.contains("=");
+    if (!user.startsWith(USER) && (list || user.regionMatches(true, 0, USER, 0, USER.length()))) {
+      throw ToolFailure.usage(
+          "--user: give one name, such as alice; if '%s' is one, write %s before it"
+              .formatted(user, USER));
+    }
     String principal = user.startsWith(USER) ? user : USER + user;
     if (principal.equals(USER)) {
       throw ToolFailure.usage("--user: the name is empty");

@@ -180,7 +180,8 @@ final class SecureCommand implements Callable<Integer> {
           setup.serverFile()
               + " is there and does not use "
               + file
-              + "; run it with './barnabas start', or give another --dir");
+              + "; if the folder was moved, delete server.properties and give all options again;"
+              + " else run it with './barnabas start', or give another --dir");
     }
     String key = place.contradicted(settings);
     if (key != null) {

@@ -14,6 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The files of a broker with TLS, logins and ACLs, beside its authority. What is there is kept, so
 /// a set-up that was interrupted can be repeated, and the operator's changes stay.
@@ -77,16 +79,20 @@ record SecureSetup(AuthorityFolder authority) {
     createFolder();
     authority.establish();
     authority.issue(authority.nodeFile(NODE), certificate);
-    if (!Files.exists(passwordFile())) {
+    if (!Files.exists(passwordFile()) && !Files.exists(adminFile())) {
       KeyFiles.writeSecret(passwordFile(), Passwords.generate().reveal());
     }
-    Secret password = Passwords.read(passwordFile());
-    writeClients(address(place), password);
+    var clients = new ClientSnippets(this, address(place));
+    if (Files.exists(passwordFile())) {
+      writeLogins(clients, Passwords.read(passwordFile()));
+    }
+    replaceLines(adminFile(), PropertiesFile.lines(javaPlace(clients.address())));
+    replaceLines(librdkafkaFile(), clients.librdkafkaPlace());
     var settings = new TreeMap<>(place);
     settings.putAll(trust());
     settings.put("ssl.keystore.type", "PEM");
     settings.put("ssl.keystore.location", authority.nodeFile(NODE).toString());
-    settings.put("initial.users.file", writeInitialUser(password).toString());
+    settings.put("initial.users.file", initialUsersFile().toString());
     KeyFiles.writeSecret(serverFile(), PropertiesFile.lines(settings) + RULES);
   }
 
@@ -97,16 +103,41 @@ record SecureSetup(AuthorityFolder authority) {
         .replaceFirst(".*" + LISTENER + "([^,]*).*", "$1");
   }
 
-  private void writeClients(String address, Secret password) throws IOException {
-    var model = new TreeMap<>(trust());
-    model.put(Connecting.SERVERS, address);
-    model.put("security.protocol", SecurityProtocol.SASL_SSL.name());
-    KeyFiles.writeSecret(adminFile(), ClientProperties.of(model, MECHANISM, ADMIN, password));
-    KeyFiles.writeSecret(librdkafkaFile(), new ClientSnippets(this, address).librdkafka(password));
+  /// A client's file that is there may have the only copy of a later password.
+  private void writeLogins(ClientSnippets clients, Secret first) throws IOException {
+    writeInitialUser(first);
+    if (!Files.exists(librdkafkaFile())) {
+      KeyFiles.writeSecret(librdkafkaFile(), clients.librdkafka(first));
+    }
+    if (!Files.exists(adminFile())) {
+      Map<String, String> model = javaPlace(clients.address());
+      KeyFiles.writeSecret(adminFile(), ClientProperties.of(model, MECHANISM, ADMIN, first));
+    }
+  }
+
+  /// Where a Java client finds the broker, and how it recognises it.
+  private Map<String, String> javaPlace(String address) {
+    var settings = new TreeMap<>(trust());
+    settings.put(Connecting.SERVERS, address);
+    settings.put("security.protocol", SecurityProtocol.SASL_SSL.name());
+    return settings;
+  }
+
+  /// Puts each of these `KEY=VALUE` in the place of the line with its key, if the file is there.
+  private static void replaceLines(Path file, String lines) throws IOException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    String text = Files.readString(file);
+    for (String line : lines.lines().toList()) {
+      String key = Pattern.quote(line.substring(0, line.indexOf('=')));
+      text = text.replaceAll("(?m)^" + key + " *=.*", Matcher.quoteReplacement(line));
+    }
+    KeyFiles.writeSecret(file, text);
   }
 
   /// Salted, so that no character of a password needs quoting.
-  private Path writeInitialUser(Secret password) throws IOException {
+  private void writeInitialUser(Secret password) throws IOException {
     Base64.Encoder base64 = Base64.getEncoder();
     var lines = new StringBuilder();
     for (Scram scram : Scram.values()) {
@@ -121,7 +152,11 @@ record SecureSetup(AuthorityFolder authority) {
                   base64.encodeToString(salt),
                   base64.encodeToString(salted)));
     }
-    return KeyFiles.writeSecret(file("initial-users"), lines.toString());
+    KeyFiles.writeSecret(initialUsersFile(), lines.toString());
+  }
+
+  private Path initialUsersFile() {
+    return file("initial-users");
   }
 
   private Map<String, String> trust() {

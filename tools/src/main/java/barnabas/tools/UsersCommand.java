@@ -71,7 +71,7 @@ final class UsersCommand {
     if (user.isBlank() || user.equals("*") || user.startsWith(Rights.USER)) {
       throw ToolFailure.usage("'" + user + "' is no name for a user; give one such as alice");
     }
-    password.check(here);
+    password.check(here, user);
     try (var admin = new Administering(here)) {
       if (credentials(admin).stream().anyMatch(one -> one.user().equals(user))) {
         throw new ToolFailure(
@@ -95,7 +95,7 @@ final class UsersCommand {
       @Mixin NewPassword password,
       @Parameters(paramLabel = "NAME", description = "The user.") String user)
       throws IOException {
-    password.check(here);
+    password.check(here, user);
     try (var admin = new Administering(here)) {
       existing(admin, user);
       give(admin, here.given(), user, password);

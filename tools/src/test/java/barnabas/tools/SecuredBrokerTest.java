@@ -145,6 +145,64 @@ class SecuredBrokerTest {
   }
 
   @Test
+  void aMovedFolderGetsNewSettingsAndKeepsTheAdministratorsLaterPassword() throws IOException {
+    Path before = temporary.resolve("before");
+    Path after = temporary.resolve("after");
+    Ran.of("", "secure", "--bind=127.0.0.1", "--port=1", "--dir=" + before).done();
+    String first = Files.readString(before.resolve("admin.password"));
+    List<String> clients = List.of("admin.properties", "admin.librdkafka.conf");
+    for (String name : clients) {
+      Path file = before.resolve(name);
+      Files.writeString(file, Files.readString(file).replace(first, "later-one"));
+    }
+    Files.move(before, after);
+
+    String advice = Ran.of("", "secure", "--dir=" + after).refused();
+    Files.delete(after.resolve("server.properties"));
+    Ran.of("", "secure", "--bind=127.0.0.1", "--port=2", "--dir=" + after).done();
+
+    for (String name : clients) {
+      assertThat(Files.readString(after.resolve(name)))
+          .contains("later-one", "=127.0.0.1:2\n", after.resolve("ca.pem").toString());
+    }
+    assertThat(advice).contains("if the folder was moved, delete server.properties");
+  }
+
+  @Test
+  void aUsersFileIsReplacedOnlyByThatOfTheSameUser() throws IOException {
+    Path file = Files.createFile(temporary.resolve("carol.properties"));
+    administer("users add carol --generate --write-config " + file).done();
+    administer("users password carol --generate --write-config " + file).done();
+
+    Ran slip = administer("users add dave --generate --write-config " + file);
+
+    assertThat(slip.refused()).contains("is not the file of dave");
+    assertThat(administer("users list").out()).doesNotContain("dave");
+    as(file, "", "topics list").done();
+  }
+
+  @Test
+  void noAclIsAddedThatCouldApplyToNothing() {
+    String deny = "acls add --dry-run --deny --operation read ";
+
+    assertThat(administer(deny + "--user eve --topic a,b").misused()).contains("repeat the option");
+    administer(deny + "--user eve --topic-prefix a,b").misused();
+    assertThat(administer(deny + "--user eve,bob --topic a").misused()).contains("give one name");
+    administer(deny + "--user user:eve --topic a").misused();
+    administer(deny + "--user CN=eve,O=shop --user User:a,b --topic-prefix . --group a,b").done();
+  }
+
+  @Test
+  void aMissingFileOrFolderIsNamedInWords() {
+    Path missing = temporary.resolve("missing");
+
+    assertThat(administer("users add eve --password-file " + missing).refused())
+        .endsWith("there is no file or folder " + missing);
+    assertThat(administer("users add eve --generate --write-config " + missing + "/eve").refused())
+        .endsWith("there is no file or folder " + missing);
+  }
+
+  @Test
   void wrongSettingsAreNamed() {
     assertThat(broker.run("topics", "list").refused()).contains("speaks TLS", "--command-config");
     assertThat(administer("topics list -X security.protocol=SSL").refused())

@@ -72,7 +72,8 @@ public record AuthorityFolder(Path path) {
   public SortedSet<Path> issued() throws IOException {
     var files = new TreeSet<Path>();
     for (Path kind : List.of(path.resolve(NODES), path.resolve(CLIENTS))) {
-      if (Files.isDirectory(kind)) {
+      // A folder that may not be read is not an empty one.
+      if (!Files.notExists(kind)) {
         try (var listed = Files.newDirectoryStream(kind, "*" + PEM)) {
           listed.forEach(files::add);
         }

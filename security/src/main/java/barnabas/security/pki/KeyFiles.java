@@ -8,7 +8,9 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -29,7 +31,7 @@ public final class KeyFiles {
   }
 
   private static Path write(Path file, String text, String mode) throws IOException {
-    Path next = Files.createTempFile(file.toAbsolutePath().getParent(), ".", ".tmp");
+    Path next = temporaryIn(file.toAbsolutePath().getParent());
     try {
       Files.writeString(next, text, WRITE, SYNC);
       var posix = Files.getFileAttributeView(next, PosixFileAttributeView.class);
@@ -46,6 +48,17 @@ public final class KeyFiles {
       return file;
     } finally {
       Files.deleteIfExists(next);
+    }
+  }
+
+  /// A failure names the folder, since nobody knows the temporary name.
+  private static Path temporaryIn(Path folder) throws IOException {
+    try {
+      return Files.createTempFile(folder, ".", ".tmp");
+    } catch (NoSuchFileException _) {
+      throw new NoSuchFileException(folder.toString());
+    } catch (AccessDeniedException _) {
+      throw new AccessDeniedException(folder.toString());
     }
   }
 
