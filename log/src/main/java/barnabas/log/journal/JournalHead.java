@@ -50,13 +50,12 @@ public record JournalHead(
         List.of());
   }
 
-  /// Whether a journal can have written it. Its sizes decide what a start allocates and fills.
+  /// Whether a journal can have written it. Its sizes decide what a start allocates.
   boolean isPossible() {
     return (capacityBytes | groupBytesMax | basePosition | tailPosition) % Folder.BLOCK_BYTES == 0
         && 0 < groupBytesMax
         && groupBytesMax <= JournalSettings.GROUP_BYTES_LIMIT
         && groupBytesMax <= capacityBytes
-        && capacityBytes <= JournalSettings.RING_BYTES_LIMIT
         && 0 <= basePosition
         && basePosition <= tailPosition
         && tailPosition < Long.MAX_VALUE / 2;

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// disk task.
 public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead second) {
 
+  /// A start fills what the file lacks of its ring with zeros, but no more than this.
+  private static final long MISSING_BYTES_MAX = 4L << 30;
+
   /// @throws barnabas.world.UnknownFormatException if one is of a version that this release doesn't
   ///   know
   public static JournalHeads read(DiskFile file) throws IOException {
@@ -17,8 +20,14 @@ public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead se
     if (file.read(0, blocks) < JournalFormat.HEADS_BYTES) {
       throw new IOException(JournalFormat.FILE + " is cut short");
     }
+    return of(blocks, file.size());
+  }
+
+  /// @param blocks the beginning of a file of that size
+  static JournalHeads of(ByteBuffer blocks, long fileBytes) throws IOException {
     return new JournalHeads(
-        JournalFormat.head(blocks, 0), JournalFormat.head(blocks, Folder.BLOCK_BYTES));
+        fitting(JournalFormat.head(blocks, 0), fileBytes),
+        fitting(JournalFormat.head(blocks, Folder.BLOCK_BYTES), fileBytes));
   }
 
   /// The one that counts; null if both are damaged.
@@ -32,6 +41,10 @@ public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead se
   /// Whether an older release would still go on with one of them.
   public boolean areOld() {
     return isOld(first) || isOld(second);
+  }
+
+  private static @Nullable JournalHead fitting(@Nullable JournalHead head, long fileBytes) {
+    return head == null || head.capacityBytes() - fileBytes > MISSING_BYTES_MAX ? null : head;
   }
 
   private static boolean isOld(@Nullable JournalHead head) {

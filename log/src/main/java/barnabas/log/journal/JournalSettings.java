@@ -11,9 +11,7 @@ import barnabas.world.Folder;
 public record JournalSettings(
     long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
 
-  /// The largest sizes that the format allows.
-  static final long RING_BYTES_LIMIT = 4L << 30;
-
+  /// The largest group that the format allows.
   static final int GROUP_BYTES_LIMIT = 16 << 20;
 
   /// A ring of 16 MiB is zero-filled in some 15 ms, so that a first start is quick; at 256 MiB the
@@ -32,9 +30,10 @@ public record JournalSettings(
         || JournalFormat.blocks(entryWithHeads) > groupBytesMax
         || ringBytesMin < 4L * groupBytesMax
         || ringBytesMax < ringBytesMin
-        || ringBytesMax > RING_BYTES_LIMIT
         || groupBytesMax > GROUP_BYTES_LIMIT) {
-      throw new IllegalArgumentException("sizes that don't go together: " + this);
+      throw new IllegalArgumentException(
+          "sizes that don't go together: ring %d to %d, group %d, entry %d"
+              .formatted(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax));
     }
   }
 

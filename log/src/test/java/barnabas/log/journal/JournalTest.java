@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimTuning;
+import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -313,6 +315,17 @@ final class JournalTest {
 
     assertThat(rig.start()).isFalse();
     assertThat(rig.failures.getLast()).hasMessageContaining("both heads");
+  }
+
+  @Test
+  void aRingMayHaveAnySizeThatItsFileHas() throws IOException {
+    long ringBytes = 8L << 30;
+    var head = JournalHead.fresh(new JournalSettings(ringBytes, ringBytes, 1 << 20, 64 << 10), 1);
+    ByteBuffer blocks = ByteBuffer.allocate(JournalFormat.HEADS_BYTES);
+    JournalFormat.putHead(blocks.slice(0, Folder.BLOCK_BYTES), head);
+
+    assertThat(JournalHeads.of(blocks, blocks.limit() + ringBytes).newest()).isEqualTo(head);
+    assertThat(JournalHeads.of(blocks, 16 << 20).newest()).isNull();
   }
 
   private static long groups(JournalRig rig) {
