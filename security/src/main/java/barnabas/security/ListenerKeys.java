@@ -26,11 +26,13 @@ public final class ListenerKeys {
   private final String name;
   private final SecurityProtocol protocol;
   private final SecurityKeys keys;
+  private final SecurityKeys ofNode;
 
   /// @param settings all of the node, with their references resolved
   public ListenerKeys(String name, SecurityProtocol protocol, Map<String, String> settings) {
     this.name = name;
     this.protocol = protocol;
+    this.ofNode = new SecurityKeys("", settings);
     SecurityKeys all = SecurityKeys.ofListener(name, settings);
     // KIP-684: those who log in need no certificate just because others do.
     this.keys = protocol.hasSasl() ? all.withoutInherited(CLIENT_AUTH) : all;
@@ -101,6 +103,6 @@ public final class ListenerKeys {
     return new Limits(
         (int) keys.number("sasl.server.max.receive.size", usual.frameBytesMax()),
         usual.timeoutMs(),
-        keys.number("connection.failed.authentication.delay.ms", usual.failureDelayMs()));
+        ofNode.number("connection.failed.authentication.delay.ms", usual.failureDelayMs()));
   }
 }

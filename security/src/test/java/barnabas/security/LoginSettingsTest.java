@@ -107,6 +107,17 @@ class LoginSettingsTest {
   }
 
   @Test
+  void theDelayAfterAFailureIsTheSameOnEveryListener() {
+    var settings =
+        Map.of(
+            "sasl.enabled.mechanisms", "PLAIN",
+            "connection.failed.authentication.delay.ms", "500",
+            "listener.name.a.connection.failed.authentication.delay.ms", "0");
+
+    assertThat(server("A", settings).limits().failureDelayMs()).isEqualTo(500);
+  }
+
+  @Test
   void aMalformedFileIsRefusedWithItsLineAndWithoutItsPassword() throws IOException {
     file("KafkaClient {\n %s required password \"hunter2\"; };");
 
