@@ -1,6 +1,7 @@
 package barnabas.tools;
 
 import barnabas.auth.PlainClient;
+import barnabas.auth.Scram;
 import barnabas.auth.ScramClient;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// An admin client that the main thread can wait for.
 final class Administering implements AutoCloseable {
@@ -66,6 +68,12 @@ final class Administering implements AutoCloseable {
     return own != null
         && (own.mechanism() instanceof ScramClient scram && scram.user().equals(user)
             || own.mechanism() instanceof PlainClient plain && plain.user().equals(user));
+  }
+
+  /// The mechanism that it logs in with, if that is SCRAM.
+  @Nullable Scram scram() {
+    Connector.Credentials own = loop.connector().credentials();
+    return own == null ? null : Scram.named(own.mechanism().name());
   }
 
   /// Asks and waits.

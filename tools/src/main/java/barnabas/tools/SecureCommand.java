@@ -193,12 +193,14 @@ final class SecureCommand implements Callable<Integer> {
     var hosts = new LinkedHashSet<>(own.hosts());
     place.hosts.forEach(
         host -> hosts.add(Objects.requireNonNullElse(IpAddress.canonical(host), host)));
-    // Without the authority's key the broker still starts, and warns of the expiry itself.
+    // With a certificate that can't be renewed here the broker still starts, and warns itself.
     boolean due =
         own.expires().isBefore(Instant.now().plus(RENEWAL))
-            && Files.exists(setup.authority().keyFile());
+            && Files.exists(setup.authority().keyFile())
+            && setup.authority().hasIssued(own);
     if (due || !own.hosts().containsAll(hosts)) {
-      issuer().issue(file, request(AuthorityFolder.NODE_NAME, List.copyOf(hosts)));
+      List<String> checked = request(AuthorityFolder.NODE_NAME, List.copyOf(hosts)).hosts();
+      issuer().renew(file, days, checked);
       say("Renewed the certificate for " + String.join(", ", hosts) + ".");
     }
   }

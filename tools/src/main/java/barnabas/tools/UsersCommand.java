@@ -140,12 +140,8 @@ final class UsersCommand {
       set(admin, user, password, options.iterations);
       return;
     }
-    Scram scram =
-        Objects.requireNonNullElse(
-            Scram.named(own.getOrDefault("sasl.mechanism", "")), Scram.SHA_512);
-    Path next =
-        KeyFiles.writeSecret(
-            Path.of(config + ".new"), ClientProperties.of(own, scram, user, password));
+    Scram scram = Objects.requireNonNullElse(admin.scram(), Scram.SHA_512);
+    Path next = KeyFiles.writeSuccessor(config, ClientProperties.of(own, scram, user, password));
     try {
       set(admin, user, password, options.iterations);
     } catch (ToolFailure failure) {

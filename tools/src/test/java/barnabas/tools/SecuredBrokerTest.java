@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Cluster;
 import barnabas.application.Received;
+import barnabas.security.pki.Authority;
+import barnabas.security.pki.CertificateRequest;
 import barnabas.security.pki.Identity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -84,6 +87,25 @@ class SecuredBrokerTest {
   }
 
   @Test
+  void aLaterRunRenewsWithTheFormerLifetimeAndOnlyWhatItsAuthorityHasIssued() throws IOException {
+    String command = "secure --bind 127.0.0.1 --dir=" + temporary.resolve("brief");
+    Path file = temporary.resolve("brief/nodes/broker.pem");
+    Ran.of("", words(command, "--days=20")).done();
+
+    Ran.of("", words(command, "--no-start")).done();
+    Identity renewed = Identity.read(file);
+    Identity foreign =
+        Authority.create("CN=other").issue(CertificateRequest.of("CN=x").withDays(9));
+    foreign.write(file);
+    Ran.of("", words(command, "--no-start")).done();
+    String refusal = Ran.of("", words(command, "--host=127.0.0.1")).refused();
+
+    assertThat(renewed.expires()).isBefore(Instant.now().plus(Duration.ofDays(20)));
+    assertThat(refusal).contains("was not issued by this authority");
+    assertThat(Identity.read(file)).isEqualTo(foreign);
+  }
+
+  @Test
   void aUserCanDoWhatItIsGrantedAndNoMore() {
     Path alice = temporary.resolve("alice.properties");
     as(admin, "ü \"x\\#y\r\n", "users add alice --write-config " + alice).done();
@@ -136,6 +158,20 @@ class SecuredBrokerTest {
 
     administer("acls add --user ops --deny --role owner --topic-prefix pay").done();
     assertThat(as(ops, "", "cluster restart").refused()).contains("may hide topics");
+  }
+
+  @Test
+  void aUsersPropertiesKeepTheirReadersAndGetTheMechanismInUse() throws IOException {
+    Path file = temporary.resolve("rotated.properties");
+    String options = " rotated --generate --write-config " + file;
+    administer("users add" + options).done();
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+
+    administer("users password" + options + " -X sasl.mechanism=scram-sha-256").done();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-r-----");
+    assertThat(PropertiesFile.read(file)).containsEntry("sasl.mechanism", "SCRAM-SHA-256");
   }
 
   @Test

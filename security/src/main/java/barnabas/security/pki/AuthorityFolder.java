@@ -86,16 +86,27 @@ public record AuthorityFolder(Path path) {
   ///
   /// @param days null for as many as before
   public Identity renew(Path file, @Nullable Integer days) throws IOException {
+    return renew(file, days, Identity.read(file).hosts());
+  }
+
+  /// The same for other hosts.
+  public Identity renew(Path file, @Nullable Integer days, List<String> hosts) throws IOException {
     Identity old = Identity.read(file);
-    try {
-      old.certificate().verify(authority().identity().certificate().getPublicKey());
-    } catch (GeneralSecurityException e) {
-      throw new IOException(file + " was not issued by this authority", e);
+    if (!hasIssued(old)) {
+      throw new IOException(file + " was not issued by this authority");
     }
-    String[] hosts = old.hosts().toArray(String[]::new);
-    return issue(
-        file,
-        CertificateRequest.of(old.subject(), hosts).withDays(days == null ? old.days() : days));
+    var request = CertificateRequest.of(old.subject(), hosts.toArray(String[]::new));
+    return issue(file, request.withDays(days == null ? old.days() : days));
+  }
+
+  /// Needs the [#keyFile].
+  public boolean hasIssued(Identity identity) throws IOException {
+    try {
+      identity.certificate().verify(authority().identity().certificate().getPublicKey());
+      return true;
+    } catch (GeneralSecurityException _) {
+      return false;
+    }
   }
 
   private Authority authority() throws IOException {

@@ -22,23 +22,29 @@ public final class KeyFiles {
 
   /// Only the owner can read it, and a group that was given the file which it replaces.
   public static Path writeSecret(Path file, String text) throws IOException {
-    return write(file, text, "rw-------");
+    return write(file, text, "rw-------", file);
+  }
+
+  /// Writes a secret into `NAME.new`, for those who could read it if it replaced `file` now.
+  public static Path writeSuccessor(Path file, String text) throws IOException {
+    return write(Path.of(file + ".new"), text, "rw-------", file);
   }
 
   /// Everybody can read it.
   public static Path writePublic(Path file, String text) throws IOException {
-    return write(file, text, "rw-r--r--");
+    return write(file, text, "rw-r--r--", file);
   }
 
-  private static Path write(Path file, String text, String mode) throws IOException {
+  /// @param model the file whose readers it keeps, if that exists
+  private static Path write(Path file, String text, String mode, Path model) throws IOException {
     Path next = temporaryIn(file.toAbsolutePath().getParent());
     try {
       Files.writeString(next, text, WRITE, SYNC);
       var posix = Files.getFileAttributeView(next, PosixFileAttributeView.class);
       if (posix != null) {
         posix.setPermissions(PosixFilePermissions.fromString(mode));
-        if (Files.exists(file)) {
-          keepAccess(file, posix);
+        if (Files.exists(model)) {
+          keepAccess(model, posix);
         }
       }
       Files.move(next, file, ATOMIC_MOVE);
