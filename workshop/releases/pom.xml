@@ -19,7 +19,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The libraries of f18e3c6, in its versions: Release compiles and runs that release with them. -->
+        <!-- The libraries with which Release compiles and runs earlier releases; those of f18e3c6 in its versions. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -43,6 +43,7 @@
                 <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.9.0</version></artifactItem>
                 <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.9.0</version></artifactItem>
                 <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>1.9.0</version></artifactItem>
+                <artifactItem><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></artifactItem>
               </artifactItems>
             </configuration>
           </execution>

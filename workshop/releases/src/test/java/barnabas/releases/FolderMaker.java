@@ -15,8 +15,10 @@ final class FolderMaker {
 
   private static final long LOOK_NANOS = 100_000_000;
 
-  /// Segments are compacted and deleted soon, and offsets are kept.
+  /// Segments are compacted and deleted soon, offsets are kept, and ACLs can be created.
   private static final String[] SETTINGS = {
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users=User:ANONYMOUS",
     "log.cleaner.backoff.ms=100",
     "log.initial.task.delay.ms=100",
     "log.retention.check.interval.ms=100",

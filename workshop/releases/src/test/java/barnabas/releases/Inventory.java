@@ -27,8 +27,8 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// All that a broker holds for its users, as lines of text: topics with their records, groups with
-/// their offsets, configurations, quotas and producers. Two releases that hold the same give the
-/// same lines.
+/// their offsets, configurations, quotas, producers, users and ACLs. Two releases that hold the
+/// same give the same lines.
 final class Inventory {
   private static final int VALUE_BYTES_SHOWN = 40;
   private static final String BROKER = "1";
@@ -60,6 +60,7 @@ final class Inventory {
       inventory.groups();
       inventory.configs();
       inventory.quotas();
+      inventory.lines.addAll(Grants.lines(admin));
       return inventory.lines;
     }
   }

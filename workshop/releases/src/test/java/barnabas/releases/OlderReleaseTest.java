@@ -48,6 +48,7 @@ class OlderReleaseTest {
 
     refuse(directories);
 
+    assertThat(expected).anyMatch(line -> line.startsWith("user ann"));
     assertThat(found(directories)).isEqualTo(expected);
   }
 

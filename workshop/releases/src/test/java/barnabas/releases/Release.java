@@ -3,6 +3,7 @@ package barnabas.releases;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ final class Release {
           "wire",
           "record",
           "world",
+          "auth",
           "link",
           "log",
           "quorum",
@@ -32,6 +34,7 @@ final class Release {
           "coordinator",
           "broker",
           "sockets",
+          "security",
           "host");
   private static final Pattern SCHEMA_PACKAGE =
       Pattern.compile("<schema.package>([^<]+)</schema.package>");
@@ -190,11 +193,21 @@ final class Release {
     for (String line = output.readLine(); line != null; line = output.readLine()) {
       said.append(line).append('\n');
       if (line.contains(WHERE)) {
+        Thread.ofPlatform().daemon().start(() -> discard(output));
         return new Running(
             process, line.substring(line.indexOf("://") + 3).strip(), said.toString());
       }
     }
     return new Running(process, "", said.toString());
+  }
+
+  /// A broker whose log is not read stands still when the pipe is full.
+  private static void discard(BufferedReader output) {
+    try {
+      output.transferTo(Writer.nullWriter());
+    } catch (IOException _) {
+      // The process was killed.
+    }
   }
 
   /// A broker's process.
@@ -204,9 +217,8 @@ final class Release {
   record Running(Process process, String address, String said) implements AutoCloseable {
 
     /// Has it stop cleanly, and waits for that.
-    void stop() throws IOException, InterruptedException {
+    void stop() throws InterruptedException {
       process.toHandle().destroy();
-      process.getInputStream().readAllBytes();
       if (process.waitFor() != 0) {
         throw new IllegalStateException("the broker did not stop cleanly");
       }

@@ -87,6 +87,7 @@ final class Story {
           .containsKey("transaction.version")) {
         transact();
       }
+      Grants.give(admin, "ann");
       fillMetadata(admin);
     }
   }
@@ -103,6 +104,7 @@ final class Story {
       write("zstd", "reborn", 1, 0, 4);
       admin.deleteConsumerGroups(List.of("forgotten")).all().get();
       commit("consumer", 31);
+      Grants.give(admin, "bob");
     }
   }
 

@@ -16,8 +16,10 @@ final class Today {
   /// Where the stored folders lie, with the lists of what is in them.
   static final Path RESOURCES = Path.of("src/test/resources").toAbsolutePath();
 
-  /// Nothing is deleted for its age, whatever the day is.
+  /// Nothing is deleted for its age, whatever the day is, and ACLs can be listed.
   static final String[] SETTINGS = {
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users=User:ANONYMOUS",
     "log.cleaner.enable=false",
     "log.initial.task.delay.ms=" + Integer.MAX_VALUE,
     "offsets.retention.minutes=" + Integer.MAX_VALUE
