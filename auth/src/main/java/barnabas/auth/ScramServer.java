@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The server's end of SCRAM (RFC 5802 and 7677, KIP-84), without channel binding.
@@ -123,8 +124,10 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       return repeated.equals(nonce) || repeated.equals(clientNonce + nonce);
     }
 
+    /// franz-go leaves out whom it acts as, which can only be the user anyway.
     boolean hasHeader(String repeated) {
-      return repeated.equals(ScramText.encode(header.getBytes(UTF_8)));
+      return Stream.of(header, header.charAt(0) + ",,")
+          .anyMatch(form -> repeated.equals(ScramText.encode(form.getBytes(UTF_8))));
     }
   }
 }

@@ -1,6 +1,7 @@
 package barnabas.auth;
 
 import static barnabas.auth.Conversation.words;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -82,6 +83,26 @@ class ScramTest {
     ServerLogin server = talk.server(SERVER);
     String challenge = talk.ask(server, "n,,n=user,r=abc");
     String bare = form.formatted(challenge.substring(2, challenge.indexOf(',')));
+
+    var step = talk.tell(server, bare + ",p=" + proof("n=user,r=abc," + challenge + "," + bare));
+
+    assertThat(words(step)).contains(outcome);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "n,a=user, | n,a=user, | User:user",
+        "n,a=user, | n,, | User:user",
+        "y,a=user, | n,, | another login",
+        "n,, | n,a=user, | another login"
+      })
+  void theRepeatedHeaderMayLackOnlyTheUsersOwnName(String header, String repeated, String outcome) {
+    ServerLogin server = talk.server(SERVER);
+    String challenge = talk.ask(server, header + "n=user,r=abc");
+    String nonce = challenge.substring(0, challenge.indexOf(','));
+    String bare = "c=" + ScramText.encode(repeated.getBytes(UTF_8)) + "," + nonce;
 
     var step = talk.tell(server, bare + ",p=" + proof("n=user,r=abc," + challenge + "," + bare));
 
