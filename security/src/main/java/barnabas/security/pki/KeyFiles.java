@@ -37,7 +37,7 @@ public final class KeyFiles {
 
   /// @param model the file whose readers it keeps, if that exists
   private static Path write(Path file, String text, String mode, Path model) throws IOException {
-    Path next = temporaryIn(file.toAbsolutePath().getParent());
+    Path next = temporaryIn(file.toAbsolutePath().resolveSibling(""));
     try {
       Files.writeString(next, text, WRITE, SYNC);
       var posix = Files.getFileAttributeView(next, PosixFileAttributeView.class);
