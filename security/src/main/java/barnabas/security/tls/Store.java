@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.PrivateKey;
@@ -13,6 +12,7 @@ import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -36,7 +36,7 @@ record Store(@Nullable KeyStore entries, List<X509Certificate> certificates) {
   }
 
   /// @param contents nothing, a key store, or a key and its chain
-  static Store ofKeys(List<Source.Content> contents, TlsSettings settings) {
+  static Store ofKeys(List<Source.Content> contents, TlsSettings settings, Instant now) {
     if (contents.isEmpty()) {
       return NONE;
     }
@@ -50,8 +50,8 @@ record Store(@Nullable KeyStore entries, List<X509Certificate> certificates) {
       KeyStore entries = empty();
       if (Pem.isIn(keys.text()) || contents.size() > 1) {
         PrivateKey key = Pem.privateKey(keys.text(), password);
-        entries.setKeyEntry(
-            "key", key, noPassword(), chain(key, pemCertificates(contents.getLast())));
+        List<X509Certificate> chain = Chain.of(key, pemCertificates(contents.getLast()), now);
+        entries.setKeyEntry("key", key, noPassword(), chain.toArray(Certificate[]::new));
       } else {
         copyKeys(load(keys, settings, TlsSettings.KEYSTORE_PASSWORD), password, entries);
       }
@@ -173,31 +173,5 @@ record Store(@Nullable KeyStore entries, List<X509Certificate> certificates) {
     } catch (GeneralSecurityException e) {
       throw content.source().refusal(e.getMessage());
     }
-  }
-
-  /// The key's certificate and then issuer after issuer, in whatever order they were given.
-  private static Certificate[] chain(PrivateKey key, List<X509Certificate> given)
-      throws GeneralSecurityException {
-    var chain = new ArrayList<X509Certificate>();
-    for (X509Certificate next = certificateOf(key, given); next != null; ) {
-      chain.add(next);
-      var issuer = next.getIssuerX500Principal();
-      next =
-          given.stream()
-              .filter(one -> one.getSubjectX500Principal().equals(issuer) && !chain.contains(one))
-              .findFirst()
-              .orElse(null);
-    }
-    return chain.toArray(Certificate[]::new);
-  }
-
-  private static X509Certificate certificateOf(PrivateKey key, List<X509Certificate> given)
-      throws GeneralSecurityException {
-    for (X509Certificate certificate : given) {
-      if (PrivateKeys.match(key, certificate.getPublicKey())) {
-        return certificate;
-      }
-    }
-    throw new KeyException("the private key belongs to none of the certificates");
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.security.tls;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,7 +45,7 @@ public final class TlsContext {
         new WatchedStore(
             name,
             settings.sources(TlsSettings.KEYSTORE, TlsSettings.KEY, TlsSettings.CHAIN),
-            contents -> Store.ofKeys(contents, settings));
+            contents -> Store.ofKeys(contents, settings, clock.instant()));
     this.trusted =
         new WatchedStore(
             name,
@@ -141,9 +142,11 @@ public final class TlsContext {
 
   private Store requireValid(Store keys, Instant now) {
     requireUsage(keys);
-    Optional<String> fault = Validity.fault(keys.certificates().getFirst(), now);
-    if (fault.isPresent()) {
-      throw new IllegalArgumentException("the new certificate: " + fault.get());
+    for (X509Certificate certificate : Chain.essentials(keys.certificates())) {
+      Optional<String> fault = Validity.fault(certificate, now);
+      if (fault.isPresent()) {
+        throw new IllegalArgumentException("the new certificate: " + fault.get());
+      }
     }
     return keys;
   }

@@ -1,11 +1,20 @@
 package barnabas.security.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import barnabas.security.pki.Authority;
 import barnabas.security.pki.CertificateRequest;
 import barnabas.security.pki.Identity;
+import java.io.ByteArrayInputStream;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /// What the tests share, since each certificate takes a process.
@@ -39,6 +48,23 @@ final class Certificates {
     settings.put("ssl.keystore.key", identity.keyPem());
     settings.put("ssl.keystore.certificate.chain", chain(identity));
     return settings;
+  }
+
+  /// The same key and names, but ended in the year 2000.
+  static Identity expired(Identity identity) throws CertificateException {
+    String end =
+        DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'", Locale.ROOT)
+            .format(identity.expires().atOffset(ZoneOffset.UTC));
+    return changed(identity, end, "000101000000Z");
+  }
+
+  /// With a text of the same length in place of another. Only peers notice the wrong signature.
+  static Identity changed(Identity identity, String from, String to) throws CertificateException {
+    String bytes = new String(identity.certificate().getEncoded(), ISO_8859_1).replace(from, to);
+    var stream = new ByteArrayInputStream(bytes.getBytes(ISO_8859_1));
+    return new Identity(
+        identity.key(),
+        (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(stream));
   }
 
   /// In the wrong order, and for some with a certificate too many.

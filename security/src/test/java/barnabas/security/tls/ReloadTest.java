@@ -7,6 +7,7 @@ import static barnabas.security.tls.Certificates.EXPIRED;
 import static barnabas.security.tls.Certificates.ROOT;
 import static barnabas.security.tls.Certificates.being;
 import static barnabas.security.tls.Certificates.chain;
+import static barnabas.security.tls.Certificates.expired;
 import static barnabas.security.tls.Certificates.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -60,6 +61,7 @@ class ReloadTest {
             "",
             sound.substring(0, sound.length() - 99),
             ALICE.keyPem() + chain(BROKER),
+            ALICE.keyPem() + ALICE.certificatePem() + expired(BRANCH.identity()).certificatePem(),
             EXPIRED.keyPem() + chain(EXPIRED))) {
       mount(broken, ROOT.identity());
       Rig.assertEchoes(rig.secured());
@@ -69,6 +71,17 @@ class ReloadTest {
     Rig.assertEchoes(rig.secured());
 
     assertThat(server.subject()).isEqualTo("CN=alice,O=shop");
+  }
+
+  @Test
+  void anExpiredCopyOfTheRootDoesNotHoldUpARenewal() throws Exception {
+    TlsContext server = listen();
+
+    mount(
+        BROKER.keyPem() + chain(BROKER) + expired(ROOT.identity()).certificatePem(),
+        ROOT.identity());
+
+    assertThat(server.refreshed().chain()).hasSize(2);
   }
 
   @ParameterizedTest
