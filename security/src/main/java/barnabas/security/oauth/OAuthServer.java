@@ -82,7 +82,8 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechani
         claims = token.getJWTClaimsSet();
       } catch (ParseException | RuntimeException _) {
         // The library's words may quote the token.
-        return new Refused("", "the token is no signed JWT", INVALID);
+        return new Refused(
+            "", "the token is no signed JWT, or a claim has the wrong type", INVALID);
       }
       String user = rules.user(claims);
       String forgery = forgery(token, known);

@@ -8,19 +8,26 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.SignedJWT;
 import java.io.IOException;
 import java.security.Key;
 import java.security.interfaces.RSAPublicKey;
 import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The public keys of a provider at one time (RFC 7517). Only these verify a token: keys and URLs
 /// in its header are never used.
-record SigningKeys(JWKSet set) {
-  static final SigningKeys NONE = new SigningKeys(new JWKSet());
+///
+/// @param unreadable what is wrong with the keys that were passed over, by their ids
+record SigningKeys(JWKSet set, Map<String, String> unreadable) {
+  static final SigningKeys NONE = new SigningKeys(new JWKSet(), Map.of());
 
   /// No HMAC: whoever knows a public key could use it as the shared secret.
   private static final Pattern ALGORITHM = Pattern.compile("(RS|PS|ES)(256|384|512)");
@@ -31,7 +38,7 @@ record SigningKeys(JWKSet set) {
   static SigningKeys read(Endpoint endpoint) throws IOException {
     String text = endpoint.read();
     try {
-      return new SigningKeys(JWKSet.parse(text).toPublicJWKSet());
+      return parse(text);
     } catch (ParseException | RuntimeException e) {
       throw new IOException(endpoint + " is no JSON Web Key Set: " + e.getMessage(), e);
     }
@@ -44,8 +51,12 @@ record SigningKeys(JWKSet set) {
   /// Why the token does not count as signed, for the operator; null if it does.
   @Nullable String fault(SignedJWT token) {
     JWSHeader header = token.getHeader();
-    String key = header.getAlgorithm() + " key '" + Objects.toString(header.getKeyID(), "") + "'";
-    String fault = "the provider has no " + key;
+    String id = Objects.toString(header.getKeyID(), "");
+    String key = header.getAlgorithm() + " key '" + id + "'";
+    String fault =
+        unreadable.containsKey(id)
+            ? "the provider's " + key + " can't be read: " + unreadable.get(id)
+            : "the provider has no " + key;
     try {
       var selector =
           new JWSVerificationKeySelector<>(header.getAlgorithm(), new ImmutableJWKSet<>(set));
@@ -69,6 +80,29 @@ record SigningKeys(JWKSet set) {
   @Override
   public String toString() {
     return set.getKeys().stream().map(JWK::getKeyID).toList().toString().replaceAll("[^ -~]", "?");
+  }
+
+  /// Key by key: the library would refuse all for one that it can't read (RFC 7517, section 5).
+  private static SigningKeys parse(String text) throws ParseException {
+    Map<String, Object>[] members =
+        JSONObjectUtils.getJSONObjectArray(JSONObjectUtils.parse(text), "keys");
+    if (members == null) {
+      throw new ParseException("it has no member 'keys'", 0);
+    }
+    var keys = new ArrayList<JWK>();
+    var unreadable = new TreeMap<String, String>();
+    for (Map<String, Object> member : members) {
+      try {
+        keys.addAll(JWKSet.parse(Map.of("keys", List.of(member))).toPublicJWKSet().getKeys());
+      } catch (ParseException | RuntimeException e) {
+        String why = String.valueOf(e.getMessage()).replace("Invalid JWK at position 0: ", "");
+        unreadable.put(Objects.toString(member.get("kid"), ""), why);
+      }
+    }
+    if (keys.isEmpty() && !unreadable.isEmpty()) {
+      throw new ParseException(unreadable.firstEntry().getValue(), 0);
+    }
+    return new SigningKeys(new JWKSet(keys), unreadable);
   }
 
   private static boolean isWeak(Key key) {

@@ -22,6 +22,7 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
@@ -84,6 +85,7 @@ class OAuthServerTest {
     assertRefused(signed(FIRST, claims().expirationTime(null)), "would never expire");
     assertRefused(signed(FIRST, claims().expirationTime(inSeconds(-30))), "expired at");
     assertRefused(signed(FIRST, claims().notBeforeTime(inSeconds(31))), "not valid before");
+    assertRefused(signed(FIRST, claims().claim("iat", "today")), "has the wrong type");
   }
 
   @Test
@@ -158,10 +160,29 @@ class OAuthServerTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"P-256, BP-256", "'\"x\"', '\"z\"'", "'{', '{\"x5c\":[\"AAAA\"],'"})
+  void aKeyThatCannotBeReadTakesNoOtherWithIt(String part, String replacement) {
+    server = server("jwks.endpoint.refresh.ms", "0");
+    show(signed(FIRST, claims()));
+    ECKey odd = Issuer.key("odd");
+
+    issuer.keys =
+        "{\"keys\":[%s,%s]}"
+            .formatted(
+                odd.toPublicJWK().toString().replace(part, replacement), SECOND.toPublicJWK());
+
+    assertRefused(signed(FIRST, claims()), "has no ES256 key 'first'");
+    assertRefused(signed(odd, claims()), "key 'odd' can't be read");
+    assertThat(show(signed(SECOND, claims()))).isInstanceOf(Accepted.class);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "503, x, 1, status 503",
     "302, x, 1, status 302",
     "200, null, 1, no JSON Web Key Set",
+    "200, {}, 1, no JSON Web Key Set",
+    "200, {\"keys\":[{\"kty\":\"EC\"}]}, 1, no JSON Web Key Set",
     "200, x, 1100000, more than"
   })
   void duringAnOutageKnownKeysStayAndOthersAreToTryAgain(
