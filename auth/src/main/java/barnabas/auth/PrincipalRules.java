@@ -63,7 +63,9 @@ public final class PrincipalRules {
 
   /// Why a peer is refused whose subject has no [#principal].
   public static String refusal(String subject) {
-    return "none of ssl.principal.mapping.rules gives a name to " + subject;
+    return subject.isEmpty()
+        ? "the certificate has no subject, and its alternative names give no principal"
+        : "none of ssl.principal.mapping.rules gives a name to " + subject;
   }
 
   private static @Nullable Principal named(String name) {

@@ -38,6 +38,12 @@ class PrincipalRulesTest {
     assertThat(rules.principal("CN=")).isNull();
   }
 
+  @Test
+  void aCertificateWithoutASubjectIsRefusedInWords() {
+    assertThat(PrincipalRules.DEFAULT.principal("")).isNull();
+    assertThat(PrincipalRules.refusal("")).contains("has no subject");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"default", "RULE:a/b", "RULE:a/b/X", "RULE:(/b/", "RULE:(a)/$2/", "RULE:a/$/"})

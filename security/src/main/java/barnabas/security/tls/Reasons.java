@@ -58,6 +58,9 @@ final class Reasons {
     if (message.startsWith("No subject alternative") || message.startsWith("No name matching")) {
       return "the peer's certificate is for another host (" + message + ")";
     }
+    if (message.startsWith("Illegal server name") || message.startsWith("Illegal given domain")) {
+      return "the JDK takes no host name with an underscore or a final dot (" + message + ")";
+    }
     if (message.startsWith("Empty client certificate chain")) {
       return "the client has no certificate from a trusted authority";
     }

@@ -7,14 +7,21 @@ import static barnabas.security.tls.Certificates.EXPIRED;
 import static barnabas.security.tls.Certificates.ROOT;
 import static barnabas.security.tls.Certificates.being;
 import static barnabas.security.tls.Certificates.trusting;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.world.ConnectionHandler;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +95,20 @@ class HandshakeTest {
 
     assertThat(careful.closed.get()).contains("for another host", "localhost");
     assertThat(careless.opened.get().peerSubject()).isEqualTo("CN=broker");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kafka_1", "kafka.example.org."})
+  void aHostNameThatTheJdkRefusesIsExplained(String name) throws Exception {
+    rig.listen(being(BROKER));
+    SSLSocket client = rig.secured();
+    SSLParameters parameters = client.getSSLParameters();
+    parameters.setServerNames(List.of(new SNIServerName(0, name.getBytes(US_ASCII)) {}));
+    client.setSSLParameters(parameters);
+
+    assertThatThrownBy(client::startHandshake).isInstanceOf(IOException.class);
+
+    assertThat(rig.failures.take()).contains("underscore", name);
   }
 
   @Test
