@@ -93,7 +93,8 @@ add_security_options() {
     case ${word%%=*} in
       *Password) ;;
       -Djava.security.auth.login.config | -Djava.security.krb5.* | -Djava.security.properties | -Dsun.security.* | \
-        -Dcom.sun.security.* | -Dcom.sun.net.ssl.* | -Djavax.net.ssl.* | -Djdk.tls.*) flags+=("$word") ;;
+        -Dcom.sun.security.* | -Dcom.sun.net.ssl.* | -Djavax.net.ssl.* | -Djdk.tls.* | \
+        -Dhttp.proxy* | -Dhttps.proxy* | -Dhttp.nonProxyHosts) flags+=("$word") ;;
     esac
   done
 }

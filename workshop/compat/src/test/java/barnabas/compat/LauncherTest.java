@@ -102,11 +102,12 @@ class LauncherTest {
         script,
         """
         export KAFKA_OPTS='-Dcom.sun.net.ssl.checkRevocation=true -Djavax.net.ssl.trustStorePassword=hunter2'
+        KAFKA_OPTS+=' -Dhttps.proxyHost=127.0.0.1 -Dhttp.nonProxyHosts="*.test|a" -Dhttps.proxyPassword=hunter2'
         BARNABAS_OPTS=-XshowSettings:properties "$1" start --help 2>&1
         """);
 
     assertThat(run("C", script).output())
-        .contains("checkRevocation = true")
+        .contains("checkRevocation = true", "proxyHost = 127.0.0.1", "nonProxyHosts = *.test|a")
         .doesNotContain("hunter2");
   }
 
