@@ -49,6 +49,23 @@ class ScramUsersTest {
     assertThat(saltOfNobody(cluster, follower)).isEqualTo(saltOfNobody(cluster, lagging));
   }
 
+  /// As librdkafka sends it.
+  @Test
+  void anAuditedRequestMayEndInASurplusByte() {
+    var broker = new SaslNodes(1, 0, Map.of());
+    Caller alice = broker.caller();
+    broker.logIn(alice, ALICE);
+    var request = AlterUserScramCredentialsRequest.DEFAULT.withUpsertions(List.of(CAROL));
+    ByteBuffer exact = Caller.frame(request, 0, 77);
+    ByteBuffer longer = ByteBuffer.allocate(exact.remaining() + 1).put(exact).clear();
+
+    alice.sendBytes(longer.putInt(0, longer.remaining() - Integer.BYTES));
+    alice.await(request.apiKey(), 0, 77);
+
+    var carol = new ScramClient(Scram.SHA_256, "carol", PENCIL);
+    assertThat(broker.logIn(broker.caller(), carol).errorCode()).isZero();
+  }
+
   @Test
   void initialUsersThatWereDeletedDoNotComeBack() {
     var broker = new SaslNodes(1, 0, Map.of());

@@ -58,7 +58,8 @@ public final class AdminAudit {
   static void watch(RequestContext context, ConfigCatalogue catalogue) {
     if (covers(context.key()) && isAudited(context)) {
       Reader body = Objects.requireNonNull(context.bodyAgain(), "held until it is answered");
-      RequestMessage request = context.key().readRequest(body, context.version());
+      // Handlers ignore what follows a request, and librdkafka relies on that.
+      RequestMessage request = context.key().readLeadingRequest(body, context.version());
       var actions =
           new AdminActions(catalogue, (action, outcome) -> tell(context, action, outcome));
       context.onAllowedAnswer(response -> actions.describe(request, response));

@@ -179,18 +179,22 @@ final class IndexSource {
     out.blank();
     out.line("/// Reads the body of a " + word + ", which must end with the reader's bytes.");
     out.line("public " + half + "Message read" + half + "(Reader in, short version) {");
+    out.line(half + "Message message = readLeading" + half + "(in, version);");
+    out.line("in.end();");
+    out.line("return message;");
+    out.line("}");
+    out.blank();
+    out.line("/// Reads the body of a " + word + ", and leaves the bytes that follow it.");
+    out.line("public " + half + "Message readLeading" + half + "(Reader in, short version) {");
     out.line("if (!serves(version)) {");
     out.line("throw new IllegalArgumentException(protocolName + \" has no version \" + version);");
     out.line("}");
-    out.line(half + "Message message =");
-    out.line("switch (id) {");
+    out.line("return switch (id) {");
     for (Schema.Api api : apis) {
       out.line("case " + api.key() + " -> " + api.name() + half + ".readMessage(in, version);");
     }
     out.line("default -> throw new IllegalStateException(protocolName);");
     out.line("};");
-    out.line("in.end();");
-    out.line("return message;");
     out.line("}");
   }
 }
