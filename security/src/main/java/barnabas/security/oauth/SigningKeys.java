@@ -57,10 +57,13 @@ record SigningKeys(JWKSet set, Map<String, String> unreadable) {
         unreadable.containsKey(id)
             ? "the provider's " + key + " can't be read: " + unreadable.get(id)
             : "the provider has no " + key;
+    // The library would also insist on a certificate's thumbprint, which keys need not have.
+    JWSHeader wanted =
+        new JWSHeader.Builder(header.getAlgorithm()).keyID(header.getKeyID()).build();
     try {
       var selector =
           new JWSVerificationKeySelector<>(header.getAlgorithm(), new ImmutableJWKSet<>(set));
-      for (Key candidate : selector.selectJWSKeys(header, null)) {
+      for (Key candidate : selector.selectJWSKeys(wanted, null)) {
         if (isWeak(candidate)) {
           fault = "the provider's " + key + " has fewer than " + RSA_BITS_MIN + " bits";
         } else if (token.verify(

@@ -20,12 +20,14 @@ import barnabas.security.provider.Conversation;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import java.io.IOException;
@@ -174,6 +176,18 @@ class OAuthServerTest {
     assertRefused(signed(FIRST, claims()), "has no ES256 key 'first'");
     assertRefused(signed(odd, claims()), "key 'odd' can't be read");
     assertThat(show(signed(SECOND, claims()))).isInstanceOf(Accepted.class);
+  }
+
+  @Test
+  void aTokenMayNameACertificateThatTheProviderDoesNotPublish() throws JOSEException {
+    var header =
+        new JWSHeader.Builder(JWSAlgorithm.ES256)
+            .keyID(FIRST.getKeyID())
+            .x509CertSHA256Thumbprint(Base64URL.encode(new byte[32]));
+    var token = new SignedJWT(header.build(), claims().build());
+    token.sign(new ECDSASigner(FIRST));
+
+    assertThat(show(token.serialize())).isInstanceOf(Accepted.class);
   }
 
   @ParameterizedTest
