@@ -37,6 +37,9 @@
     <module>sockets</module>
     <module>security</module>
     <module>application</module>
+    <module>connect/shared</module>
+    <module>connect/installer</module>
+    <module>connect/worker</module>
     <module>host</module>
     <module>testkit</module>
     <module>tools</module>
@@ -60,6 +63,9 @@
     <prometheus.version>1.9.0</prometheus.version>
     <slf4j.version>2.0.17</slf4j.version>
     <kafka.version>4.4.0</kafka.version>
+    <!-- Not the newest: see docs/adr/0019-connect-runs-in-child-processes.md. -->
+    <connect.version>4.3.2</connect.version>
+    <log4j.version>2.26.1</log4j.version>
     <zstd.version>1.6.0-1</zstd.version>
     <lz4.version>1.14.1</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
@@ -103,6 +109,9 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>sockets</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>security</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>connect-installer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>connect-worker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
@@ -122,6 +131,11 @@
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${connect.version}</version></dependency>
+      <dependency><groupId>jakarta.ws.rs</groupId><artifactId>jakarta.ws.rs-api</artifactId><version>3.1.0</version></dependency>
+      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>${log4j.version}</version></dependency>
+      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>${log4j.version}</version></dependency>
+      <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-supplier-mvn3</artifactId><version>2.0.25</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version></dependency>
       <dependency>

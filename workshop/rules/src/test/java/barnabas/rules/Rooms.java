@@ -51,6 +51,9 @@ final class Rooms {
           "barnabas.security.kerberos",
           "barnabas.security",
           "barnabas.application",
+          "barnabas.connect",
+          "barnabas.connect.installer",
+          "barnabas.connect.worker",
           "barnabas.host",
           "barnabas.testkit",
           "barnabas.tools");

@@ -1,0 +1,48 @@
+package barnabas.connect.installer;
+
+import barnabas.connect.Causes;
+import barnabas.connect.Message.Kind;
+import barnabas.connect.Parent;
+import barnabas.connect.Plugin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Installs the plugins that the broker names, tells it the outcome of each, and ends.
+public final class Main {
+  private Main() {}
+
+  public static void main(String[] arguments) throws IOException {
+    // A failure is told once, as the plugin's outcome.
+    System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
+    Parent parent = Parent.listen();
+    Path directory = Path.of(parent.option(Parent.DIRECTORY));
+    var runtime = ConnectJars.in(Path.of(parent.option(Parent.RUNTIME)));
+    try (var repositories =
+        new Repositories(parent.all(Kind.REPOSITORY), directory.resolve("repository"), runtime)) {
+      installAll(parent, new PluginFolders(directory, repositories));
+    } catch (IOException e) {
+      parent.tell(Kind.PROBLEM, Causes.of(e));
+      System.exit(1);
+    }
+    System.exit(0);
+  }
+
+  private static void installAll(Parent parent, PluginFolders folders) throws IOException {
+    Set<Path> used = new HashSet<>();
+    parent.pairs(Kind.USE).values().forEach(folder -> used.add(Path.of(folder)));
+    for (String text : parent.all(Kind.INSTALL)) {
+      try {
+        PluginFolders.Installed installed = folders.install(Plugin.parse(text));
+        used.add(installed.folder());
+        parent.tell(Kind.INSTALLED, text, installed.folder().toString(), installed.checksum());
+      } catch (NotInstalled | IllegalArgumentException e) {
+        parent.tell(Kind.NOT_INSTALLED, text, String.valueOf(e.getMessage()));
+      } catch (IOException e) {
+        parent.tell(Kind.NOT_INSTALLED, text, Causes.of(e));
+      }
+    }
+    folders.removeAllBut(used);
+  }
+}

@@ -1,0 +1,98 @@
+package barnabas.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One line between a broker and its installer or worker, on their standard input and output.
+/// Settings go this way too, so no secret is in a list of processes or in a file.
+public record Message(Kind kind, List<String> fields) {
+  /// Tells a message from what a JVM or a native library prints.
+  private static final String MARK = "barnabas:";
+
+  /// Each kind, with its fields.
+  public enum Kind {
+    /// To either: name, value of something that it needs itself.
+    OPTION(2),
+    /// To the worker: key, value of a setting of Kafka Connect.
+    SETTING(2),
+    /// To the installer: address of a repository.
+    REPOSITORY(1),
+    /// To the installer: plugin to install.
+    INSTALL(1),
+    /// To either: plugin, folder that a worker loads it from.
+    USE(2),
+    /// To either: that was all.
+    BEGIN(0),
+    /// From the installer: plugin, folder, checksum over its jars.
+    INSTALLED(3),
+    /// From the installer: plugin, reason.
+    NOT_INSTALLED(2),
+    /// From the worker: the port of its REST API, once it has joined its group.
+    READY(1),
+    /// From the worker: value, name, and then names and values of the labels of a metric.
+    SAMPLE(2),
+    /// From the worker, each second: the samples since the last one are complete.
+    HEARTBEAT(0),
+    /// From either: a line for the broker's log.
+    INFO(1),
+    /// From either: a warning for the broker's log.
+    WARN(1),
+    /// From either: what went wrong last, which may be why the process ends.
+    PROBLEM(1),
+    /// A line that is no message.
+    PRINTED(1);
+
+    private final int fieldsMin;
+
+    Kind(int fieldsMin) {
+      this.fieldsMin = fieldsMin;
+    }
+  }
+
+  public Message {
+    fields = List.copyOf(fields);
+    if (fields.size() < kind.fieldsMin) {
+      throw new IllegalArgumentException(kind + " has " + kind.fieldsMin + " fields");
+    }
+  }
+
+  public static Message of(Kind kind, String... fields) {
+    return new Message(kind, List.of(fields));
+  }
+
+  /// Reads a line without its end.
+  public static Message parse(String line) {
+    if (!line.startsWith(MARK)) {
+      return of(Kind.PRINTED, line);
+    }
+    String[] words = line.substring(MARK.length()).split(" ", -1);
+    try {
+      return new Message(
+          Kind.valueOf(words[0]),
+          Stream.of(words).skip(1).map(word -> URLDecoder.decode(word, UTF_8)).toList());
+    } catch (IllegalArgumentException _) {
+      return of(Kind.PRINTED, line);
+    }
+  }
+
+  public String field(int index) {
+    return fields.get(index);
+  }
+
+  /// In ASCII, with its end.
+  public String line() {
+    var line = new StringBuilder(MARK).append(kind);
+    fields.forEach(field -> line.append(' ').append(URLEncoder.encode(field, UTF_8)));
+    return line.append('\n').toString();
+  }
+
+  /// Without the fields, which may be secrets.
+  @Override
+  public String toString() {
+    return kind.name();
+  }
+}

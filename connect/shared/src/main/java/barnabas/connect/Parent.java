@@ -1,0 +1,87 @@
+package barnabas.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.connect.Message.Kind;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// The broker, as a process that it has started sees it. Shared by all threads.
+public final class Parent {
+  /// Option: `connect.dir`.
+  public static final String DIRECTORY = "directory";
+
+  /// Option of the installer: the folder with the worker's jars.
+  public static final String RUNTIME = "runtime";
+
+  /// Option of the worker, and the header that has its value in each request that the broker passes
+  /// on. Other users of the machine reach the worker's port, but lack this.
+  public static final String TOKEN = "X-Barnabas-Token";
+
+  private final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+  private final PrintStream out = System.out;
+  private final List<Message> orders = new ArrayList<>();
+
+  private Parent() {}
+
+  /// Reads all up to `BEGIN`. From then on this process ends when the broker does, however that
+  /// happens.
+  public static Parent listen() throws IOException {
+    var parent = new Parent();
+    for (Message next = parent.read(); next.kind() != Kind.BEGIN; next = parent.read()) {
+      parent.orders.add(next);
+    }
+    Thread.ofPlatform().name("parent").daemon().start(parent::endWithBroker);
+    return parent;
+  }
+
+  /// The first fields of the orders of one kind.
+  public List<String> all(Kind kind) {
+    return orders.stream().filter(each -> each.kind() == kind).map(each -> each.field(0)).toList();
+  }
+
+  /// The second fields of the orders of one kind, by their first.
+  public Map<String, String> pairs(Kind kind) {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    orders.stream()
+        .filter(each -> each.kind() == kind)
+        .forEach(each -> pairs.put(each.field(0), each.field(1)));
+    return pairs;
+  }
+
+  public String option(String name) {
+    return Objects.requireNonNull(pairs(Kind.OPTION).get(name), name);
+  }
+
+  public void tell(Kind kind, String... fields) {
+    out.print(Message.of(kind, fields).line());
+    out.flush();
+  }
+
+  private Message read() throws IOException {
+    String line = in.readLine();
+    if (line == null) {
+      throw new EOFException("the broker has ended");
+    }
+    return Message.parse(line);
+  }
+
+  private void endWithBroker() {
+    try {
+      while (true) {
+        read();
+      }
+    } catch (IOException _) {
+      // Without its broker an orderly stop would wait in vain, beside the next broker's worker.
+      Runtime.getRuntime().halt(1);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package barnabas.connect.worker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.connect.Parent;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.container.ContainerResponseContext;
+import jakarta.ws.rs.container.ContainerResponseFilter;
+import jakarta.ws.rs.container.PreMatching;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.security.MessageDigest;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.connect.rest.ConnectRestExtension;
+import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
+
+/// What is added to Connect's REST API (KIP-285). Connect makes the instance, so what it needs is
+/// static.
+public final class Extension implements ConnectRestExtension {
+  private static final CompletableFuture<String> TOKEN = new CompletableFuture<>();
+  private static final CompletableFuture<OwnResource> RESOURCE = new CompletableFuture<>();
+
+  static void guardBy(String token) {
+    TOKEN.complete(token);
+  }
+
+  static void serve(OwnResource resource) {
+    RESOURCE.complete(resource);
+  }
+
+  @Override
+  public void register(ConnectRestExtensionContext context) {
+    context.configurable().register(new Guard());
+    context.configurable().register(new Hiding());
+    context.configurable().register(Own.class);
+  }
+
+  @Override
+  public String version() {
+    return "1";
+  }
+
+  @Override
+  public void configure(Map<String, ?> settings) {}
+
+  @Override
+  public void close() {}
+
+  /// Leads to the paths that Kafka Connect lacks.
+  @Path("/barnabas")
+  public static final class Own {
+    @Path("/")
+    public OwnResource resource() {
+      return RESOURCE.join();
+    }
+  }
+
+  /// Lets in only what has passed the broker.
+  @PreMatching
+  static final class Guard implements ContainerRequestFilter {
+    @Override
+    public void filter(ContainerRequestContext request) {
+      String given = Objects.requireNonNullElse(request.getHeaderString(Parent.TOKEN), "");
+      if (!MessageDigest.isEqual(given.getBytes(UTF_8), TOKEN.join().getBytes(UTF_8))) {
+        request.abortWith(Response.status(Response.Status.FORBIDDEN).build());
+      }
+    }
+  }
+
+  /// Takes [Secrets] out of errors, traces and the results of validation. Stored settings have only
+  /// the references, and stay as they are: tools send them back.
+  static final class Hiding implements ContainerResponseFilter {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Set<String> FIELDS = Set.of("message", "trace", "errors", "value");
+
+    @Override
+    public void filter(ContainerRequestContext request, ContainerResponseContext response) {
+      Object entity = response.getEntity();
+      if (Secrets.areKnown() && entity != null && !(entity instanceof String)) {
+        response.setEntity(
+            hidden(JSON.valueToTree(entity), false),
+            response.getEntityAnnotations(),
+            MediaType.APPLICATION_JSON_TYPE);
+      }
+    }
+
+    static JsonNode hidden(JsonNode node, boolean telling) {
+      if (node instanceof ObjectNode object) {
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+          if (!Set.of("config", "offsets").contains(field.getKey())) {
+            field.setValue(hidden(field.getValue(), FIELDS.contains(field.getKey())));
+          }
+        }
+      } else if (node instanceof ArrayNode array) {
+        for (int i = 0; i < array.size(); i++) {
+          array.set(i, hidden(array.get(i), telling));
+        }
+      } else if (telling && node.isTextual()) {
+        return TextNode.valueOf(Secrets.hide(node.textValue()));
+      }
+      return node;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package barnabas.connect.worker;
+
+import barnabas.connect.Causes;
+import barnabas.connect.Message.Kind;
+import barnabas.connect.Parent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.connect.cli.ConnectDistributed;
+import org.apache.kafka.connect.runtime.Connect;
+import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
+
+/// A worker of Kafka Connect in distributed mode. Connect's own shutdown hook stops it.
+public final class Main {
+  private Main() {}
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Parent parent = Parent.listen();
+    Path directory = Path.of(parent.option(Parent.DIRECTORY));
+    WorkerLog.begin(directory, problem -> parent.tell(Kind.PROBLEM, problem));
+    try {
+      run(parent, directory);
+    } catch (RuntimeException | IOException | GeneralSecurityException | ExecutionException e) {
+      WorkerLog.failed(e);
+      parent.tell(Kind.PROBLEM, Secrets.hide(Causes.of(e)));
+      System.exit(1);
+    }
+  }
+
+  private static void run(Parent parent, Path directory)
+      throws IOException, GeneralSecurityException, ExecutionException, InterruptedException {
+    Map<String, String> folders = parent.pairs(Kind.USE);
+    Map<String, String> settings =
+        WorkerSettings.of(parent.pairs(Kind.SETTING), folders.values(), directory);
+    Extension.guardBy(parent.option(Parent.TOKEN));
+    Connect<DistributedHerder> connect = new ConnectDistributed().startConnect(settings);
+    DistributedHerder herder = connect.herder();
+    var watch = new Watch(herder, new Backlogs(herder, settings), parent);
+    Extension.serve(new OwnResource(herder, watch, folders));
+    watch.start(() -> parent.tell(Kind.READY, "" + connect.rest().serverUrl().getPort()));
+    // A worker whose herder has ended would answer requests, and do nothing.
+    connect.herderTask().get();
+    System.exit(0);
+  }
+}

@@ -1,0 +1,46 @@
+package barnabas.connect.worker;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A connector as one worker sees it. All workers know all states. A number is known to one of
+/// them.
+///
+/// @param type `source`, `sink` or `unknown`
+/// @param version of its class, as it runs
+/// @param parts the connector itself, which only plans the tasks, and then its tasks
+/// @param lag records that a sink has not committed yet
+/// @param lagMs how long after its commit in the database Debezium read the last change
+/// @param deadLetters records in a sink's dead-letter topic
+public record Report(
+    String name,
+    String type,
+    @Nullable String version,
+    List<Part> parts,
+    @Nullable Long lag,
+    @Nullable Long lagMs,
+    @Nullable Long deadLetters) {
+
+  /// A connector or one of its tasks.
+  ///
+  /// @param task [#CONNECTOR] for the connector itself
+  /// @param state Connect's, such as `RUNNING`
+  /// @param reason why it has failed, or can't work
+  /// @param records since it started; 0 if another worker runs it, as are the next two
+  /// @param rate records a second, over the last five to ten seconds
+  /// @param restarts after failures, by this worker
+  public record Part(
+      int task,
+      String state,
+      String worker,
+      @Nullable String reason,
+      long records,
+      double rate,
+      long restarts) {
+    static final int CONNECTOR = -1;
+
+    static Part unassigned(int task) {
+      return new Part(task, "UNASSIGNED", "", null, 0, 0, 0);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package barnabas.connect.worker;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The values that settings have referred to, so that no text shows them. Shared by all threads. It
+/// is static because Connect makes the providers that fill it.
+final class Secrets {
+  static final String HIDDEN = "[hidden]";
+
+  /// A shorter value is a word or number of too many lines.
+  private static final int LETTERS_MIN = 4;
+
+  private static final int COUNT_MAX = 1_000;
+
+  private static final SequencedSet<String> VALUES = new LinkedHashSet<>();
+  private static volatile @Nullable Pattern any;
+
+  private Secrets() {}
+
+  static synchronized void remember(String value) {
+    if (value.length() < LETTERS_MIN || !VALUES.add(value)) {
+      return;
+    }
+    if (VALUES.size() > COUNT_MAX) {
+      VALUES.removeFirst();
+    }
+    any =
+        Pattern.compile(
+            VALUES.stream()
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .map(Pattern::quote)
+                .collect(Collectors.joining("|", "(?<!\\p{Alnum})(?:", ")(?!\\p{Alnum})")));
+  }
+
+  static boolean areKnown() {
+    return any != null;
+  }
+
+  /// Replaces whole words only: a gap inside a known word would give the secret away.
+  static String hide(String text) {
+    Pattern known = any;
+    return known == null ? text : known.matcher(text).replaceAll(HIDDEN);
+  }
+}

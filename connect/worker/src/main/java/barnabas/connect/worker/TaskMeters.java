@@ -1,0 +1,70 @@
+package barnabas.connect.worker;
+
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.apache.kafka.common.metrics.Metrics;
+import org.jspecify.annotations.Nullable;
+
+/// What Connect and Debezium have counted of the tasks of this worker, at one moment.
+final class TaskMeters {
+  private static final Set<String> TOTALS =
+      Set.of("source-record-write-total", "sink-record-send-total");
+  private static final Set<String> RATES =
+      Set.of("source-record-write-rate", "sink-record-send-rate");
+
+  private final Map<Task, Double> totals = new HashMap<>();
+  private final Map<Task, Double> rates = new HashMap<>();
+
+  private record Task(@Nullable String connector, @Nullable String number) {}
+
+  TaskMeters(Metrics metrics) {
+    metrics
+        .metrics()
+        .forEach(
+            (name, metric) -> {
+              boolean total = TOTALS.contains(name.name());
+              if ((total || RATES.contains(name.name()))
+                  && metric.metricValue() instanceof Double value
+                  && Double.isFinite(value)) {
+                var task = new Task(name.tags().get("connector"), name.tags().get("task"));
+                (total ? totals : rates).put(task, value);
+              }
+            });
+  }
+
+  long records(String connector, int task) {
+    return totals.getOrDefault(new Task(connector, "" + task), 0.0).longValue();
+  }
+
+  double rate(String connector, int task) {
+    return rates.getOrDefault(new Task(connector, "" + task), 0.0);
+  }
+
+  /// Null unless these are the settings of a Debezium source that has read a change here.
+  static @Nullable Long lagMs(Map<String, String> settings) {
+    String prefix = settings.getOrDefault("topic.prefix", "");
+    if (!prefix.matches("[\\w.-]+")) {
+      return null;
+    }
+    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+    try {
+      var names =
+          new ObjectName(
+              "debezium.*:type=connector-metrics,context=streaming,server=" + prefix + ",*");
+      for (ObjectName name : beans.queryNames(names, null)) {
+        if (beans.getAttribute(name, "MilliSecondsBehindSource") instanceof Long ms && ms >= 0) {
+          return ms;
+        }
+      }
+      return null;
+    } catch (JMException _) {
+      // Its task has just ended.
+      return null;
+    }
+  }
+}
