@@ -48,6 +48,7 @@ $(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
   $command topics|produce|consume|groups|transactions|configs|quotas|cluster ...
                                     work with a broker (each has --help with examples)
 USAGE
+  usage_of 'connect ...' 'move data between topics and databases, with Kafka Connect'
   usage_of secure 'run a broker with TLS, logins and ACLs'
   usage_of 'users|acls ...' 'who may log in, and who may do what'
   usage_of 'log ...' 'read and check the files of a stopped broker'
@@ -115,7 +116,7 @@ launch() {
     shift
     # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
-    flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher")
+    flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect")
     # Kafka's users set the heap by the first of these variables.
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.host.Main "$@"

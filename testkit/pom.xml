@@ -88,6 +88,10 @@
                     <exclude>barnabas/host/HeldFile.class</exclude>
                     <exclude>barnabas/host/GradualDeletion*.class</exclude>
                     <exclude>barnabas/host/NativeFileMeans*.class</exclude>
+                    <exclude>barnabas/host/Connect*.class</exclude>
+                    <exclude>barnabas/connect/**</exclude>
+                    <exclude>barnabas/host/connect/**</exclude>
+                    <exclude>barnabas/host/http/**</exclude>
                     <exclude>barnabas/host/logging/**</exclude>
                     <exclude>barnabas/host/metrics/**</exclude>
                     <exclude>**/module-info.class</exclude>

@@ -22,7 +22,7 @@ final class ImageFeed implements ClusterListener {
   }
 
   void onConfigs(Consumer<ClusterImage> listener) {
-    configListener = listener;
+    configListener = configListener.andThen(listener);
   }
 
   /// Hands out all of the present image.

@@ -1,8 +1,10 @@
 package barnabas.broker;
 
+import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// The process that a node runs in. Callable on any loop.
 public interface NodeProcess {
@@ -15,6 +17,11 @@ public interface NodeProcess {
 
   /// When the node was started, by the wall clock; -1 if that is not known.
   long startedMs();
+
+  /// Its Kafka Connect worker; null if it can have none.
+  default @Nullable ConnectWorker connectWorker() {
+    return null;
+  }
 
   /// Finds out what a restart would start. Changes nothing.
   ///

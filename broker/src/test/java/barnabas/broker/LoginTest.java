@@ -269,20 +269,21 @@ class LoginTest {
     nodes.machine(2).kill();
     nodes.launch(1);
     nodes.world.runFor(1_000);
-    assertThat(metricsForAlice(nodes)).containsExactly(MetricsAccess.Verdict.UNAVAILABLE);
+    assertThat(metricsForAlice(nodes)).containsExactly(HttpAccess.Verdict.UNAVAILABLE);
 
     nodes.start(2);
     nodes.await("node 1 serves", () -> nodes.serves(1));
-    assertThat(metricsForAlice(nodes)).containsExactly(MetricsAccess.Verdict.ALLOWED);
+    assertThat(metricsForAlice(nodes)).containsExactly(HttpAccess.Verdict.ALLOWED);
   }
 
-  private static List<MetricsAccess.Verdict> metricsForAlice(Nodes nodes) {
+  private static List<HttpAccess.Verdict> metricsForAlice(Nodes nodes) {
     Node node = nodes.node(1);
-    List<MetricsAccess.Verdict> verdicts = new ArrayList<>();
-    new MetricsAccess(node, "METRICS", node.settings().listeners().getLast().security())
+    List<HttpAccess.Verdict> verdicts = new ArrayList<>();
+    new HttpAccess(node, "METRICS", node.settings().listeners().getLast().security())
         .byPassword(
             new Network.Address("client", 1),
             Bytes.copy(token("\0alice\0pencil").authBytes()),
+            HttpAccess.Need.METRICS,
             verdicts::add);
     nodes.world.runFor(500);
     return verdicts;

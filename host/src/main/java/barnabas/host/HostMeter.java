@@ -18,7 +18,7 @@ public final class HostMeter implements Meter {
   private final Map<String, Sum> counters = new ConcurrentSkipListMap<>();
   private final Map<String, Histogram> timings = new ConcurrentSkipListMap<>();
 
-  private final Map<String, Supplier<CounterReading>> gauges = new ConcurrentSkipListMap<>();
+  private final Map<String, Supplier<List<CounterReading>>> gauges = new ConcurrentSkipListMap<>();
 
   @Override
   public Counter counter(String name, String... labels) {
@@ -32,8 +32,14 @@ public final class HostMeter implements Meter {
 
   /// A value that is asked for with each reading, on any thread.
   void gauge(String name, LongSupplier value, String... labels) {
-    gauges.put(
-        key(name, labels), () -> new CounterReading(name, List.of(labels), value.getAsLong()));
+    gauges(
+        key(name, labels),
+        () -> List.of(new CounterReading(name, List.of(labels), value.getAsLong())));
+  }
+
+  /// The same for values that come and go.
+  public void gauges(String source, Supplier<List<CounterReading>> values) {
+    gauges.put(source, values);
   }
 
   /// All counters, sorted by name, and then the gauges.
@@ -41,7 +47,7 @@ public final class HostMeter implements Meter {
     List<CounterReading> readings = new ArrayList<>();
     counters.forEach(
         (key, sum) -> readings.add(new CounterReading(sum.name, sum.labels, sum.sum())));
-    gauges.values().forEach(gauge -> readings.add(gauge.get()));
+    gauges.values().forEach(gauge -> readings.addAll(gauge.get()));
     return readings;
   }
 

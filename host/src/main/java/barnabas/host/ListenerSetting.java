@@ -89,6 +89,11 @@ public record ListenerSetting(
     return true;
   }
 
+  /// Whether other machines get in without saying who they are.
+  boolean admitsStrangers() throws StartRefused {
+    return !authenticates() && !onlyThisMachineReaches(Listeners.BOUND, bind.host());
+  }
+
   private static boolean onlyThisMachineReaches(String key, String host) throws StartRefused {
     try {
       return !isWildcard(host) && InetAddress.getByName(host).isLoopbackAddress();

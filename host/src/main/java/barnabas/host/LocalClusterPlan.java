@@ -31,7 +31,7 @@ record LocalClusterPlan(
       SortedMap<String, String> shared = given.values();
       shared.remove(Listeners.BOUND);
       for (String key : shared.keySet()) {
-        if (nodes.decides(key)) {
+        if (nodes.decides(key) || List.of("connect.dir", "connect.listener").contains(key)) {
           throw StartRefused.of(key, "--nodes sets " + key + " for each node; leave it out");
         }
       }
@@ -115,8 +115,7 @@ record LocalClusterPlan(
     keys.putAll(nodes.keys(nodeId));
     keys.put("log.dirs", data(nodeId).toString());
     if (metrics != null && metrics.bind().port() != 0) {
-      keys.put(
-          "metrics.listener", MetricsSetting.text(metrics, metrics.bind().port() + nodeId - 1));
+      keys.put("metrics.listener", HttpSetting.text(metrics, metrics.bind().port() + nodeId - 1));
     }
     return keys;
   }

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.slf4j.LoggerFactory;
 
 /// `./barnabas start`: runs a broker until it is told to stop, or says what would hold.
 ///
@@ -55,6 +56,10 @@ public final class Main {
     } catch (StartRefused e) {
       System.err.println("barnabas: " + e.getMessage());
       System.exit(e.exitCode());
+    } catch (RuntimeException | Error bug) {
+      // Loops that were started would keep a process alive that serves nobody.
+      LoggerFactory.getLogger(Main.class).error("a bug during the start", bug);
+      failed("a bug during the start: " + bug);
     }
   }
 

@@ -1,15 +1,13 @@
 package barnabas.host;
 
-import barnabas.broker.MetricsAccess;
 import barnabas.broker.Node;
 import barnabas.broker.NodeProcess;
 import barnabas.broker.World;
+import barnabas.host.http.HttpGuard;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
-import barnabas.host.metrics.MetricsGuard;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.quorum.Discovery;
-import barnabas.security.ServerSecurity;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
@@ -53,6 +51,7 @@ public final class Server {
   private final ServerSettings settings;
   private final Node node;
   private final HostLoop quorumLoop;
+  private final ConnectSwitch connect;
 
   /// Why the node did not start; empty if it serves, or was stopped before.
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -62,6 +61,7 @@ public final class Server {
 
   private Server(
       ServerSettings settings,
+      GivenSettings given,
       ConfigCatalogue catalogue,
       NodeProcess process,
       Consumer<String> failed)
@@ -77,6 +77,7 @@ public final class Server {
     }
     long sendBufferBytes = settings.number("socket.send.buffer.bytes", HostNetwork.SHARED_BUFFERS);
     var network = new HostNetwork(settings.connectionLimits(), (int) sendBufferBytes, meter);
+    this.connect = new ConnectSwitch(settings, given, meter);
     var world =
         new World(
             List.copyOf(loops),
@@ -87,11 +88,12 @@ public final class Server {
             new HostRandomness(),
             meter,
             Loggers.OF_PROCESS,
-            process);
+            connect.addedTo(process));
     this.node =
         new Node(
             world, NodeConfiguration.of(settings, catalogue, loopCount(), network, meter), failed);
     LiveSettings.follow(node, quorumLoop, network, settings, catalogue);
+    connect.follow(node, catalogue);
   }
 
   /// Starts a broker and waits until it serves.
@@ -139,7 +141,7 @@ public final class Server {
     ServerSettings settings = ServerSettings.checked(given, catalogue);
     settings.warnings().forEach(LOG::warn);
     try {
-      var server = new Server(withFreePorts(settings), catalogue, process, failed);
+      var server = new Server(withFreePorts(settings), given, catalogue, process, failed);
       server.node.start(
           Outcome.of(
               _ -> server.refusal.complete(""),
@@ -176,6 +178,7 @@ public final class Server {
     if (!needsOthers()) {
       tellMetrics();
     }
+    connect.begin(node, this::listeners);
     return true;
   }
 
@@ -189,17 +192,13 @@ public final class Server {
       return;
     }
     settings.allListeners().forEach(this::measureCertificate);
-    ServerSecurity security = listener.security();
-    MetricsGuard guard =
-        security == null
-            ? null
-            : new MetricsGuard(
-                Objects.requireNonNull(security.tls()),
-                new MetricsAccess(node, listener.name(), security.sessions()));
     try {
       metrics =
           MetricsEndpoint.start(
-              HostNetwork.socketAddress(listener.bind()), guard, node::survey, meter);
+              HostNetwork.socketAddress(listener.bind()),
+              HttpGuard.of(listener, node),
+              node::survey,
+              meter);
     } catch (IOException e) {
       stop();
       throw StartRefused.of("metrics.listener", "metrics.listener: " + e.getMessage()).forNow();
@@ -267,7 +266,7 @@ public final class Server {
     MetricsEndpoint endpoint = metrics;
     return asked == null || endpoint == null
         ? null
-        : MetricsSetting.text(asked, endpoint.port()) + "/metrics";
+        : HttpSetting.text(asked, endpoint.port()) + "/metrics";
   }
 
   /// Stops it cleanly.
@@ -285,6 +284,8 @@ public final class Server {
   private boolean stop(Consumer<Runnable> how) {
     stopping = true;
     refusal.complete("");
+    // The worker commits its offsets as it stops, for which it needs its broker.
+    connect.stop();
     closeMetrics();
     var stopped = new CompletableFuture<Boolean>();
     how.accept(() -> stopped.complete(true));

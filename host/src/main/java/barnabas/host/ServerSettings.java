@@ -86,7 +86,7 @@ public record ServerSettings(
     for (ListenerSetting listener : membership.listeners()) {
       listener.checkExposure(given, warnings);
     }
-    ListenerSetting metrics = MetricsSetting.parse(given, warnings);
+    ListenerSetting metrics = HttpSetting.metrics(given, warnings);
     warnings.addAll(AccessKeys.check(given, membership, allListeners(membership, metrics)));
     if (membership.hasTls()) {
       limitTlsConnections(fixed, Runtime.getRuntime().maxMemory(), warnings);

@@ -33,6 +33,10 @@ final class DescribeNodeHandler implements Handler {
                 .withErrorMessage(null)
                 .withRelease(process.release())
                 .withStartedMs(process.startedMs())
+                .withConnectWorker(
+                    context.may(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER)
+                        ? process.connectWorker()
+                        : null)
             : refusal(ErrorCode.INVALID_REQUEST, "node " + nodeId + " is at its address"));
   }
 

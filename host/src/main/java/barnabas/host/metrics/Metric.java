@@ -176,6 +176,16 @@ enum Metric {
       METER_GAUGE,
       "listener",
       "When the first certificate of a listener's chain expires, in Unix time."),
+  CONNECT_WORKER_UP(METER_GAUGE, "Whether the Connect worker runs: 1 or 0; only where one should."),
+  CONNECT_WORKER_RESTARTS(METER_COUNTER, "Times that the Connect worker ended unasked."),
+  CONNECT_STATE(
+      METER_GAUGE, "connector task state", "A connector or task on this worker, in that state: 1."),
+  CONNECT_RESTARTS(METER_COUNTER, "connector task", "Restarts after a failure."),
+  CONNECT_RECORDS(METER_COUNTER, "connector task", "Records that a task has moved since it began."),
+  CONNECT_LAG_RECORDS(METER_GAUGE, "connector", "Records that a sink has not committed yet."),
+  CONNECT_SOURCE_LAG_MILLISECONDS(
+      METER_GAUGE, "connector", "How long after its commit Debezium read the last change."),
+  CONNECT_DEAD_LETTERS(METER_GAUGE, "connector", "Records in a sink's dead-letter topic."),
   BROKER_BUGS(METER_COUNTER, "Bugs that cost no more than a request. Must stay 0.");
 
   private static final String PREFIX = "barnabas_";

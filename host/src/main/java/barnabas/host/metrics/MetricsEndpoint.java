@@ -1,12 +1,14 @@
 package barnabas.host.metrics;
 
-import barnabas.broker.MetricsAccess.Verdict;
+import barnabas.broker.HttpAccess.Need;
+import barnabas.broker.HttpAccess.Verdict;
 import barnabas.broker.measure.NodeReading;
 import barnabas.host.HostMeter;
+import barnabas.host.http.HttpCarrier;
+import barnabas.host.http.HttpGuard;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsExchange;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -42,21 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class MetricsEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
 
-  /// Bounds of the JDK's server, which it takes from system properties only; what the user has set
-  /// stays. In seconds: how long a request and a response may take, and a connection be silent.
-  private static final Map<String, String> BOUNDS =
-      Map.of(
-          "jdk.httpserver.maxConnections", "50",
-          "sun.net.httpserver.maxReqTime", "10",
-          "sun.net.httpserver.maxRspTime", "60",
-          "sun.net.httpserver.idleInterval", "60",
-          "sun.net.httpserver.maxIdleConnections", "10",
-          "sun.net.httpserver.maxReqHeaders", "50",
-          "sun.net.httpserver.maxReqHeaderSize", "16384");
-
   private static final long READING_TIMEOUT_MS = 10_000;
   private static final long PAGE_NANOS = 1_000_000_000;
-  private static final int BACKLOG = 50;
 
   /// Pages that are being made or sent at the same time; each takes its memory until it has left.
   private static final int ANSWERS_MAX = 4;
@@ -64,7 +53,7 @@ public final class MetricsEndpoint implements AutoCloseable {
   private static final long TURN_TIMEOUT_MS = 5_000;
 
   private final HttpServer server;
-  private final @Nullable MetricsGuard guard;
+  private final @Nullable HttpGuard guard;
   private final Consumer<Consumer<NodeReading>> node;
   private final HostMeter meter;
   private final long pageNanos;
@@ -79,7 +68,7 @@ public final class MetricsEndpoint implements AutoCloseable {
 
   private MetricsEndpoint(
       HttpServer server,
-      @Nullable MetricsGuard guard,
+      @Nullable HttpGuard guard,
       Consumer<Consumer<NodeReading>> node,
       HostMeter meter,
       long pageNanos) {
@@ -96,7 +85,7 @@ public final class MetricsEndpoint implements AutoCloseable {
   /// @param node asks a node what it tells of itself
   public static MetricsEndpoint start(
       InetSocketAddress address,
-      @Nullable MetricsGuard guard,
+      @Nullable HttpGuard guard,
       Consumer<Consumer<NodeReading>> node,
       HostMeter meter)
       throws IOException {
@@ -106,23 +95,14 @@ public final class MetricsEndpoint implements AutoCloseable {
   /// @param pageNanos for how long a page is good
   static MetricsEndpoint start(
       InetSocketAddress address,
-      @Nullable MetricsGuard guard,
+      @Nullable HttpGuard guard,
       Consumer<Consumer<NodeReading>> node,
       HostMeter meter,
       long pageNanos)
       throws IOException {
-    BOUNDS.forEach(
-        (name, value) -> {
-          if (System.getProperty(name) == null) {
-            System.setProperty(name, value);
-          }
-        });
-    HttpServer server =
-        guard == null ? HttpServer.create(address, BACKLOG) : guard.listen(address, BACKLOG);
+    HttpServer server = HttpCarrier.listen(address, guard);
     var endpoint = new MetricsEndpoint(server, guard, node, meter, pageNanos);
-    server.setExecutor(exchange -> Thread.startVirtualThread(() -> serve(exchange)));
-    server.createContext("/", endpoint::handle);
-    server.start();
+    HttpCarrier.serve(server, endpoint::handle);
     return endpoint;
   }
 
@@ -134,15 +114,6 @@ public final class MetricsEndpoint implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
-  }
-
-  /// The JDK reads the ASN.1 in a TLS handshake by recursion, as deep as a stranger likes.
-  private static void serve(Runnable exchange) {
-    try {
-      exchange.run();
-    } catch (StackOverflowError _) {
-      LOG.debug("a handshake is nested too deeply; its connection ends with its time limit");
-    }
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -166,24 +137,14 @@ public final class MetricsEndpoint implements AutoCloseable {
   private static void say(HttpExchange exchange, int status, String words) throws IOException {
     byte[] body = words.getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-    send(exchange, status, body);
-  }
-
-  private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
-    boolean head = exchange.getRequestMethod().equals("HEAD");
-    exchange.sendResponseHeaders(status, head ? -1 : body.length);
-    if (!head) {
-      exchange.getResponseBody().write(body);
-    }
+    HttpCarrier.send(exchange, status, body);
   }
 
   private void answerIfAllowed(HttpExchange exchange) throws IOException {
-    switch (guard == null ? Verdict.ALLOWED : guard.judge((HttpsExchange) exchange)) {
+    switch (guard == null ? Verdict.ALLOWED : guard.judge(exchange, Need.METRICS)) {
       case ALLOWED -> answerInTurn(exchange);
       case UNKNOWN -> {
-        exchange
-            .getResponseHeaders()
-            .set("WWW-Authenticate", "Basic realm=\"metrics\", charset=\"UTF-8\"");
+        HttpCarrier.askForLogin(exchange, "metrics");
         say(exchange, 401, "metrics need a user's name and password\n");
       }
       case FORBIDDEN -> say(exchange, 403, "metrics need the right to DESCRIBE the cluster\n");
@@ -224,7 +185,7 @@ public final class MetricsEndpoint implements AutoCloseable {
     if (zipped) {
       exchange.getResponseHeaders().set("Content-Encoding", "gzip");
     }
-    send(exchange, 200, body);
+    HttpCarrier.send(exchange, 200, body);
   }
 
   /// The page in a format, made anew if the last one is too old. Whoever asks meanwhile waits.

@@ -1,0 +1,143 @@
+package barnabas.host.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.connect.Message;
+import barnabas.world.Loop;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.Reader;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A process that speaks in [Message]s. Its pipes have threads of their own, so one that neither
+/// reads nor ends holds nobody up. Callable on any thread.
+final class ChildProcess implements Programs.Child {
+  private static final Logger LOG = LoggerFactory.getLogger(ChildProcess.class);
+  private static final int LINE_LETTERS_MAX = 32 << 10;
+
+  /// Lines that wait for the loop. A process that prints more waits itself.
+  private static final int WAITING_MAX = 64;
+
+  /// A process that the child has started may keep its output open.
+  private static final long LAST_LINES_MS_MAX = 1_000;
+
+  /// They are meant for the broker's JVM. Those for the children are given as arguments.
+  private static final List<String> JVM_VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  private final Process process;
+  private final Loop loop;
+  private final Programs.Listener listener;
+  private final Semaphore room = new Semaphore(WAITING_MAX);
+
+  /// Of the loop.
+  private boolean over;
+
+  private ChildProcess(Process process, Loop loop, Programs.Listener listener) {
+    this.process = process;
+    this.loop = loop;
+    this.listener = listener;
+  }
+
+  /// @param orders all that it needs to begin
+  static ChildProcess start(
+      List<String> command, List<Message> orders, Loop loop, Programs.Listener listener)
+      throws IOException {
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().keySet().removeAll(JVM_VARIABLES);
+    var child = new ChildProcess(builder.start(), loop, listener);
+    var text = new StringBuilder();
+    orders.forEach(order -> text.append(order.line()));
+    child.send(text.append(Message.of(Message.Kind.BEGIN).line()).toString());
+    child.follow();
+    return child;
+  }
+
+  @Override
+  public long pid() {
+    return process.pid();
+  }
+
+  /// Its input stays open: the end of that tells it that the broker is gone.
+  @Override
+  public void stop() {
+    process.toHandle().destroy();
+  }
+
+  @Override
+  public void kill() {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.toHandle().destroyForcibly();
+  }
+
+  private void send(String lines) {
+    inThread(
+        () -> {
+          try {
+            OutputStream in = process.getOutputStream();
+            in.write(lines.getBytes(UTF_8));
+            in.flush();
+          } catch (IOException e) {
+            LOG.debug("process {} has ended before it read its orders", pid(), e);
+          }
+        });
+  }
+
+  private void follow() {
+    var read = new CompletableFuture<Boolean>();
+    inThread(
+        () -> {
+          readAll();
+          read.complete(true);
+        });
+    var _ =
+        process
+            .onExit()
+            .thenCompose(
+                _ -> read.completeOnTimeout(false, LAST_LINES_MS_MAX, TimeUnit.MILLISECONDS))
+            .thenRun(() -> loop.post(this::end));
+  }
+
+  private void readAll() {
+    try (Reader out = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8))) {
+      var line = new StringBuilder();
+      for (int letter = out.read(); letter >= 0; letter = out.read()) {
+        if (letter == '\n') {
+          passOn(Message.parse(line.toString()));
+          line.setLength(0);
+        } else if (line.length() < LINE_LETTERS_MAX) {
+          line.append((char) letter);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("the output of process {} can't be read: {}", pid(), e.getMessage());
+    }
+  }
+
+  private void passOn(Message message) {
+    room.acquireUninterruptibly();
+    loop.post(
+        () -> {
+          room.release();
+          if (!over) {
+            listener.said(message);
+          }
+        });
+  }
+
+  private void end() {
+    over = true;
+    listener.ended(process.exitValue());
+  }
+
+  private void inThread(Runnable task) {
+    Thread.ofPlatform().name("pipe-" + pid()).daemon().start(task);
+  }
+}

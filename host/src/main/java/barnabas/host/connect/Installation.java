@@ -1,0 +1,70 @@
+package barnabas.host.connect;
+
+import barnabas.connect.Message;
+import barnabas.connect.Plugin;
+import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What one run of the installer has made of a list of plugins. Owned by the supervisor's loop.
+final class Installation {
+  private final List<String> asked;
+  private final Map<String, ConnectPlugin> outcomes = new LinkedHashMap<>();
+  private final Map<String, String> folders = new LinkedHashMap<>();
+
+  Installation(List<String> asked) {
+    this.asked = asked;
+  }
+
+  List<String> asked() {
+    return asked;
+  }
+
+  /// @param message `INSTALLED`
+  void installed(Message message) {
+    String plugin = message.field(0);
+    folders.put(plugin, message.field(1));
+    outcomes.put(plugin, ConnectPlugin.DEFAULT.withPlugin(plugin).withChecksum(message.field(2)));
+  }
+
+  void failed(String plugin, String reason) {
+    outcomes.put(plugin, ConnectPlugin.DEFAULT.withPlugin(plugin).withReason(reason));
+  }
+
+  /// The installer has ended. A plugin that it did not come to stays as it was, or has failed.
+  void complete(@Nullable Installation before, String reason) {
+    for (String plugin : asked) {
+      if (outcomes.containsKey(plugin)) {
+        continue;
+      }
+      if (before != null && before.folders().containsKey(plugin)) {
+        folders.put(plugin, before.folders.get(plugin));
+        outcomes.put(plugin, before.outcomes.get(plugin));
+      } else {
+        failed(plugin, reason);
+      }
+    }
+  }
+
+  List<ConnectPlugin> outcomes() {
+    return List.copyOf(outcomes.values());
+  }
+
+  boolean hasFailures() {
+    return folders.size() < outcomes.size();
+  }
+
+  /// What a worker loads, by plugin. Of several with the same coordinates that is the last: other
+  /// libraries for a plugin are tried while the old ones are still listed.
+  SortedMap<String, String> folders() {
+    Map<String, String> last = new LinkedHashMap<>();
+    folders.keySet().forEach(plugin -> last.put(Plugin.parse(plugin).main().toString(), plugin));
+    SortedMap<String, String> chosen = new TreeMap<>(folders);
+    chosen.keySet().retainAll(last.values());
+    return chosen;
+  }
+}

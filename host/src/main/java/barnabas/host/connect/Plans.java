@@ -1,0 +1,25 @@
+package barnabas.host.connect;
+
+import barnabas.host.ListenerSetting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+
+/// What the operator has set for Connect. Methods may block, and throw a line for the user.
+public interface Plans {
+
+  /// `connect.dir`, which exists afterwards.
+  Path directory() throws IOException;
+
+  List<String> repositories() throws IOException;
+
+  /// For the worker's JVM.
+  List<String> jvmOptions();
+
+  /// Settings of Kafka Connect.
+  SortedMap<String, String> worker() throws IOException;
+
+  /// Where the REST API listens. Of the advertised address only the host counts.
+  ListenerSetting rest() throws IOException;
+}

@@ -1,0 +1,257 @@
+package barnabas.host.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.broker.HttpAccess.Need;
+import barnabas.broker.HttpAccess.Verdict;
+import barnabas.broker.Node;
+import barnabas.connect.Parent;
+import barnabas.host.ListenerSetting;
+import barnabas.host.http.HttpCarrier;
+import barnabas.host.http.HttpGuard;
+import barnabas.sockets.HostNetwork;
+import barnabas.world.Network;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Connect's REST API at the broker: it checks who asks, and passes requests on to the worker. So
+/// the API has the broker's certificates, users, ACLs and audit log, and keeps its port while the
+/// worker restarts. Shared by its virtual threads.
+final class RestFront implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RestFront.class);
+
+  /// Connect stores a connector's settings in one record, which is no larger.
+  private static final int BODY_BYTES_MAX = 1 << 20;
+
+  private static final int REQUESTS_MAX = 16;
+  private static final long TURN_MS_MAX = 5_000;
+
+  /// Connect gives up after 90 s.
+  private static final Duration ANSWER_TIME_MAX = Duration.ofSeconds(100);
+
+  /// Headers that belong to one connection (RFC 9110, section 7.6.1), or that the JDK sets.
+  private static final Set<String> NOT_PASSED =
+      Set.of(
+          "connection",
+          "content-length",
+          "date",
+          "expect",
+          "host",
+          "http2-settings",
+          "keep-alive",
+          "te",
+          "transfer-encoding",
+          "upgrade");
+
+  private final HttpServer server;
+  private final @Nullable HttpGuard guard;
+  private final Network.Address advertised;
+  private final String token = UUID.randomUUID().toString();
+  private final Semaphore turns = new Semaphore(REQUESTS_MAX);
+  private final HttpClient client =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .proxy(HttpClient.Builder.NO_PROXY)
+          .executor(Thread::startVirtualThread)
+          .build();
+  private volatile int workerPort;
+
+  private RestFront(HttpServer server, @Nullable HttpGuard guard, String host) {
+    this.server = server;
+    this.guard = guard;
+    this.advertised = new Network.Address(host, server.getAddress().getPort());
+  }
+
+  static RestFront open(ListenerSetting listener, Node node) throws IOException {
+    HttpGuard guard = HttpGuard.of(listener, node);
+    HttpServer server;
+    try {
+      server = HttpCarrier.listen(HostNetwork.socketAddress(listener.bind()), guard);
+    } catch (IOException e) {
+      throw new IOException("connect.listener " + listener.bind() + ": " + e.getMessage(), e);
+    }
+    var front = new RestFront(server, guard, listener.advertised().host());
+    HttpCarrier.serve(server, front::handle);
+    return front;
+  }
+
+  String url() {
+    return scheme() + advertised;
+  }
+
+  /// What the worker knows the broker's requests by.
+  String token() {
+    return token;
+  }
+
+  /// @param port the worker's; 0 while there is none
+  void route(int port) {
+    workerPort = port;
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    client.shutdownNow();
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      if (admits(exchange)) {
+        passOnInTurn(exchange);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException bug) {
+      LOG.error("a request to Kafka Connect could not be passed on", bug);
+    }
+  }
+
+  /// Answers a request that may not pass.
+  private boolean admits(HttpExchange exchange) throws IOException {
+    Headers headers = exchange.getRequestHeaders();
+    if (guard == null) {
+      boolean foreign =
+          server.getAddress().getAddress().isLoopbackAddress()
+              && RestRules.isForeign(headers.getFirst("Host"), advertised.host());
+      if (foreign) {
+        refuse(exchange, 403, "without logins, this API answers only as localhost or by address");
+      }
+      return !foreign;
+    }
+    Need need =
+        RestRules.need(
+            exchange.getRequestMethod(),
+            String.valueOf(exchange.getRequestURI().getRawPath()),
+            headers.containsKey("X-Connect-Authorization"));
+    if (need == null) {
+      return true;
+    }
+    Verdict verdict = guard.judge(exchange, need);
+    switch (verdict) {
+      case ALLOWED -> {}
+      case UNKNOWN -> {
+        HttpCarrier.askForLogin(exchange, "connect");
+        refuse(exchange, 401, "Kafka Connect needs the name and password of a user of the broker");
+      }
+      case FORBIDDEN -> refuse(exchange, 403, "this needs " + need.operation() + " on the cluster");
+      case UNAVAILABLE -> refuse(exchange, 503, "logins and rights can't be checked now");
+    }
+    return verdict == Verdict.ALLOWED;
+  }
+
+  private void passOnInTurn(HttpExchange exchange) throws IOException, InterruptedException {
+    if (!turns.tryAcquire(TURN_MS_MAX, TimeUnit.MILLISECONDS)) {
+      refuse(exchange, 503, "too many requests are under way");
+      return;
+    }
+    try {
+      byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
+      if (body.length > BODY_BYTES_MAX) {
+        refuse(exchange, 413, "a request has at most " + BODY_BYTES_MAX + " bytes");
+      } else {
+        passOn(exchange, body);
+      }
+    } finally {
+      turns.release();
+    }
+  }
+
+  private void passOn(HttpExchange exchange, byte[] body) throws IOException, InterruptedException {
+    int port = workerPort;
+    if (port == 0) {
+      exchange.getResponseHeaders().set("Retry-After", "1");
+      refuse(exchange, 503, "the worker is not running; the broker's log says why");
+      return;
+    }
+    String worker = "http://127.0.0.1:" + port;
+    HttpResponse<InputStream> response;
+    try {
+      response =
+          client.send(request(exchange, worker, body), HttpResponse.BodyHandlers.ofInputStream());
+    } catch (IllegalArgumentException _) {
+      refuse(exchange, 400, "the method, the path or a header is malformed");
+      return;
+    } catch (IOException _) {
+      refuse(exchange, 502, "the worker did not answer; the request may have been carried out");
+      return;
+    }
+    answer(exchange, response, worker);
+  }
+
+  private HttpRequest request(HttpExchange exchange, String worker, byte[] body) {
+    URI asked = exchange.getRequestURI();
+    String path = String.valueOf(asked.getRawPath());
+    if (!path.startsWith("/")) {
+      throw new IllegalArgumentException("behind an address, this could name another host");
+    }
+    String query = asked.getRawQuery() == null ? "" : "?" + asked.getRawQuery();
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(worker + path + query))
+            .timeout(ANSWER_TIME_MAX)
+            .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
+    exchange
+        .getRequestHeaders()
+        .forEach(
+            (name, values) -> {
+              if (isPassed(name)) {
+                values.forEach(value -> request.header(name, value));
+              }
+            });
+    return request.setHeader(Parent.TOKEN, token).build();
+  }
+
+  private void answer(HttpExchange exchange, HttpResponse<InputStream> response, String worker)
+      throws IOException {
+    Headers headers = exchange.getResponseHeaders();
+    response.headers().map().entrySet().stream()
+        .filter(header -> isPassed(header.getKey()))
+        .forEach(header -> headers.put(header.getKey(), header.getValue()));
+    String location = headers.getFirst("Location");
+    if (location != null) {
+      String host = exchange.getRequestHeaders().getFirst("Host");
+      headers.set("Location", location.replace(worker, host == null ? url() : scheme() + host));
+    }
+    long length = response.headers().firstValueAsLong("Content-Length").orElse(-1);
+    boolean empty =
+        length == 0 || response.statusCode() == 204 || exchange.getRequestMethod().equals("HEAD");
+    try (InputStream body = response.body()) {
+      // To the JDK's server, -1 is no body, and 0 is one of unknown length.
+      exchange.sendResponseHeaders(response.statusCode(), empty ? -1 : Math.max(length, 0));
+      if (!empty) {
+        body.transferTo(exchange.getResponseBody());
+      }
+    }
+  }
+
+  private String scheme() {
+    return guard != null && guard.tls() != null ? "https://" : "http://";
+  }
+
+  private static boolean isPassed(String header) {
+    return !NOT_PASSED.contains(header.toLowerCase(Locale.ROOT));
+  }
+
+  /// In the form of Connect's own errors.
+  private static void refuse(HttpExchange exchange, int status, String words) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", "application/json");
+    String json = "{\"error_code\":" + status + ",\"message\":\"" + words + "\"}";
+    HttpCarrier.send(exchange, status, json.getBytes(UTF_8));
+  }
+}

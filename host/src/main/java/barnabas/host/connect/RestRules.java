@@ -1,0 +1,47 @@
+package barnabas.host.connect;
+
+import barnabas.broker.HttpAccess.Need;
+import barnabas.metadata.acl.Operation;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// What a request to Connect's REST API needs before it is passed on.
+final class RestRules {
+  private static final String API = "Connect";
+  private static final String NAME = "/connectors/(?!\\.\\.?/)[^/;]+";
+
+  /// What workers send each other. Connect itself checks their signature (KIP-507).
+  private static final Pattern OF_WORKERS =
+      Pattern.compile("POST " + NAME + "/tasks|PUT " + NAME + "/fence");
+
+  private static final Pattern NO_NAME = Pattern.compile("(localhost|[\\d.]+|\\[.*])(:\\d+)?");
+
+  private RestRules() {}
+
+  /// Null if it needs no login.
+  ///
+  /// @param path as it was sent
+  /// @param signed whether it has the header with a worker's signature
+  static @Nullable Need need(String method, String path, boolean signed) {
+    String request = method + " " + path;
+    if ((signed && OF_WORKERS.matcher(request).matches()) || request.equals("GET /health")) {
+      return null;
+    }
+    boolean reads = method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
+    return reads
+        ? new Need(API, Operation.DESCRIBE_CONFIGS, null)
+        : new Need(API, Operation.ALTER_CONFIGS, request);
+  }
+
+  /// Whether a request to a loopback address without logins may be a web page's. A page can point
+  /// its own name at that address, and browsers then let it send anything (DNS rebinding).
+  static boolean isForeign(@Nullable String hostHeader, String advertisedHost) {
+    if (hostHeader == null) {
+      return false;
+    }
+    String host = hostHeader.toLowerCase(Locale.ROOT);
+    return !NO_NAME.matcher(host).matches()
+        && !host.replaceFirst(":\\d+$", "").equalsIgnoreCase(advertisedHost);
+  }
+}

@@ -1,0 +1,76 @@
+package barnabas.host.http;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The JDK's HTTP server as all endpoints use it: a virtual thread for each request, few
+/// connections, and an end for those that are slow.
+public final class HttpCarrier {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpCarrier.class);
+  private static final int BACKLOG = 50;
+
+  /// Bounds of the JDK's server, which it takes from system properties only; what the user has set
+  /// stays. In seconds: how long a request and a response may take, and a connection be silent.
+  private static final Map<String, String> BOUNDS =
+      Map.of(
+          "jdk.httpserver.maxConnections", "50",
+          "sun.net.httpserver.maxReqTime", "10",
+          "sun.net.httpserver.maxRspTime", "120",
+          "sun.net.httpserver.idleInterval", "60",
+          "sun.net.httpserver.maxIdleConnections", "10",
+          "sun.net.httpserver.maxReqHeaders", "50",
+          "sun.net.httpserver.maxReqHeaderSize", "16384");
+
+  private HttpCarrier() {}
+
+  /// A server that listens, and answers once it is given to [#serve].
+  ///
+  /// @param guard null for plain HTTP without logins
+  public static HttpServer listen(InetSocketAddress address, @Nullable HttpGuard guard)
+      throws IOException {
+    BOUNDS.forEach(
+        (name, value) -> {
+          if (System.getProperty(name) == null) {
+            System.setProperty(name, value);
+          }
+        });
+    return guard == null ? HttpServer.create(address, BACKLOG) : guard.listen(address, BACKLOG);
+  }
+
+  public static void serve(HttpServer server, HttpHandler handler) {
+    server.setExecutor(exchange -> Thread.startVirtualThread(() -> run(exchange)));
+    server.createContext("/", handler);
+    server.start();
+  }
+
+  public static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+    boolean head = exchange.getRequestMethod().equals("HEAD");
+    exchange.sendResponseHeaders(status, head ? -1 : body.length);
+    if (!head) {
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  /// Belongs into every answer with the status 401.
+  public static void askForLogin(HttpExchange exchange, String realm) {
+    exchange
+        .getResponseHeaders()
+        .set("WWW-Authenticate", "Basic realm=\"" + realm + "\", charset=\"UTF-8\"");
+  }
+
+  /// The JDK reads the ASN.1 in a TLS handshake by recursion, as deep as a stranger likes.
+  private static void run(Runnable exchange) {
+    try {
+      exchange.run();
+    } catch (StackOverflowError _) {
+      LOG.debug("a handshake is nested too deeply; its connection ends with its time limit");
+    }
+  }
+}

@@ -1,0 +1,254 @@
+package barnabas.host.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.sim.ports.SimWorld;
+import barnabas.wire.DescribeNodeResponse.ConnectWorker;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class SupervisorTest {
+  private static final String A = "g:a:1";
+  private static final String B = "g:b:1";
+
+  private final SimWorld world = new SimWorld(1);
+  private final Loop loop = world.node("broker").loop("connect");
+  private final List<Played> installers = new ArrayList<>();
+  private final List<Played> workers = new ArrayList<>();
+  private final Supervisor supervisor =
+      new Supervisor(loop, new PlayedPrograms(), false, Meter.NONE, next -> told = next.worker());
+  private ConnectWorker told;
+  private int routed;
+  private boolean restIsOpen;
+  private String refusal = "";
+
+  @Test
+  void theFirstPluginStartsAWorkerAndTheLastEndsIt() {
+    running(A);
+    assertThat(told.state()).isEqualTo("running");
+    assertThat(routed).isEqualTo(4711);
+
+    install();
+    workers.getLast().end(0);
+
+    assertThat(told.state()).isEqualTo("idle");
+    assertThat(workers).singleElement().matches(worker -> worker.stopped);
+    assertThat(restIsOpen).isFalse();
+  }
+
+  @Test
+  void aPluginThatCantBeInstalledDisturbsNoWorkerAndIsTriedAgain() {
+    running(A);
+
+    on(() -> supervisor.want(List.of(A, B)));
+    assertThat(told.state()).isEqualTo("installing");
+    installers.getLast().say(Kind.INSTALLED, A, "/" + A, "sum");
+    installers.getLast().say(Kind.NOT_INSTALLED, B, "no network");
+    installers.getLast().end(0);
+    assertThat(told.plugins().getLast().reason()).isEqualTo("no network");
+    world.runFor(1_100);
+
+    assertThat(installers).hasSize(3);
+    assertThat(told.state()).isEqualTo("running");
+    assertThat(workers).singleElement().matches(worker -> !worker.stopped);
+  }
+
+  @Test
+  void aNewWorkerStartsOnlyAfterTheOldOneHasEnded() {
+    running(A);
+
+    install(A, B);
+    assertThat(told.state()).isEqualTo("starting");
+    assertThat(workers).hasSize(1);
+    workers.getLast().end(143);
+
+    assertThat(workers.getLast().folders).containsOnlyKeys(A, B);
+  }
+
+  @Test
+  void ofPluginsWithTheSameCoordinatesTheLastIsLoaded() {
+    install(A, A + " +g:driver:1");
+
+    assertThat(workers.getLast().folders).containsOnlyKeys(A + " +g:driver:1");
+  }
+
+  @Test
+  void anInstallerForAnOutdatedListIsKilledAndNotBelieved() {
+    running(A);
+    on(() -> supervisor.want(List.of(B, A)));
+
+    on(() -> supervisor.want(List.of(A)));
+    assertThat(installers.get(1).killed).isTrue();
+    installers.get(1).end(137);
+
+    assertThat(installers).hasSize(3);
+    assertThat(workers).singleElement().matches(worker -> !worker.stopped);
+  }
+
+  @Test
+  void anInstallerThatDiesTakesNoPluginFromTheWorker() {
+    running(A);
+    on(() -> supervisor.want(List.of(B, A)));
+
+    installers.getLast().end(137);
+
+    assertThat(told.plugins().getFirst().reason()).contains("137");
+    assertThat(workers).singleElement().matches(worker -> !worker.stopped);
+  }
+
+  @Test
+  void aWorkerThatKeepsFailingSaysWhyAndWaitsLongerEachTime() {
+    install(A);
+    for (long pauseMs : List.of(1_000L, 2_000L, 4_000L)) {
+      int before = workers.size();
+      workers.getLast().say(Kind.PROBLEM, "wrong password");
+      workers.getLast().end(1);
+      assertThat(told.state() + ": " + told.reason()).isEqualTo("failed: wrong password");
+
+      world.runFor(pauseMs - 100);
+      assertThat(workers).hasSize(before);
+      world.runFor(200);
+      assertThat(workers).hasSize(before + 1);
+    }
+    workers.getLast().say(Kind.READY, "1");
+
+    assertThat(told.state()).isEqualTo("running");
+  }
+
+  @Test
+  void settingsThatWereCorrectedAreTakenWithoutARestart() {
+    refusal = "there is no file";
+    install(A);
+    assertThat(told.reason()).isEqualTo(refusal);
+
+    refusal = "";
+    world.runFor(1_100);
+
+    assertThat(workers).hasSize(1);
+  }
+
+  @Test
+  void aSilentWorkerIsKilled() {
+    running(A);
+    world.runFor(WorkerRun.SILENCE_MS_MAX - 1_000);
+    workers.getLast().say(Kind.HEARTBEAT);
+    world.runFor(WorkerRun.SILENCE_MS_MAX - 1_000);
+    assertThat(workers.getLast().killed).isFalse();
+
+    world.runFor(2_000);
+
+    assertThat(workers.getLast().killed).isTrue();
+  }
+
+  @Test
+  void aStopWaitsForTheWorkerButNotForEver() {
+    running(A);
+    var stopped = new AtomicBoolean();
+
+    on(() -> supervisor.stop(() -> stopped.set(true)));
+    workers.getLast().say(Kind.HEARTBEAT);
+    world.runFor(WorkerRun.STOP_MS_MAX);
+    assertThat(workers.getLast().killed).isTrue();
+    assertThat(stopped).isFalse();
+    workers.getLast().end(137);
+    world.runFor(100_000);
+
+    assertThat(stopped).isTrue();
+    assertThat(workers).hasSize(1);
+  }
+
+  private void running(String plugin) {
+    install(plugin);
+    workers.getLast().say(Kind.READY, "4711");
+  }
+
+  private void install(String... plugins) {
+    on(() -> supervisor.want(List.of(plugins)));
+    for (String plugin : plugins) {
+      installers.getLast().say(Kind.INSTALLED, plugin, "/" + plugin, "sum");
+    }
+    installers.getLast().end(0);
+  }
+
+  private void on(Runnable task) {
+    loop.post(task);
+    world.runFor(10);
+  }
+
+  /// A process whose part the test plays.
+  private final class Played implements Programs.Child {
+    final Map<String, String> folders;
+    final Programs.Listener listener;
+    boolean stopped;
+    boolean killed;
+
+    Played(Map<String, String> folders, Programs.Listener listener) {
+      this.folders = folders;
+      this.listener = listener;
+    }
+
+    void say(Kind kind, String... fields) {
+      on(() -> listener.said(Message.of(kind, fields)));
+    }
+
+    void end(int exitCode) {
+      on(() -> listener.ended(exitCode));
+    }
+
+    @Override
+    public long pid() {
+      return 1;
+    }
+
+    @Override
+    public void stop() {
+      stopped = true;
+    }
+
+    @Override
+    public void kill() {
+      killed = true;
+    }
+  }
+
+  private final class PlayedPrograms implements Programs {
+    @Override
+    public Child installer(List<String> plugins, Map<String, String> inUse, Listener listener) {
+      installers.add(new Played(inUse, listener));
+      return installers.getLast();
+    }
+
+    @Override
+    public Child worker(Map<String, String> folders, Listener listener) throws IOException {
+      if (!refusal.isEmpty()) {
+        throw new IOException(refusal);
+      }
+      restIsOpen = true;
+      workers.add(new Played(folders, listener));
+      return workers.getLast();
+    }
+
+    @Override
+    public void route(int port) {
+      routed = port;
+    }
+
+    @Override
+    public String url() {
+      return "";
+    }
+
+    @Override
+    public void closeRest() {
+      restIsOpen = false;
+    }
+  }
+}
