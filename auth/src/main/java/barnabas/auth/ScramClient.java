@@ -35,6 +35,11 @@ public final class ScramClient implements ClientMechanism {
     return user;
   }
 
+  /// The same login for where only a name and a password can be sent, as in HTTP.
+  public PlainClient asPlain() {
+    return new PlainClient(user, password);
+  }
+
   /// What a server needs to accept this client. Takes milliseconds: not for a loop.
   public ScramCredential credential(byte[] salt, int iterations) {
     return keys(salt, iterations).credential;

@@ -19,6 +19,8 @@ public final class ConfigAdmin {
 
   private static final byte SET = 0;
   private static final byte DELETE = 1;
+  private static final byte APPEND = 2;
+  private static final byte SUBTRACT = 3;
 
   private final Admin admin;
 
@@ -106,6 +108,22 @@ public final class ConfigAdmin {
     admin.anywhere(alteration(resource, changes), altered(), outcome);
   }
 
+  /// Adds an element to the end of a list unless it is there, or takes it out. The controller does
+  /// it, so what others add meanwhile is not lost.
+  public void alterList(
+      Resource resource,
+      String key,
+      String element,
+      boolean add,
+      Reply<AlterConfigsResourceResponse> outcome) {
+    var change =
+        IncrementalAlterConfigsRequest.AlterableConfig.DEFAULT
+            .withName(key)
+            .withConfigOperation(add ? APPEND : SUBTRACT)
+            .withValue(element);
+    ask(resource, alteration(resource, List.of(change)), altered(), outcome);
+  }
+
   private Call<IncrementalAlterConfigsResponse> alteration(
       Resource resource, SortedMap<String, @Nullable String> changes) {
     List<IncrementalAlterConfigsRequest.AlterableConfig> given = new ArrayList<>();
@@ -116,6 +134,11 @@ public final class ConfigAdmin {
                     .withName(key)
                     .withConfigOperation(value == null ? DELETE : SET)
                     .withValue(value)));
+    return alteration(resource, given);
+  }
+
+  private Call<IncrementalAlterConfigsResponse> alteration(
+      Resource resource, List<IncrementalAlterConfigsRequest.AlterableConfig> given) {
     IncrementalAlterConfigsRequest request =
         IncrementalAlterConfigsRequest.DEFAULT.withResources(
             List.of(

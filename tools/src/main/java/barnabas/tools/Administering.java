@@ -64,10 +64,17 @@ final class Administering implements AutoCloseable {
 
   /// Whether it logs in with this user's password.
   boolean logsInAs(String user) {
+    PlainClient own = passwordLogin();
+    return own != null && own.user().equals(user);
+  }
+
+  /// Its name and password; null if it logs in by other means, or not at all.
+  @Nullable PlainClient passwordLogin() {
     Connector.Credentials own = loop.connector().credentials();
-    return own != null
-        && (own.mechanism() instanceof ScramClient scram && scram.user().equals(user)
-            || own.mechanism() instanceof PlainClient plain && plain.user().equals(user));
+    if (own != null && own.mechanism() instanceof ScramClient scram) {
+      return scram.asPlain();
+    }
+    return own != null && own.mechanism() instanceof PlainClient plain ? plain : null;
   }
 
   /// The mechanism that it logs in with, if that is SCRAM.

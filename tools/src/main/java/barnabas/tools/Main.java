@@ -38,6 +38,7 @@ public final class Main {
           "users",
           "acls",
           "cluster",
+          "connect",
           "log",
           "secure",
           "completion",
@@ -132,6 +133,12 @@ public final class Main {
               .addSubcommand(new UpgradeCommand(terminal))
               .addSubcommand(new FinalizeCommand(terminal))
               .addSubcommand(new ElectCommand(terminal));
+      case "connect" ->
+          new CommandLine(new ConnectCommand(terminal))
+              .addSubcommand(new ConnectAddCommand(terminal))
+              .addSubcommand(new ConnectSetCommand(terminal))
+              .addSubcommand(new ConnectUpgradeCommand(terminal))
+              .addSubcommand(new ConnectPluginsCommand(terminal));
       case "log" ->
           new CommandLine(new LogCommand(terminal)).addSubcommand(new DumpCommand(terminal));
       case "produce" -> new CommandLine(new ProduceCommand(terminal));

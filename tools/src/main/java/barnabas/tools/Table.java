@@ -27,6 +27,11 @@ final class Table {
     rows.add(row);
   }
 
+  /// The cell for a text that may be empty.
+  static @Nullable String orNull(String text) {
+    return text.isEmpty() ? null : text;
+  }
+
   boolean isEmpty() {
     return rows.isEmpty();
   }

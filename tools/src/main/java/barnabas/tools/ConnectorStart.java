@@ -1,0 +1,71 @@
+package barnabas.tools;
+
+import barnabas.tools.ConnectorFacts.Part;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Waits until a connector has started, and says how that went.
+final class ConnectorStart {
+  private static final long START_MS_MAX = 120_000;
+
+  /// A state counts once it has lasted so long. Just after a change it is still that of the old
+  /// tasks, and a task that can't reach its database runs for a moment.
+  private static final long SETTLE_NANOS = 1_000_000_000L;
+
+  /// For states that may be outdated for longer: no tasks yet, or a failure from before a change.
+  private static final long DOUBT_NANOS = 10_000_000_000L;
+
+  private final List<ConnectRest> rests;
+  private final String name;
+  private List<String> seen = List.of();
+  private long sinceNanos;
+  private boolean failedThroughout = true;
+
+  private ConnectorStart(List<ConnectRest> rests, String name) {
+    this.rests = rests;
+    this.name = name;
+  }
+
+  /// @param done what was done to it, such as `added`
+  /// @throws ToolFailure if it has failed
+  static void await(ConnectWorkers workers, String name, String done, Terminal terminal) {
+    ConnectorFacts facts = settled(workers, name);
+    if (facts.state().equals(ConnectorFacts.FAILED)) {
+      throw new ToolFailure(
+          "%s %s, but it has failed: %s; it is restarted with growing pauses, and"
+                  .formatted(done, name, facts.reason())
+              + " './barnabas connect set' changes its settings");
+    }
+    int tasks = facts.tasks().size();
+    terminal
+        .out()
+        .println(
+            "%s %s: %s, %d task%s"
+                .formatted(done, name, facts.state(), tasks, tasks == 1 ? "" : "s"));
+  }
+
+  /// Waits until its state lasts.
+  static ConnectorFacts settled(ConnectWorkers workers, String name) {
+    var start = new ConnectorStart(workers.running(), name);
+    return workers.await(name + " changes its state", START_MS_MAX, start::look);
+  }
+
+  private @Nullable ConnectorFacts look() {
+    ConnectorFacts facts = ConnectorFacts.of(rests, name);
+    List<String> states =
+        facts == null ? List.of() : facts.parts().stream().map(Part::state).toList();
+    if (!states.equals(seen)) {
+      seen = states;
+      sinceNanos = System.nanoTime();
+    }
+    failedThroughout &= facts != null && facts.state().equals(ConnectorFacts.FAILED);
+    if (facts == null || List.of("UNASSIGNED", "RESTARTING").contains(facts.state())) {
+      return null;
+    }
+    boolean lacksTasks = facts.state().equals(ConnectorFacts.RUNNING) && facts.tasks().isEmpty();
+    long lastedNanos = System.nanoTime() - sinceNanos;
+    return lastedNanos >= (lacksTasks || failedThroughout ? DOUBT_NANOS : SETTLE_NANOS)
+        ? facts
+        : null;
+  }
+}

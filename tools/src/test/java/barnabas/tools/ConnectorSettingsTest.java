@@ -1,0 +1,73 @@
+package barnabas.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ConnectorSettingsTest {
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "name=zürich\ntasks.max = 2 \n",
+        "\uFEFF# a comment\r\n\r\nname: zürich\r\ntasks.max=2",
+        "{\"name\":\"zürich\",\"tasks.max\":2}",
+        "\uFEFF\r\n{\"name\":\"zürich\",\r\n\"config\":{\"tasks.max\":\"2\",\"gone\":null}}\r\n"
+      })
+  void everyFormOfAFileGivesTheSameSettings(String text) throws IOException {
+    Path file = Files.writeString(folder.resolve("settings"), text);
+
+    assertThat(ConnectorSettings.read(file)).isEqualTo(Map.of("name", "zürich", "tasks.max", "2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          database.password | pencil | [hidden]
+          database.password | ${file:/s:pw} | ${file:/s:pw}
+          s3.secret-access-key | pencil | [hidden]
+          key.converter | a.B | a.B
+          primary.key.mode | record_key | record_key
+          connection.url | jdbc:x://h:5432/db?user=a&password=pencil&b=c | jdbc:x://h:5432/db?user=a&password=[hidden]&b=c
+          connection.uri | mongodb://me:pencil@h:1/db | mongodb://me:[hidden]@h:1/db
+          connection.uri | mongodb://me:${env:PW}@h:1/db | mongodb://me:${env:PW}@h:1/db
+          sasl.jaas.config | M required password="pen cil"; | M required password="[hidden]";
+          sasl.jaas.config | M required password="${env:PW}"; | M required password="${env:PW}";
+          """)
+  void secretsAreHiddenAndReferencesAreNot(String key, String value, String shown) {
+    assertThat(ConnectorSettings.shown(key, value)).isEqualTo(shown);
+  }
+
+  @Test
+  void aSecretAsAnArgumentIsRefusedBeforeAnyBrokerIsAsked() {
+    Ran ran =
+        Ran.of("", "connect", "add", "g:a:1", "--set", "db.password=pencil", "-b", "host:port");
+
+    assertThat(ran.misused()).contains("db.password has a secret").doesNotContain("pencil");
+  }
+
+  @Test
+  void aSinkHasDeadLettersUnlessItsUserSaysOtherwise() {
+    Map<String, String> usual = new TreeMap<>();
+    Map<String, String> strict = new TreeMap<>(Map.of("errors.tolerance", "none"));
+
+    ConnectorSettings.addDeadLetters(usual, "to Zürich");
+    ConnectorSettings.addDeadLetters(strict, "strict");
+
+    assertThat(usual.get("errors.deadletterqueue.topic.name"))
+        .matches("dead-letters\\.to-Z-rich-\\p{XDigit}{8}");
+    assertThat(strict).hasSize(1);
+  }
+}
