@@ -11,8 +11,13 @@
   </parent>
   <artifactId>compat</artifactId>
   <description>Other people's clients against us</description>
+  <properties>
+    <!-- Tests with this tag need servers and minutes: ./check connectors runs them. -->
+    <excludedGroups>connectors</excludedGroups>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency>
       <!-- Only to be built before: its jar holds the rooms' classes once more. -->
       <groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version>

@@ -1,0 +1,60 @@
+package barnabas.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// `./barnabas`, as a user runs it against one cluster.
+///
+/// @param options behind every command: where the cluster is, and how to log in
+record Cli(List<String> options) {
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  static Cli of(Broker broker) {
+    return new Cli(List.of("-b", broker.address()));
+  }
+
+  /// @param words the command and its arguments, with spaces between
+  /// @param more arguments that may have spaces
+  Program.Ended attempt(String words, String... more) {
+    return feed("", words, more);
+  }
+
+  Program.Ended feed(String input, String words, String... more) {
+    List<String> command = new ArrayList<>();
+    command.add(BuiltBroker.ROOT.resolve("barnabas").toAbsolutePath().toString());
+    Stream.of(words.strip().split("\\s+")).forEach(command::add);
+    command.addAll(List.of(more));
+    command.addAll(options);
+    return Program.run(Path.of("."), input, command);
+  }
+
+  /// What a command prints that has to end well.
+  String run(String words, String... more) {
+    Program.Ended ended = attempt(words, more);
+    assertThat(ended.code()).as("%s: %s", words, ended.output()).isZero();
+    return ended.output();
+  }
+
+  JsonNode json(String words) {
+    try {
+      return JSON.readTree(run(words, "--json"));
+    } catch (JsonProcessingException e) {
+      throw new AssertionError(words + " printed no JSON", e);
+    }
+  }
+
+  /// Ends the first broker's Connect worker with SIGKILL.
+  void killWorker() {
+    long pid = json("connect workers").get(0).get("pid").asLong();
+    ProcessHandle worker = ProcessHandle.of(pid).orElseThrow();
+    worker.destroyForcibly();
+    worker.onExit().join();
+  }
+}
