@@ -60,7 +60,8 @@ final class ConnectSwitch {
   void begin(Node node, Supplier<List<String>> listeners) {
     String why = whyNot();
     synchronized (this) {
-      refusal = why;
+      // A stop may have come first.
+      refusal = refusal.isEmpty() ? why : refusal;
       serving = new Serving(node, listeners);
       passOn();
     }

@@ -110,7 +110,7 @@ final class ChildProcess implements Programs.Child {
       var line = new StringBuilder();
       for (int letter = out.read(); letter >= 0; letter = out.read()) {
         if (letter == '\n') {
-          passOn(Message.parse(line.toString()));
+          heard(line.toString());
           line.setLength(0);
         } else if (line.length() < LINE_LETTERS_MAX) {
           line.append((char) letter);
@@ -118,6 +118,15 @@ final class ChildProcess implements Programs.Child {
       }
     } catch (IOException e) {
       LOG.warn("the output of process {} can't be read: {}", pid(), e.getMessage());
+    }
+  }
+
+  /// A message that was cut may lack fields, such as the labels of a metric.
+  private void heard(String line) {
+    if (line.length() < LINE_LETTERS_MAX) {
+      passOn(Message.parse(line));
+    } else {
+      LOG.debug("a line of process {} is too long, and is dropped", pid());
     }
   }
 

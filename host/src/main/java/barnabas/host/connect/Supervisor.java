@@ -68,10 +68,8 @@ final class Supervisor {
       installIsDue = true;
       // Somebody is at work, and waits.
       installPauses.reset();
-      workerPauses.reset();
       installPause = cancelled(installPause);
-      workerPause = cancelled(workerPause);
-      failure = "";
+      forgetWorkerFailures();
       if (installer != null) {
         installer.kill();
       }
@@ -128,6 +126,9 @@ final class Supervisor {
 
   private void accept(Installation installation) {
     List<ConnectPlugin> before = installed == null ? List.of() : installed.outcomes();
+    if (installed != null && !installed.folders().equals(installation.folders())) {
+      forgetWorkerFailures();
+    }
     installed = installation;
     installation.outcomes().stream().filter(each -> !before.contains(each)).forEach(this::log);
     if (installation.hasFailures()) {
@@ -193,6 +194,13 @@ final class Supervisor {
             });
   }
 
+  /// With other plugins the worker may well come up.
+  private void forgetWorkerFailures() {
+    workerPauses.reset();
+    workerPause = cancelled(workerPause);
+    failure = "";
+  }
+
   private Status status(boolean needed) {
     WorkerState state = state(needed);
     List<CounterReading> metrics = new ArrayList<>();
@@ -225,7 +233,7 @@ final class Supervisor {
   }
 
   private String whyFailed(boolean needed) {
-    return needed ? failure : "no plugin could be installed";
+    return needed ? Installation.shortened(failure) : "no plugin could be installed";
   }
 
   private static Loop.@Nullable Timer cancelled(Loop.@Nullable Timer timer) {

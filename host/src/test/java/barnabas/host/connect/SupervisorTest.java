@@ -124,6 +124,34 @@ class SupervisorTest {
   }
 
   @Test
+  void aFailureWithTheOldPluginsIsNotHeldAgainstTheNewOnes() {
+    install(A);
+    on(() -> supervisor.want(List.of(B)));
+    workers.getLast().end(1);
+
+    installers.getLast().say(Kind.INSTALLED, B, "/" + B, "sum");
+    installers.getLast().end(0);
+
+    assertThat(told.state()).isEqualTo("starting");
+    assertThat(workers.getLast().folders).containsOnlyKeys(B);
+  }
+
+  @Test
+  void everyReasonFitsIntoAStringOfTheProtocol() {
+    String endless = "€".repeat(20_000);
+    on(() -> supervisor.want(List.of(A, B)));
+    installers.getLast().say(Kind.INSTALLED, A, "/" + A, "sum");
+    installers.getLast().say(Kind.PRINTED, endless);
+    installers.getLast().end(1);
+
+    workers.getLast().say(Kind.PRINTED, endless);
+    workers.getLast().end(1);
+
+    assertThat(List.of(told.reason(), told.plugins().getLast().reason()))
+        .allMatch(reason -> reason.contains("€") && 3 * reason.length() <= Short.MAX_VALUE);
+  }
+
+  @Test
   void settingsThatWereCorrectedAreTakenWithoutARestart() {
     refusal = "there is no file";
     install(A);
