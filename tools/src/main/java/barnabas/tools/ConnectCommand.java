@@ -83,7 +83,7 @@ final class ConnectCommand {
   void pause(
       @Mixin Connecting here,
       @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
-    steer(here, "PUT", name, "/pause", "paused");
+    steer(here, "PUT", name, "/pause", "paused", "RUNNING", "STOPPED");
   }
 
   @Command(
@@ -93,7 +93,7 @@ final class ConnectCommand {
   void resume(
       @Mixin Connecting here,
       @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
-    steer(here, "PUT", name, "/resume", "resumed");
+    steer(here, "PUT", name, "/resume", "resumed", "PAUSED", "STOPPED");
   }
 
   @Command(
@@ -119,7 +119,7 @@ final class ConnectCommand {
       String path = ConnectRest.path(name);
       if (reset) {
         rest.send("PUT", path + "/stop", null);
-        ConnectorStart.settled(workers, name);
+        ConnectorStart.settled(workers, name, "RUNNING", "PAUSED");
         rest.send("DELETE", path + "/offsets", null);
       }
       rest.send("DELETE", path, null);
@@ -153,10 +153,12 @@ final class ConnectCommand {
     }
   }
 
-  private void steer(Connecting here, String method, String name, String action, String done) {
+  /// @param left states that the action ends
+  private void steer(
+      Connecting here, String method, String name, String action, String done, String... left) {
     try (var workers = new ConnectWorkers(here, terminal)) {
       workers.any().send(method, ConnectRest.path(name) + action, null);
-      ConnectorStart.await(workers, name, done, terminal);
+      ConnectorStart.await(workers, name, done, terminal, left);
     }
   }
 

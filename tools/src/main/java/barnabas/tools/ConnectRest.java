@@ -36,8 +36,9 @@ final class ConnectRest {
     }
 
     /// Nothing was changed, and the cause passes.
-    boolean isTooEarly() {
+    boolean isTooEarly(String method) {
       return status == HttpURLConnection.HTTP_UNAVAILABLE
+          || (status == HttpURLConnection.HTTP_BAD_GATEWAY && method.equals("GET"))
           || (status == HttpURLConnection.HTTP_CONFLICT && !message().contains("already exists"));
     }
   }
@@ -72,7 +73,7 @@ final class ConnectRest {
   /// @throws ToolFailure with Connect's words
   JsonValue send(String method, String path, @Nullable Map<String, ?> body) {
     Answer answer = once(method, path, body);
-    for (int attempt = 1; answer.isTooEarly() && attempt < ATTEMPTS_MAX; attempt++) {
+    for (int attempt = 1; answer.isTooEarly(method) && attempt < ATTEMPTS_MAX; attempt++) {
       admin.pause(PAUSE_MS);
       answer = once(method, path, body);
     }

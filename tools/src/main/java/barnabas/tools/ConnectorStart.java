@@ -12,24 +12,25 @@ final class ConnectorStart {
   /// tasks, and a task that can't reach its database runs for a moment.
   private static final long SETTLE_NANOS = 1_000_000_000L;
 
-  /// For states that may be outdated for longer: no tasks yet, or a failure from before a change.
+  /// For states that may be outdated for longer: no tasks yet, a failure from before a change, or
+  /// one that the connector was told to leave.
   private static final long DOUBT_NANOS = 10_000_000_000L;
 
-  private final List<ConnectRest> rests;
-  private final String name;
+  private final List<String> left;
   private List<String> seen = List.of();
   private long sinceNanos;
   private boolean failedThroughout = true;
 
-  private ConnectorStart(List<ConnectRest> rests, String name) {
-    this.rests = rests;
-    this.name = name;
+  /// @param left states that the connector and its tasks were told to leave
+  ConnectorStart(String... left) {
+    this.left = List.of(left);
   }
 
   /// @param done what was done to it, such as `added`
   /// @throws ToolFailure if it has failed
-  static void await(ConnectWorkers workers, String name, String done, Terminal terminal) {
-    ConnectorFacts facts = settled(workers, name);
+  static void await(
+      ConnectWorkers workers, String name, String done, Terminal terminal, String... left) {
+    ConnectorFacts facts = settled(workers, name, left);
     if (facts.state().equals(ConnectorFacts.FAILED)) {
       throw new ToolFailure(
           "%s %s, but it has failed: %s; it is restarted with growing pauses, and"
@@ -45,27 +46,29 @@ final class ConnectorStart {
   }
 
   /// Waits until its state lasts.
-  static ConnectorFacts settled(ConnectWorkers workers, String name) {
-    var start = new ConnectorStart(workers.running(), name);
-    return workers.await(name + " changes its state", START_MS_MAX, start::look);
+  static ConnectorFacts settled(ConnectWorkers workers, String name, String... left) {
+    List<ConnectRest> rests = workers.running();
+    var start = new ConnectorStart(left);
+    return workers.await(
+        name + " changes its state",
+        START_MS_MAX,
+        () -> start.lasting(ConnectorFacts.of(rests, name), System.nanoTime()));
   }
 
-  private @Nullable ConnectorFacts look() {
-    ConnectorFacts facts = ConnectorFacts.of(rests, name);
+  /// The same facts if they count; else null.
+  @Nullable ConnectorFacts lasting(@Nullable ConnectorFacts facts, long nowNanos) {
     List<String> states =
         facts == null ? List.of() : facts.parts().stream().map(Part::state).toList();
     if (!states.equals(seen)) {
       seen = states;
-      sinceNanos = System.nanoTime();
+      sinceNanos = nowNanos;
     }
     failedThroughout &= facts != null && facts.state().equals(ConnectorFacts.FAILED);
     if (facts == null || List.of("UNASSIGNED", "RESTARTING").contains(facts.state())) {
       return null;
     }
     boolean lacksTasks = facts.state().equals(ConnectorFacts.RUNNING) && facts.tasks().isEmpty();
-    long lastedNanos = System.nanoTime() - sinceNanos;
-    return lastedNanos >= (lacksTasks || failedThroughout ? DOUBT_NANOS : SETTLE_NANOS)
-        ? facts
-        : null;
+    boolean doubtful = lacksTasks || failedThroughout || states.stream().anyMatch(left::contains);
+    return nowNanos - sinceNanos >= (doubtful ? DOUBT_NANOS : SETTLE_NANOS) ? facts : null;
   }
 }
