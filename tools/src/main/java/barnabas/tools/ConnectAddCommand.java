@@ -68,6 +68,7 @@ final class ConnectAddCommand implements Runnable {
       ConnectRest rest = workers.any();
       ConnectorClass chosen = choose(ConnectPlugins.classes(rest), plugin, asked, settings);
       String connector = name != null ? name : settings.getOrDefault("name", nameAfter(chosen));
+      ConnectorSettings.requireReachable(connector);
       requireNew(rest, connector);
       settings.put(ConnectorSettings.NAME, connector);
       ConnectorSettings.bind(settings, chosen);
@@ -75,6 +76,7 @@ final class ConnectAddCommand implements Runnable {
         ConnectorSettings.addDeadLetters(settings, connector);
       }
       if (options.check(rest, settings, terminal)) {
+        DeadLetterTopic.create(workers.admin(), settings);
         rest.send("POST", "/connectors", Map.of("name", connector, "config", settings));
         ConnectorStart.await(workers, connector.strip(), "added", terminal);
       }

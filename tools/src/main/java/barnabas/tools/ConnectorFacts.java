@@ -19,7 +19,7 @@ record ConnectorFacts(List<JsonValue> reports) {
   /// The connector itself, which only plans the tasks, or one of its tasks.
   ///
   /// @param task -1 for the connector
-  /// @param reason empty unless it has failed
+  /// @param reason empty unless it has failed, or can't work
   record Part(
       int task,
       String state,
@@ -96,16 +96,30 @@ record ConnectorFacts(List<JsonValue> reports) {
         Integer.parseInt(task),
         part.at("state").text(),
         part.at("worker").text(),
-        part.at("reason").text(),
+        reason(task),
         (long) total(task, "records"),
         total(task, "rate"),
         (long) total(task, "restarts"));
   }
 
-  private double total(String task, String field) {
+  /// Only the worker of a task knows why it can't work while it runs.
+  private String reason(String task) {
+    return views(task)
+        .map(part -> part.at("reason").text())
+        .filter(one -> !one.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  /// One task, as each worker sees it.
+  private Stream<JsonValue> views(String task) {
     return reports.stream()
         .flatMap(report -> report.at("parts").elements().stream())
-        .filter(part -> part.at("task").text().equals(task))
+        .filter(part -> part.at("task").text().equals(task));
+  }
+
+  private double total(String task, String field) {
+    return views(task)
         .map(part -> part.at(field).number())
         .filter(Objects::nonNull)
         .mapToDouble(Number::doubleValue)

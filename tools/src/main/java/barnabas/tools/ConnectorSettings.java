@@ -79,6 +79,14 @@ final class ConnectorSettings {
         });
   }
 
+  /// Connect would make such a connector, and then refuse every path with its name.
+  static void requireReachable(String name) {
+    if (name.matches("(?s).*[/\\\\%].*")) {
+      throw ToolFailure.usage(
+          "a name can't have /, \\ or % in it: Connect could not change or remove that connector");
+    }
+  }
+
   /// Settings that came by the REST API may have secrets in them.
   static String shown(String key, String value) {
     if (SECRET_KEY.matcher(key).matches() && !value.matches("|true|false")) {

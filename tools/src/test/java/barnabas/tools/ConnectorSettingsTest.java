@@ -1,6 +1,7 @@
 package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConnectorSettingsTest {
   @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"shop/orders", "100%", "a\\b"})
+  void aNameThatNoPathCanHoldIsRefused(String name) {
+    assertThatThrownBy(() -> ConnectorSettings.requireReachable(name))
+        .hasMessageContaining("remove");
+  }
 
   @ParameterizedTest
   @ValueSource(

@@ -19,9 +19,10 @@ public final class Main {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Parent parent = Parent.listen();
     Path directory = Path.of(parent.option(Parent.DIRECTORY));
-    WorkerLog.begin(directory, problem -> parent.tell(Kind.PROBLEM, problem));
+    var troubles = new Troubles(() -> System.nanoTime() / 1_000_000);
+    WorkerLog.begin(directory, troubles, problem -> parent.tell(Kind.PROBLEM, problem));
     try {
-      run(parent, directory);
+      run(parent, directory, troubles);
     } catch (RuntimeException | IOException | GeneralSecurityException | ExecutionException e) {
       WorkerLog.failed(e);
       parent.tell(Kind.PROBLEM, Secrets.hide(Causes.of(e)));
@@ -29,15 +30,15 @@ public final class Main {
     }
   }
 
-  private static void run(Parent parent, Path directory)
+  private static void run(Parent parent, Path directory, Troubles troubles)
       throws IOException, GeneralSecurityException, ExecutionException, InterruptedException {
     Map<String, String> folders = parent.pairs(Kind.USE);
     Map<String, String> settings =
-        WorkerSettings.of(parent.pairs(Kind.SETTING), folders.values(), directory);
+        WorkerSettings.of(parent.pairs(Kind.SETTING), folders, directory);
     Extension.guardBy(parent.option(Parent.TOKEN));
     Connect<DistributedHerder> connect = new ConnectDistributed().startConnect(settings);
     DistributedHerder herder = connect.herder();
-    var watch = new Watch(herder, new Backlogs(herder, settings), parent);
+    var watch = new Watch(herder, new Backlogs(herder, settings), troubles, parent);
     Extension.serve(new OwnResource(herder, watch, folders));
     watch.start(() -> parent.tell(Kind.READY, "" + connect.rest().serverUrl().getPort()));
     // A worker whose herder has ended would answer requests, and do nothing.

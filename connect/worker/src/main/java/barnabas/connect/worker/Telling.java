@@ -56,9 +56,10 @@ final class Telling {
     for (Report report : reports) {
       for (Part part : own(report)) {
         String name = name(report.name(), part);
-        now.put(name, part.state());
-        if (!part.state().equals(states.get(name)) && !part.state().equals(FAILED)) {
-          send(Kind.INFO, name + " is " + part.state());
+        String state = part.state() + (part.reason() == null ? "" : ", but " + part.reason());
+        now.put(name, state);
+        if (!state.equals(states.get(name)) && !part.state().equals(FAILED)) {
+          send(part.reason() == null ? Kind.INFO : Kind.WARN, name + " is " + state);
         }
       }
     }

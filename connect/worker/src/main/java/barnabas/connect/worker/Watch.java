@@ -34,6 +34,7 @@ final class Watch {
 
   private final Herder herder;
   private final Backlogs backlogs;
+  private final Troubles troubles;
   private final Parent parent;
   private final Telling telling;
   private final String worker;
@@ -42,9 +43,10 @@ final class Watch {
   private final Map<ConnectorTaskId, Restarts> restarts = new ConcurrentHashMap<>();
   private volatile List<String> ownConnectors = List.of();
 
-  Watch(Herder herder, Backlogs backlogs, Parent parent) {
+  Watch(Herder herder, Backlogs backlogs, Troubles troubles, Parent parent) {
     this.herder = herder;
     this.backlogs = backlogs;
+    this.troubles = troubles;
     this.parent = parent;
     this.worker = herder.connectMetrics().workerId();
     this.telling = new Telling(parent::tell, worker);
@@ -110,7 +112,7 @@ final class Watch {
         task,
         status.state(),
         status.workerId(),
-        status.trace() == null ? null : Secrets.hide(Causes.of(status.trace())),
+        status.trace() == null ? troubles.of(name, task) : Secrets.hide(Causes.of(status.trace())),
         meters.records(name, task),
         meters.rate(name, task),
         own == null ? 0 : own.count());
@@ -134,7 +136,22 @@ final class Watch {
             .filter(id -> id.task() == Part.CONNECTOR)
             .map(ConnectorTaskId::connector)
             .toList();
+    forgetPastTroubles(reports);
     telling.tell(reports, nowMs());
+  }
+
+  private void forgetPastTroubles(List<Report> reports) {
+    troubles.keepOnly(reports.stream().map(Report::name).toList());
+    for (Report report : reports) {
+      for (Part part : report.parts()) {
+        if (part.task() != Part.CONNECTOR) {
+          troubles.over(report.name(), Part.CONNECTOR, Troubles.Kind.NO_TASKS);
+        }
+        if (part.state().equals(Telling.FAILED)) {
+          troubles.over(report.name(), part.task(), Troubles.Kind.FAILING);
+        }
+      }
+    }
   }
 
   private void restartIfDue(ConnectorTaskId id, Part part) {

@@ -30,8 +30,9 @@ final class WorkerLog {
 
   private WorkerLog() {}
 
+  /// @param troubles hears each warning and error
   /// @param problems hears each error in a line
-  static void begin(Path directory, Consumer<String> problems) {
+  static void begin(Path directory, Troubles troubles, Consumer<String> problems) {
     var empty = ConfigurationBuilderFactory.newConfigurationBuilder();
     // Log4j's own hook would close the file while Connect still stops.
     empty.setShutdownHook("disable").add(empty.newRootLogger(Level.INFO));
@@ -50,7 +51,7 @@ final class WorkerLog {
                     .setMax(OLD_FILES_MAX)
                     .setFileIndex("min")
                     .build())
-            .setLayout(new Layout(problems))
+            .setLayout(new Layout(troubles, problems))
             .build();
     file.start();
     configuration.getRootLogger().addAppender(file, null, null);
@@ -66,10 +67,12 @@ final class WorkerLog {
 
   private static final class Layout extends AbstractStringLayout {
     private final PatternLayout pattern = PatternLayout.newBuilder().setPattern(PATTERN).build();
+    private final Troubles troubles;
     private final Consumer<String> problems;
 
-    Layout(Consumer<String> problems) {
+    Layout(Troubles troubles, Consumer<String> problems) {
       super(StandardCharsets.UTF_8);
+      this.troubles = troubles;
       this.problems = problems;
     }
 
@@ -78,6 +81,11 @@ final class WorkerLog {
       Throwable cause = event.getThrown();
       if (cause != null && event.getLevel().isMoreSpecificThan(Level.ERROR)) {
         problems.accept(Secrets.hide(Causes.of(cause)));
+      }
+      if (event.getLevel().isMoreSpecificThan(Level.WARN)) {
+        String context = event.getContextData().getValue("connector.context");
+        troubles.hear(
+            context == null ? "" : context, event.getMessage().getFormattedMessage(), cause);
       }
       return Secrets.hide(pattern.toSerializable(event));
     }

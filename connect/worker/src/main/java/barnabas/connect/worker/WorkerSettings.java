@@ -10,7 +10,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 import org.apache.kafka.connect.json.JsonConverter;
 
 /// Connect's settings: our defaults, then what the broker hands over, then what this process needs.
@@ -32,18 +30,18 @@ final class WorkerSettings {
 
   private WorkerSettings() {}
 
-  /// @param folders of the installed plugins
+  /// @param folders by the text of their plugins
   static Map<String, String> of(
-      Map<String, String> given, Collection<String> folders, Path directory)
+      Map<String, String> given, Map<String, String> folders, Path directory)
       throws IOException, GeneralSecurityException {
     Map<String, String> settings = defaults(given.getOrDefault("group.id", GROUP));
-    boolean declared = !given.containsKey("plugin.path") && allDeclareTheirClasses(folders);
+    boolean declared = !given.containsKey("plugin.path") && !Discovery.needsAScan(folders);
     settings.put("plugin.discovery", declared ? "service_load" : "hybrid_warn");
     settings.putAll(given);
     // The broker listens, and passes requests on.
     settings.keySet().removeIf(key -> key.startsWith("admin.listeners"));
     settings.put("listeners", "http://127.0.0.1:0");
-    addTo(settings, "plugin.path", folders);
+    addTo(settings, "plugin.path", folders.values());
     addTo(settings, "rest.extension.classes", List.of(Extension.class.getName()));
     addTo(settings, "config.providers", List.of("file", "directory", "env"));
     settings.replaceAll(
@@ -72,6 +70,8 @@ final class WorkerSettings {
     // A worker can't start while a transaction of a killed one is open in Connect's topics.
     settings.put("transaction.timeout.ms", "15000");
     settings.put("producer.transaction.timeout.ms", "15000");
+    // As much as the producer's buffer holds, so that the topic's own limit decides.
+    settings.put("producer.max.request.size", "33554432");
     settings.put("heartbeat.interval.ms", "1000");
     settings.put("metrics.sample.window.ms", "5000");
     settings.put("config.providers.file.class", Providers.InFile.class.getName());
@@ -90,33 +90,6 @@ final class WorkerSettings {
     if (!all.isEmpty()) {
       settings.put(key, String.join(",", all));
     }
-  }
-
-  /// Plugins from before KIP-898 are found only by a scan of all classes, which takes seconds.
-  private static boolean allDeclareTheirClasses(Collection<String> folders) throws IOException {
-    for (String folder : folders) {
-      List<Path> jars = new ArrayList<>();
-      try (Stream<Path> files = Files.walk(Path.of(folder))) {
-        files.filter(Files::isRegularFile).forEach(jars::add);
-      }
-      if (!anyDeclaresAConnector(jars)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static boolean anyDeclaresAConnector(List<Path> jars) throws IOException {
-    String services = "META-INF/services/org.apache.kafka.connect.";
-    for (Path jar : jars) {
-      try (var zip = new ZipFile(jar.toFile())) {
-        if (zip.getEntry(services + "source.SourceConnector") != null
-            || zip.getEntry(services + "sink.SinkConnector") != null) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   /// A worker forwards changes to the leader's broker. Its HTTP client can't read PEM, and takes no
