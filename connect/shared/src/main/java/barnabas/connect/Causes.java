@@ -27,9 +27,13 @@ public final class Causes {
   private Causes() {}
 
   public static String of(Throwable failure) {
+    return of(trace(failure));
+  }
+
+  public static String trace(Throwable failure) {
     var trace = new StringWriter();
     failure.printStackTrace(new PrintWriter(trace));
-    return of(trace.toString());
+    return trace.toString();
   }
 
   /// The outermost message, which tells what was tried, and the innermost, which tells why not.

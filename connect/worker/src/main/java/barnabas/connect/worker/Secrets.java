@@ -1,5 +1,6 @@
 package barnabas.connect.worker;
 
+import barnabas.connect.Causes;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -22,7 +23,9 @@ final class Secrets {
 
   private Secrets() {}
 
-  static synchronized void remember(String value) {
+  static synchronized void remember(String given) {
+    // Connect trims settings, so a text has the value without the spaces around it.
+    String value = given.strip();
     if (value.length() < LETTERS_MIN || !VALUES.add(value)) {
       return;
     }
@@ -39,6 +42,16 @@ final class Secrets {
 
   static boolean areKnown() {
     return any != null;
+  }
+
+  /// A stack trace in one line. [Causes] joins lines and cuts them, after which a secret would not
+  /// be found.
+  static String reason(String trace) {
+    return Causes.of(hide(trace));
+  }
+
+  static String reason(Throwable failure) {
+    return reason(Causes.trace(failure));
   }
 
   /// Replaces whole words only: a gap inside a known word would give the secret away.
