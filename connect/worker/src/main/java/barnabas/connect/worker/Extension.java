@@ -88,13 +88,21 @@ public final class Extension implements ConnectRestExtension {
       Object entity = response.getEntity();
       if (Secrets.areKnown() && entity != null && !(entity instanceof String)) {
         response.setEntity(
-            hidden(JSON.valueToTree(entity), false),
-            response.getEntityAnnotations(),
-            MediaType.APPLICATION_JSON_TYPE);
+            hidden(entity), response.getEntityAnnotations(), MediaType.APPLICATION_JSON_TYPE);
       }
     }
 
-    static JsonNode hidden(JsonNode node, boolean telling) {
+    /// The keys of a map are the user's names of connectors or settings, and no fields.
+    static JsonNode hidden(Object entity) {
+      JsonNode tree = JSON.valueToTree(entity);
+      if (entity instanceof Map<?, ?>) {
+        tree.properties().forEach(named -> named.setValue(hidden(named.getValue(), false)));
+        return tree;
+      }
+      return hidden(tree, false);
+    }
+
+    private static JsonNode hidden(JsonNode node, boolean telling) {
       if (node instanceof ObjectNode object) {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
           if (!Set.of("config", "offsets").contains(field.getKey())) {

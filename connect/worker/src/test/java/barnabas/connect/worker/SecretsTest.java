@@ -57,10 +57,20 @@ class SecretsTest {
     var json = new ObjectMapper();
 
     var hidden =
-        Extension.Hiding.hidden(
-            json.readTree(answer.formatted("postgres").replace('\'', '"')), false);
+        Extension.Hiding.hidden(json.readTree(answer.formatted("postgres").replace('\'', '"')));
 
     assertThat(hidden.toString()).isEqualTo(answer.formatted("[hidden]").replace('\'', '"'));
+  }
+
+  @Test
+  void namesOfSettingsAndConnectorsAreNotTakenForFields() {
+    Secrets.remember("postgres");
+    Map<String, String> settings = Map.of("message", "postgres");
+    var states = Map.of("offsets", Map.of("status", Map.of("trace", "postgres")));
+
+    assertThat(Extension.Hiding.hidden(settings).at("/message").asText()).isEqualTo("postgres");
+    assertThat(Extension.Hiding.hidden(states).at("/offsets/status/trace").asText())
+        .isEqualTo("[hidden]");
   }
 
   private static String read(ConfigProvider provider, Path path, String key) {
