@@ -72,15 +72,19 @@ final class Repositories implements AutoCloseable {
             .map(name -> name.split(":", 2))
             .map(name -> new Exclusion(name[0], name[1], "*", "*"))
             .toList();
-    Set<Coordinates> jars = new LinkedHashSet<>(List.of(plugin.main()));
-    jars.addAll(plugin.with());
     List<Dependency> named =
-        jars.stream()
+        Stream.concat(Stream.of(plugin.main()), plugin.with().stream())
+            .distinct()
             .map(jar -> new Dependency(artifact(jar), "runtime", false, exclusions))
             .toList();
     var request = new CollectRequest(named, named, resolver.remotes());
+    Set<Coordinates> jars = new LinkedHashSet<>();
     try {
-      addBelow(resolver.system().collectDependencies(resolver.session(), request).getRoot(), jars);
+      DependencyNode root =
+          resolver.system().collectDependencies(resolver.session(), request).getRoot();
+      // Not as they were named: a POM may say that its jar has moved.
+      root.getChildren().forEach(node -> jars.add(coordinates(node.getArtifact())));
+      addBelow(root, jars);
     } catch (RepositoryException e) {
       throw refusal(e, plugin.main());
     }
@@ -115,11 +119,7 @@ final class Repositories implements AutoCloseable {
   private void addBelow(DependencyNode parent, Set<Coordinates> jars) {
     for (DependencyNode node : parent.getChildren()) {
       Artifact found = node.getArtifact();
-      // Parsed, since a POM is a stranger's word and these become names of files.
-      String text = found.getGroupId() + ":" + found.getArtifactId() + ":" + found.getBaseVersion();
-      Coordinates jar =
-          Coordinates.parse(
-              text + (found.getClassifier().isEmpty() ? "" : ":") + found.getClassifier());
+      Coordinates jar = coordinates(found);
       if (found.getExtension().equals("jar")
           && List.of("compile", "runtime").contains(node.getDependency().getScope())
           && !connect.has(jar)) {
@@ -222,6 +222,13 @@ final class Repositories implements AutoCloseable {
       // Its message would repeat the password.
       throw new NotInstalled("connect.repositories has a malformed URL: " + e.getReason());
     }
+  }
+
+  /// Parsed, since a POM is a stranger's word and these become names of files.
+  private static Coordinates coordinates(Artifact found) {
+    String text = found.getGroupId() + ":" + found.getArtifactId() + ":" + found.getBaseVersion();
+    return Coordinates.parse(
+        text + (found.getClassifier().isEmpty() ? "" : ":") + found.getClassifier());
   }
 
   private static Artifact artifact(Coordinates jar) {

@@ -69,6 +69,38 @@ class PluginFoldersTest {
     assertThat(jars(folder)).containsExactly("db.driver-2.0.jar", "my.sink-1.0.jar");
   }
 
+  /// As `mysql:mysql-connector-java` has moved: only a POM is left at the old name.
+  @Test
+  void aJarThatHasMovedIsFollowed() throws Exception {
+    String moved = "<relocation>" + xml("db:driver:2.0") + "</relocation>";
+    publish(
+        repository,
+        "old:driver:2.0",
+        "<distributionManagement>" + moved + "</distributionManagement>");
+    Files.delete(repository.resolve("old/driver/2.0/driver-2.0.jar"));
+
+    assertThat(jars(install("old:driver:2.0").folder())).containsExactly("db.driver-2.0.jar");
+    assertThat(jars(install("my:sink:1.0 +old:driver:2.0").folder()))
+        .containsExactly("db.driver-2.0.jar", "my.sink-1.0.jar", "web.util-9.4.jar");
+  }
+
+  /// The cache lacks the lists of versions under the name that a repository has them by.
+  @Test
+  void theCacheAndTheLockFileServeAPluginWithARangeOfVersions(@TempDir Path other)
+      throws Exception {
+    publish(repository, "my:source:1", dependencies("db:driver:[1.0,2.0) compile"));
+    Files.writeString(
+        repository.resolve("db/driver/maven-metadata.xml"),
+        "<metadata><versioning><versions><version>1.0</version></versions></versioning>"
+            + "</metadata>");
+    String checksum = install("my:source:1").checksum();
+    Path cache = directory.resolve("repository");
+    Files.copy(directory.resolve("plugins.lock"), other.resolve("plugins.lock"));
+    directory = other;
+
+    assertThat(install("my:source:1", cache.toString()).checksum()).isEqualTo(checksum);
+  }
+
   @Test
   void whatIsInstalledNeedsNoRepository() throws Exception {
     PluginFolders.Installed first = install("my:sink:1.0");
