@@ -1,6 +1,5 @@
 package barnabas.connect.worker;
 
-import barnabas.connect.Causes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -63,7 +62,7 @@ final class Backlogs {
           topics = topics == null ? admin().listTopics().names().get() : topics;
           next.put(name, backlog(name, info.config(), topics));
         } catch (ExecutionException e) {
-          LOG.warn("the lag of {} is not known: {}", name, Causes.of(e));
+          LOG.warn("the lag of {} is not known: {}", name, Secrets.reason(e));
         }
       }
     }

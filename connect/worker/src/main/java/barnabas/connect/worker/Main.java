@@ -1,6 +1,5 @@
 package barnabas.connect.worker;
 
-import barnabas.connect.Causes;
 import barnabas.connect.Message.Kind;
 import barnabas.connect.Parent;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
@@ -21,13 +21,21 @@ public final class Main {
     Path directory = Path.of(parent.option(Parent.DIRECTORY));
     var troubles = new Troubles(() -> System.nanoTime() / 1_000_000);
     WorkerLog.begin(directory, troubles, problem -> parent.tell(Kind.PROBLEM, problem));
+    Exit.setExitProcedure((code, _) -> endAtOnce(parent, code));
     try {
       run(parent, directory, troubles);
     } catch (RuntimeException | IOException | GeneralSecurityException | ExecutionException e) {
       WorkerLog.failed(e);
-      parent.tell(Kind.PROBLEM, Secrets.hide(Causes.of(e)));
+      parent.tell(Kind.PROBLEM, Secrets.reason(e));
       System.exit(1);
     }
+  }
+
+  /// Connect gives up on its herder's thread, and its shutdown hook would wait most of a minute for
+  /// that very thread, while the broker still got heartbeats. The tasks have been stopped by then.
+  private static void endAtOnce(Parent parent, int code) {
+    WorkerLog.lastProblemOfThread().ifPresent(problem -> parent.tell(Kind.PROBLEM, problem));
+    Runtime.getRuntime().halt(code);
   }
 
   private static void run(Parent parent, Path directory, Troubles troubles)
@@ -38,7 +46,9 @@ public final class Main {
     Extension.guardBy(parent.option(Parent.TOKEN));
     Connect<DistributedHerder> connect = new ConnectDistributed().startConnect(settings);
     DistributedHerder herder = connect.herder();
-    var watch = new Watch(herder, new Backlogs(herder, settings), troubles, parent);
+    var watch =
+        new Watch(
+            herder, new Backlogs(herder, settings), troubles, new References(settings), parent);
     Extension.serve(new OwnResource(herder, watch, folders));
     watch.start(() -> parent.tell(Kind.READY, "" + connect.rest().serverUrl().getPort()));
     // A worker whose herder has ended would answer requests, and do nothing.

@@ -1,6 +1,5 @@
 package barnabas.connect.worker;
 
-import barnabas.connect.Causes;
 import barnabas.connect.worker.Report.Part;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -66,13 +65,13 @@ final class Troubles {
     Matcher connector = NO_TASKS.matcher(message);
     if (connector.find()) {
       var key = new Key(connector.group(1), Part.CONNECTOR, Kind.NO_TASKS);
-      note(key, "it can't make its tasks: " + Causes.of(cause));
+      note(key, "it can't make its tasks: " + Secrets.reason(cause));
     } else if (task.matches() && message.contains("Task threw an uncaught")) {
-      note(key(task, Kind.FAILING), "it is failing: " + Causes.of(cause));
+      note(key(task, Kind.FAILING), "it is failing: " + Secrets.reason(cause));
     } else if (task.matches() && message.startsWith("Could not produce message to dead letter")) {
       note(
           key(task, Kind.LOST_RECORD),
-          "a record was skipped without a dead letter: " + Causes.of(cause));
+          "a record was skipped without a dead letter: " + Secrets.reason(cause));
     }
   }
 

@@ -2,7 +2,6 @@ package barnabas.connect.worker;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import barnabas.connect.Causes;
 import barnabas.connect.Message.Kind;
 import barnabas.connect.Parent;
 import barnabas.connect.worker.Report.Part;
@@ -35,6 +34,7 @@ final class Watch {
   private final Herder herder;
   private final Backlogs backlogs;
   private final Troubles troubles;
+  private final References references;
   private final Parent parent;
   private final Telling telling;
   private final String worker;
@@ -43,10 +43,11 @@ final class Watch {
   private final Map<ConnectorTaskId, Restarts> restarts = new ConcurrentHashMap<>();
   private volatile List<String> ownConnectors = List.of();
 
-  Watch(Herder herder, Backlogs backlogs, Troubles troubles, Parent parent) {
+  Watch(Herder herder, Backlogs backlogs, Troubles troubles, References references, Parent parent) {
     this.herder = herder;
     this.backlogs = backlogs;
     this.troubles = troubles;
+    this.references = references;
     this.parent = parent;
     this.worker = herder.connectMetrics().workerId();
     this.telling = new Telling(parent::tell, worker);
@@ -83,6 +84,10 @@ final class Watch {
     String version = null;
     try {
       ConnectorStateInfo status = herder.connectorStatus(name);
+      if (status.connector().trace() != null
+          || status.tasks().stream().anyMatch(task -> task.trace() != null)) {
+        references.follow(info.config());
+      }
       version = status.connector().version();
       parts.add(part(name, Part.CONNECTOR, status.connector(), meters));
       status.tasks().forEach(task -> parts.add(part(name, task.id(), task, meters)));
@@ -112,7 +117,7 @@ final class Watch {
         task,
         status.state(),
         status.workerId(),
-        status.trace() == null ? troubles.of(name, task) : Secrets.hide(Causes.of(status.trace())),
+        status.trace() == null ? troubles.of(name, task) : Secrets.reason(status.trace()),
         meters.records(name, task),
         meters.rate(name, task),
         own == null ? 0 : own.count());
@@ -168,7 +173,7 @@ final class Watch {
         Callback<Void> done =
             (failure, _) -> {
               if (failure != null) {
-                LOG.warn("{} was not restarted: {}", id, Causes.of(failure));
+                LOG.warn("{} was not restarted: {}", id, Secrets.reason(failure));
               }
               thread.execute(() -> plan.restarted(nowMs()));
             };

@@ -1,10 +1,10 @@
 package barnabas.connect.worker;
 
-import barnabas.connect.Causes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
@@ -27,6 +27,8 @@ final class WorkerLog {
       "%d{yyyy-MM-dd HH:mm:ss.SSS} %p %X{connector.context}%c - %m%n";
   private static final String FILE_SIZE_MAX = "20MB";
   private static final String OLD_FILES_MAX = "4";
+
+  private static final ThreadLocal<String> LAST_PROBLEM = new ThreadLocal<>();
 
   private WorkerLog() {}
 
@@ -65,6 +67,11 @@ final class WorkerLog {
     LoggerFactory.getLogger(Main.class).error("the worker ends", cause);
   }
 
+  /// The last error that the calling thread has logged. Those of other threads may be its effects.
+  static Optional<String> lastProblemOfThread() {
+    return Optional.ofNullable(LAST_PROBLEM.get());
+  }
+
   private static final class Layout extends AbstractStringLayout {
     private final PatternLayout pattern = PatternLayout.newBuilder().setPattern(PATTERN).build();
     private final Troubles troubles;
@@ -80,7 +87,9 @@ final class WorkerLog {
     public String toSerializable(LogEvent event) {
       Throwable cause = event.getThrown();
       if (cause != null && event.getLevel().isMoreSpecificThan(Level.ERROR)) {
-        problems.accept(Secrets.hide(Causes.of(cause)));
+        String problem = Secrets.reason(cause);
+        LAST_PROBLEM.set(problem);
+        problems.accept(problem);
       }
       if (event.getLevel().isMoreSpecificThan(Level.WARN)) {
         String context = event.getContextData().getValue("connector.context");
