@@ -36,8 +36,16 @@ record ConnectSettings(
     String named = text("connect.dir");
     Path directory =
         named.isEmpty() ? settings.directories().getFirst().resolve("connect") : Path.of(named);
+    Path whole = directory.toAbsolutePath().normalize();
+    if (whole.toString().contains(",")) {
+      // Connect splits `plugin.path` there, and has no way to quote.
+      throw new IOException(
+          "Connect can't load plugins from a path with a comma; set connect.dir to another folder"
+              + " than "
+              + whole);
+    }
     DataDirectory.prepare(directory);
-    return directory.toAbsolutePath().normalize();
+    return whole;
   }
 
   @Override

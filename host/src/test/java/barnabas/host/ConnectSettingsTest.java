@@ -1,0 +1,25 @@
+package barnabas.host;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.metadata.ConfigCatalogue;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ConnectSettingsTest {
+  @Test
+  void aFolderWithACommaIsRefusedWithTheWayOut(@TempDir Path folder) throws StartRefused {
+    var values = new TreeMap<>(Map.of("connect.dir", folder.resolve("old, new").toString()));
+    var settings =
+        new ConnectSettings(
+            ServerSettings.checked(values, ConfigCatalogue.load()),
+            GivenSettings.of(values),
+            List::of);
+
+    assertThatThrownBy(settings::directory).hasMessageContainingAll("comma", "connect.dir");
+  }
+}
