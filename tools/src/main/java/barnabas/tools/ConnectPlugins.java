@@ -106,7 +106,10 @@ final class ConnectPlugins {
     List<String> listed = listed(main);
     if (listed.isEmpty()) {
       throw new ToolFailure(
-          main + " is not in the cluster's " + KEY + "; './barnabas connect plugins' names those");
+          main
+              + " is not in the cluster's "
+              + KEY
+              + "; './barnabas connect plugins list' names those");
     }
     listed.forEach(plugin -> alter(plugin, false));
     workers.awaitAll(

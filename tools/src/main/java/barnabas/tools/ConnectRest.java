@@ -25,6 +25,7 @@ final class ConnectRest {
   private static final int ANSWER_MS_MAX = 110_000;
   private static final int ATTEMPTS_MAX = 120;
   private static final long PAUSE_MS = 250;
+  private static final String BAD_SETTING = "org.apache.kafka.common.config.ConfigException: ";
 
   private final String url;
   private final Administering admin;
@@ -86,12 +87,19 @@ final class ConnectRest {
               url + " needs a user with a password (SCRAM) in " + Connecting.CONFIG;
           case HttpURLConnection.HTTP_NOT_FOUND ->
               answer.message() + "; './barnabas connect list' names the connectors";
-          default -> answer.message() + " (HTTP " + answer.status() + ")" + advice(answer);
+          default -> words(answer.status(), answer.message());
         });
   }
 
-  private static String advice(Answer answer) {
-    return answer.message().matches("(?s).*(NoClassDefFound|NoSuchMethod|NoSuchField)Error.*")
+  /// A reference that leads nowhere is the user's slip, though Connect answers it with 500.
+  static String words(int status, String message) {
+    return message.startsWith(BAD_SETTING)
+        ? message.substring(BAD_SETTING.length())
+        : message + " (HTTP " + status + ")" + advice(message);
+  }
+
+  private static String advice(String message) {
+    return message.matches("(?s).*(NoClassDefFound|NoSuchMethod|NoSuchField)Error.*")
         ? "; the plugin lacks a library, which --with adds, or it was built for another Kafka Connect"
         : "";
   }

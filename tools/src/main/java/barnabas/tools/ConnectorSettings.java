@@ -1,7 +1,6 @@
 package barnabas.tools;
 
 import barnabas.host.PropertiesText;
-import barnabas.metadata.NearName;
 import barnabas.tools.ConnectPlugins.ConnectorClass;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -145,12 +144,7 @@ final class ConnectorSettings {
           .distinct()
           .forEach(faults::add);
     }
-    for (String key : settings.keySet()) {
-      String question = known.contains(key) ? "" : NearName.question(known, key);
-      if (!question.isEmpty() && !key.matches("(transforms|predicates|.*\\.converter)\\..*")) {
-        terminal.err().println("connect: the connector lists no setting " + key + question);
-      }
-    }
+    ConnectorTypos.in(settings, known).forEach(line -> terminal.err().println("connect: " + line));
     if (!faults.isEmpty()) {
       faults.forEach(terminal.err()::println);
       throw new ToolFailure("the settings are refused, and nothing was changed");

@@ -41,10 +41,18 @@ public final class Providers {
     return found;
   }
 
+  /// Of a reference with one colon, Connect takes the path for the key.
+  private static void requirePath(String path, String form) {
+    if (path.isEmpty()) {
+      throw new ConfigException("a reference lacks a part; write it as " + form);
+    }
+  }
+
   /// `${file:PATH:KEY}`.
   public static final class InFile extends FileConfigProvider {
     @Override
     public ConfigData get(String path, Set<String> keys) {
+      requirePath(path, "${file:PATH:KEY}");
       if (!Files.isReadable(Path.of(path))) {
         throw new ConfigException("the broker can't read " + Path.of(path).toAbsolutePath());
       }
@@ -65,6 +73,7 @@ public final class Providers {
   public static final class InDirectory extends DirectoryConfigProvider {
     @Override
     public ConfigData get(String path, Set<String> keys) {
+      requirePath(path, "${directory:FOLDER:FILE}");
       Map<String, String> values = new HashMap<>(super.get(path, keys).data());
       values.replaceAll((_, text) -> text.replaceAll("^\uFEFF|[\r\n]+\\z", ""));
       return checked(new ConfigData(values), keys, "the broker's folder " + path + " has no file ");

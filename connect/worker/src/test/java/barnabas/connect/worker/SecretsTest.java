@@ -49,6 +49,14 @@ class SecretsTest {
   }
 
   @Test
+  void aReferenceWithoutItsKeyIsToldItsForm() {
+    assertThatThrownBy(() -> read(new Providers.InFile(), Path.of(""), "/etc/secrets"))
+        .hasMessageEndingWith("${file:PATH:KEY}");
+    assertThatThrownBy(() -> read(new Providers.InDirectory(), Path.of(""), "/run/secrets/shop"))
+        .hasMessageEndingWith("${directory:FOLDER:FILE}");
+  }
+
+  @Test
   void answersLoseSecretsButStoredSettingsStayWhole() throws IOException {
     Secrets.remember("postgres");
     String answer =
