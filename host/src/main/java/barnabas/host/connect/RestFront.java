@@ -126,6 +126,13 @@ final class RestFront implements AutoCloseable {
   /// Answers a request that may not pass.
   private boolean admits(HttpExchange exchange) throws IOException {
     Headers headers = exchange.getRequestHeaders();
+    if (RestRules.isUnasked(
+        exchange.getRequestMethod(),
+        headers.getFirst("Origin"),
+        headers.getFirst("Content-Type"))) {
+      refuse(exchange, 403, "a POST from a web page needs the content type application/json");
+      return false;
+    }
     if (guard == null) {
       boolean foreign =
           server.getAddress().getAddress().isLoopbackAddress()

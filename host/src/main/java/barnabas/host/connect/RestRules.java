@@ -34,6 +34,14 @@ final class RestRules {
         : new Need(API, Operation.ALTER_CONFIGS, request);
   }
 
+  /// Whether a browser sends this for any web page, without asking the server first (CORS).
+  static boolean isUnasked(String method, @Nullable String origin, @Nullable String contentType) {
+    return method.equals("POST")
+        && origin != null
+        && (contentType == null
+            || !contentType.toLowerCase(Locale.ROOT).startsWith("application/json"));
+  }
+
   /// Whether a request to a loopback address without logins may be a web page's. A page can point
   /// its own name at that address, and browsers then let it send anything (DNS rebinding).
   static boolean isForeign(@Nullable String hostHeader, String advertisedHost) {

@@ -42,4 +42,17 @@ class RestRulesTest {
   void aNameThatIsNotThisMachinesIsForeign(String header, boolean foreign) {
     assertThat(RestRules.isForeign(header, "laptop")).isEqualTo(foreign);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "POST, https://example.org, , true",
+    "POST, null, text/plain, true",
+    "POST, https://example.org, application/json; charset=utf-8, false",
+    "POST, , , false",
+    "GET, https://example.org, , false"
+  })
+  void aWebPageCantPostWithoutItsBrowserAskingFirst(
+      String method, String origin, String contentType, boolean unasked) {
+    assertThat(RestRules.isUnasked(method, origin, contentType)).isEqualTo(unasked);
+  }
 }
