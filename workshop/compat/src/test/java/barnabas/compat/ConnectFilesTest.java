@@ -42,6 +42,7 @@ class ConnectFilesTest {
       aRecordThatCantBeReadBecomesADeadLetter();
       theRestApiIsKafkas();
       aKilledWorkerGoesOnWhereItWas();
+      theLargestRecordBecomesADeadLetterToo();
 
       cli.run("connect remove lines");
       assertThat(cli.attempt("connect plugins remove " + PLUGIN).output()).contains("out uses it");
@@ -122,6 +123,14 @@ class ConnectFilesTest {
 
     assertThat(cli.run("consume lines --isolation-level read_committed").lines()).hasSize(4);
     assertThat(get(metrics())).contains("barnabas_connect_worker_restarts_total 1");
+  }
+
+  private void theLargestRecordBecomesADeadLetterToo() {
+    cli.feed("x".repeat(1_048_000) + "\n", "produce lines");
+
+    Scenarios.await(
+        "a large dead letter",
+        () -> cli.run("consume dead-letters.out").lines().anyMatch(line -> line.startsWith("xxx")));
   }
 
   private Path out() {

@@ -17,7 +17,9 @@ final class Troubles {
   /// Anything shorter is normal, as while a topic is being created.
   static final long PATIENCE_MS = 3_000;
 
-  private static final Pattern CONTEXT = Pattern.compile("\\[(.+)\\|task-(\\d{1,9})] ?");
+  private static final Pattern CONTEXT =
+      Pattern.compile(
+          "(?:\\[|.*?\\| connector-dlq-producer-)(.+)(?:\\|task-|(?<!\\|task)-)(\\d{1,9})(?:] ?)?");
   private static final Pattern CLIENT =
       Pattern.compile("clientId=connector-(?:producer|consumer)-(.+?)-(\\d{1,9}), \\w+Id=");
   private static final Pattern PLAIN_PRODUCER =
@@ -55,7 +57,7 @@ final class Troubles {
 
   /// A warning or an error of the log.
   ///
-  /// @param context Connect's `connector.context`, or empty
+  /// @param context Connect's `connector.context`; without one, the name of the thread
   void hear(String context, String message, @Nullable Throwable cause) {
     if (cause == null) {
       hearOfTopics(message);

@@ -94,7 +94,9 @@ final class WorkerLog {
       if (event.getLevel().isMoreSpecificThan(Level.WARN)) {
         String context = event.getContextData().getValue("connector.context");
         troubles.hear(
-            context == null ? "" : context, event.getMessage().getFormattedMessage(), cause);
+            context == null ? event.getThreadName() : context,
+            event.getMessage().getFormattedMessage(),
+            cause);
       }
       return Secrets.hide(pattern.toSerializable(event));
     }

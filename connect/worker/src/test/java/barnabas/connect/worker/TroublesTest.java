@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The lines are those of Connect's log.
 class TroublesTest {
@@ -54,10 +56,12 @@ class TroublesTest {
     assertThat(troubles.of("a", -1)).isNull();
   }
 
-  @Test
-  void aLostRecordIsKnownUntilItsConnectorIsRemoved() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"[a|task-1] ", "kafka-producer-network-thread | connector-dlq-producer-a-1"})
+  void aLostRecordIsKnownUntilItsConnectorIsRemoved(String context) {
     troubles.hear(
-        "[a|task-1] ",
+        context,
         "Could not produce message to dead letter queue. topic=dead-letters.a",
         new RuntimeException("too large"));
     nowMs += 600_000;
