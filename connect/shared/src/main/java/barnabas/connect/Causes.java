@@ -1,7 +1,5 @@
 package barnabas.connect;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -9,6 +7,7 @@ import java.util.regex.Pattern;
 /// Says in one line what a stack trace says in a hundred.
 public final class Causes {
   private static final int LETTERS_MAX = 1_000;
+  private static final int CAUSES_MAX = 100;
   private static final Pattern FRAMES =
       Pattern.compile("(?m)^(\\t.*|\\s+at .*|\\s+\\.\\.\\. \\d+ .*)$");
   private static final Pattern NEXT = Pattern.compile("(?m)^Caused by: ");
@@ -30,10 +29,15 @@ public final class Causes {
     return of(trace(failure));
   }
 
+  /// Without frames. Java's own trace ends early at a cause that is also among the suppressed.
   public static String trace(Throwable failure) {
-    var trace = new StringWriter();
-    failure.printStackTrace(new PrintWriter(trace));
-    return trace.toString();
+    List<String> causes = new ArrayList<>();
+    Throwable cause = failure;
+    while (cause != null && causes.size() < CAUSES_MAX) {
+      causes.add(cause.toString());
+      cause = cause.getCause();
+    }
+    return String.join("\nCaused by: ", causes);
   }
 
   /// The outermost message, which tells what was tried, and the innermost, which tells why not.

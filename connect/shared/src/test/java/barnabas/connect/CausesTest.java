@@ -29,6 +29,15 @@ class CausesTest {
   }
 
   @Test
+  void aCauseThatIsAlsoSuppressedKeepsItsReason() {
+    var cause = new IOException("No answer", new ConnectException("Connection refused"));
+    var failure = new RuntimeException("Can't fetch it", cause);
+    failure.addSuppressed(cause);
+
+    assertThat(Causes.of(failure)).isEqualTo("Can't fetch it: Connection refused");
+  }
+
+  @Test
   void aMessageOfSeveralLinesBecomesOneOfBoundedLength() {
     var failure = new IOException("ERROR: no table\n  Position: 15" + " x".repeat(5_000));
 

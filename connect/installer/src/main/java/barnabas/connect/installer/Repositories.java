@@ -36,6 +36,7 @@ import org.eclipse.aether.resolution.ArtifactResult;
 import org.eclipse.aether.supplier.RepositorySystemSupplier;
 import org.eclipse.aether.supplier.SessionBuilderSupplier;
 import org.eclipse.aether.transfer.ArtifactNotFoundException;
+import org.eclipse.aether.transfer.ArtifactTransferException;
 import org.eclipse.aether.util.repository.AuthenticationBuilder;
 import org.eclipse.aether.util.repository.SimpleArtifactDescriptorPolicy;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,16 @@ final class Repositories implements AutoCloseable {
                         ? "; check its spelling, or add its repository to connect.repositories"
                         : "; add its repository to connect.repositories, name another version by"
                             + " --with, or leave it out by --without"));
+      }
+      if (cause instanceof ArtifactTransferException transfer
+          && transfer.getRepository() != null
+          && transfer.getCause() != null) {
+        return new NotInstalled(
+            "%s can't be fetched from %s: %s; check the network, a proxy and connect.repositories"
+                .formatted(
+                    transfer.getArtifact(),
+                    transfer.getRepository().getUrl(),
+                    Causes.of(transfer.getCause())));
       }
     }
     return new NotInstalled(Causes.of(failure));

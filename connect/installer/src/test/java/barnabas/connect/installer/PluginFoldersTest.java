@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -180,8 +181,22 @@ class PluginFoldersTest {
       assertThatThrownBy(() -> install("my:snk:1.0", url))
           .hasMessageContaining("check its spelling")
           .hasMessageNotContaining("cil");
+      assertThatThrownBy(() -> install("my:other:1.0", url.replace("pen", "sten")))
+          .hasMessageContainingAll("can't be fetched from http://127.0.0.1:", "401")
+          .hasMessageNotContaining("cil");
     } finally {
       server.stop(0);
+    }
+  }
+
+  @Test
+  void aRepositoryThatIsOutOfReachIsNamedWithTheReason() throws Exception {
+    try (var deaf = new Socket()) {
+      deaf.bind(new InetSocketAddress("127.0.0.1", 0));
+      String url = "http://127.0.0.1:" + deaf.getLocalPort();
+
+      assertThatThrownBy(() -> install("my:sink:1.0", url))
+          .hasMessageContainingAll("from " + url, "Connection refused", "connect.repositories");
     }
   }
 
