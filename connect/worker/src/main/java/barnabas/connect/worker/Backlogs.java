@@ -3,17 +3,20 @@ package barnabas.connect.worker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -24,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the brokers how far sinks are behind, and how many dead letters they have. One thread
-/// measures; any may read.
+/// Asks the brokers how far sinks are behind, and how many dead letters they have. Each question is
+/// asked once for all sinks. One thread measures; any may read.
 final class Backlogs {
   private static final Logger LOG = LoggerFactory.getLogger(Backlogs.class);
   private static final String ANSWER_MS_MAX = "5000";
@@ -37,6 +40,16 @@ final class Backlogs {
 
   /// @param deadLetters null if it has no topic for them
   record Backlog(long lag, @Nullable Long deadLetters) {}
+
+  /// @param topics those of its topics that exist
+  /// @param dead its topic for dead letters, if that exists; null if it names none
+  private record Sink(String name, String group, List<String> topics, @Nullable List<String> dead) {
+    List<String> deadOrNone() {
+      return dead == null ? List.of() : dead;
+    }
+  }
+
+  private record Gaps(Map<TopicPartition, Long> unread, Map<TopicPartition, Long> dead) {}
 
   Backlogs(Herder herder, Map<String, String> workerSettings) {
     this.herder = herder;
@@ -53,33 +66,34 @@ final class Backlogs {
 
   /// Measures the sinks among these connectors.
   void measure(Collection<String> connectors) throws InterruptedException {
-    Map<String, Backlog> next = new HashMap<>();
-    @Nullable Set<String> topics = null;
+    List<ConnectorInfo> sinks = new ArrayList<>();
     for (String name : connectors) {
       ConnectorInfo info = herder.connectorInfo(name);
       if (info != null && info.type() == ConnectorType.SINK) {
-        try {
-          topics = topics == null ? admin().listTopics().names().get() : topics;
-          next.put(name, backlog(name, info.config(), topics));
-        } catch (ExecutionException e) {
-          LOG.warn("the lag of {} is not known: {}", name, Secrets.reason(e));
-        }
+        sinks.add(info);
       }
     }
-    measured = next;
+    if (sinks.isEmpty()) {
+      measured = Map.of();
+      return;
+    }
+    try {
+      Set<String> topics = admin().listTopics().names().get();
+      measured = backlogs(sinks.stream().map(info -> sink(info, topics)).toList());
+    } catch (ExecutionException e) {
+      LOG.warn("no lag is known: {}", Secrets.reason(e));
+      measured = Map.of();
+    }
   }
 
-  private Backlog backlog(String name, Map<String, String> settings, Set<String> topics)
-      throws ExecutionException, InterruptedException {
-    String group = settings.getOrDefault("consumer.override.group.id", "connect-" + name);
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
-    long lag = recordsBehind(committed, subscribed(settings, topics));
+  private static Sink sink(ConnectorInfo info, Set<String> topics) {
+    Map<String, String> settings = info.config();
     String dead = settings.getOrDefault("errors.deadletterqueue.topic.name", "");
-    if (dead.isEmpty()) {
-      return new Backlog(lag, null);
-    }
-    return new Backlog(lag, topics.contains(dead) ? recordsBehind(Map.of(), List.of(dead)) : 0);
+    return new Sink(
+        info.name(),
+        settings.getOrDefault("consumer.override.group.id", "connect-" + info.name()),
+        subscribed(settings, topics),
+        dead.isEmpty() ? null : Stream.of(dead).filter(topics::contains).toList());
   }
 
   private static List<String> subscribed(Map<String, String> settings, Set<String> topics) {
@@ -93,49 +107,102 @@ final class Backlogs {
         .toList();
   }
 
-  private long recordsBehind(Map<TopicPartition, OffsetAndMetadata> committed, List<String> topics)
-      throws ExecutionException, InterruptedException {
-    List<TopicPartition> partitions = new ArrayList<>();
-    for (TopicDescription topic : admin().describeTopics(topics).allTopicNames().get().values()) {
-      topic
-          .partitions()
-          .forEach(one -> partitions.add(new TopicPartition(topic.name(), one.partition())));
+  private Map<String, Backlog> backlogs(List<Sink> sinks) throws InterruptedException {
+    Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = committed(sinks);
+    Extents extents = extents(sinks);
+    Map<Sink, Gaps> gaps = new HashMap<>();
+    Set<TopicPartition> behind = new HashSet<>();
+    for (Sink sink : sinks) {
+      Map<TopicPartition, OffsetAndMetadata> done = committed.get(sink.group());
+      Map<TopicPartition, Long> unread = done == null ? null : extents.gaps(sink.topics(), done);
+      Map<TopicPartition, Long> dead = extents.gaps(sink.deadOrNone(), Map.of());
+      if (unread != null && dead != null) {
+        gaps.put(sink, new Gaps(unread, dead));
+        behind.addAll(unread.keySet());
+        behind.addAll(dead.keySet());
+      }
     }
-    Map<TopicPartition, Long> starts = offsets(partitions, OffsetSpec.earliest());
-    Map<TopicPartition, Long> gaps = offsets(partitions, OffsetSpec.latest());
-    gaps.replaceAll(
-        (partition, end) -> {
-          OffsetAndMetadata done = committed.get(partition);
-          long start = starts.getOrDefault(partition, 0L);
-          return Math.max(0, end - Math.max(start, done == null ? 0 : done.offset()));
+    Set<TopicPartition> marked = marked(behind);
+    Map<String, Backlog> backlogs = new HashMap<>();
+    gaps.forEach(
+        (sink, its) -> {
+          Long dead = sink.dead() == null ? null : Extents.records(its.dead(), marked);
+          backlogs.put(sink.name(), new Backlog(Extents.records(its.unread(), marked), dead));
         });
-    return gaps.values().stream().mapToLong(Long::longValue).sum() - lastMarkers(gaps);
+    return backlogs;
   }
 
-  /// A transaction ends with a marker, which has an offset and which no sink commits.
-  private long lastMarkers(Map<TopicPartition, Long> gaps)
-      throws ExecutionException, InterruptedException {
-    List<TopicPartition> behind =
-        gaps.entrySet().stream().filter(gap -> gap.getValue() > 0).map(Map.Entry::getKey).toList();
-    return admin().describeProducers(behind).all().get().values().stream()
-        .filter(
-            partition ->
-                partition.activeProducers().stream()
-                    .anyMatch(producer -> producer.coordinatorEpoch().isPresent()))
-        .count();
+  /// By group.
+  private Map<String, Map<TopicPartition, OffsetAndMetadata>> committed(List<Sink> sinks)
+      throws InterruptedException {
+    Map<String, ListConsumerGroupOffsetsSpec> asked = new HashMap<>();
+    sinks.forEach(sink -> asked.put(sink.group(), new ListConsumerGroupOffsetsSpec()));
+    var answers = admin().listConsumerGroupOffsets(asked);
+    return answered(asked.keySet(), answers::partitionsToOffsetAndMetadata);
+  }
+
+  private Extents extents(List<Sink> sinks) throws InterruptedException {
+    Set<String> topics = new HashSet<>();
+    sinks.forEach(sink -> topics.addAll(sink.topics()));
+    sinks.forEach(sink -> topics.addAll(sink.deadOrNone()));
+    Map<String, List<TopicPartition>> partitions = new HashMap<>();
+    answered(admin().describeTopics(topics).topicNameValues())
+        .forEach(
+            (name, topic) ->
+                partitions.put(
+                    name,
+                    topic.partitions().stream()
+                        .map(one -> new TopicPartition(name, one.partition()))
+                        .toList()));
+    List<TopicPartition> all = partitions.values().stream().flatMap(List::stream).toList();
+    return new Extents(
+        partitions, offsets(all, OffsetSpec.earliest()), offsets(all, OffsetSpec.latest()));
   }
 
   private Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec which)
-      throws ExecutionException, InterruptedException {
+      throws InterruptedException {
     Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
     partitions.forEach(partition -> asked.put(partition, which));
+    var answers = admin().listOffsets(asked, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED));
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    admin()
-        .listOffsets(asked, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
-        .all()
-        .get()
+    answered(partitions, answers::partitionResult)
         .forEach((partition, found) -> offsets.put(partition, found.offset()));
     return offsets;
+  }
+
+  /// Those of these partitions in which a transaction has ended.
+  private Set<TopicPartition> marked(Set<TopicPartition> partitions) throws InterruptedException {
+    var answers = admin().describeProducers(partitions);
+    return answered(partitions, answers::partitionResult).entrySet().stream()
+        .filter(
+            partition ->
+                partition.getValue().activeProducers().stream()
+                    .anyMatch(producer -> producer.coordinatorEpoch().isPresent()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private static <K, V> Map<K, V> answered(Collection<K> keys, Function<K, Future<V>> answer)
+      throws InterruptedException {
+    return answered(keys.stream().collect(Collectors.toMap(key -> key, answer)));
+  }
+
+  /// Leaves out what has failed, so that one sink's topic or group costs no other its figures.
+  private static <K, V> Map<K, V> answered(Map<K, ? extends Future<V>> answers)
+      throws InterruptedException {
+    Map<K, V> values = new HashMap<>();
+    boolean warned = false;
+    for (Map.Entry<K, ? extends Future<V>> answer : answers.entrySet()) {
+      try {
+        values.put(answer.getKey(), answer.getValue().get());
+      } catch (ExecutionException e) {
+        if (!warned) {
+          LOG.warn("the lag of {} is not known: {}", answer.getKey(), Secrets.reason(e));
+          warned = true;
+        }
+      }
+    }
+    return values;
   }
 
   private Admin admin() {
