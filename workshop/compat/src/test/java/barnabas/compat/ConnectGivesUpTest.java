@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("connectors")
 class ConnectGivesUpTest {
-  /// Connect stores such a name, and then can't write it into an assignment.
+  /// Connect can't write such a name into an assignment. Other workers would store it.
   private static final String FATAL_NAME = "n".repeat(33_000);
 
   @TempDir Path folder;
@@ -28,7 +28,14 @@ class ConnectGivesUpTest {
       long pid = cli.json("connect workers").get(0).get("pid").asLong();
       ProcessHandle worker = ProcessHandle.of(pid).orElseThrow();
 
-      cli.attempt(add + " --set topic=lines --name " + FATAL_NAME, "--set", file);
+      assertThat(
+              cli.attempt(add + " --set topic=lines --name " + FATAL_NAME, "--set", file).output())
+          .contains("at most 500 characters");
+      assertThat(worker.isAlive()).isTrue();
+
+      cli.feed(
+          "{\"properties\":{\"connector.class\":\"FileStreamSource\"}}\n",
+          "produce barnabas-connect-configs -k connector-" + FATAL_NAME);
 
       assertThat(worker.onExit()).succeedsWithin(20, TimeUnit.SECONDS);
     }
