@@ -74,6 +74,9 @@ final class ConnectAddCommand implements Runnable {
       ConnectorSettings.bind(settings, chosen);
       if (chosen.type().equals("sink")) {
         ConnectorSettings.addDeadLetters(settings, connector);
+      } else if (chosen.name().startsWith("io.debezium.")) {
+        // With Debezium's 500 ms, a change may take over a second to its topic.
+        settings.putIfAbsent("poll.interval.ms", "50");
       }
       if (options.check(rest, settings, terminal)) {
         DeadLetterTopic.create(workers.admin(), settings);

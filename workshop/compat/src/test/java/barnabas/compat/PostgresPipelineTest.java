@@ -95,13 +95,13 @@ final class PostgresPipelineTest {
   @Test
   @Order(2)
   void eachSingleChangeArrivesWithoutAnotherBehindIt() throws Exception {
-    printDelays("Debezium's defaults");
+    printDelays("as added");
 
-    printed.add(cli.run("connect set shop --set poll.interval.ms=50"));
+    printed.add(cli.run("connect set shop --set poll.interval.ms=20"));
     shop.database.sql("UPDATE orders SET item = 'after the restart' WHERE id = 3");
     awaitEqualTables();
 
-    printDelays("poll.interval.ms=50");
+    printDelays("poll.interval.ms=20");
     assertEachChangeOnceAndNoDeadLetter();
   }
 
