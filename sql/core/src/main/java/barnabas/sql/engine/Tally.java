@@ -1,0 +1,76 @@
+package barnabas.sql.engine;
+
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What a query has given so far.
+///
+/// @param latest the newest problems, oldest first
+public record Tally(
+    long rows, long unreadable, long failed, long dropped, List<Result.Problem> latest) {
+  /// A compacted topic. A persistent query writes its tally there with each of its transactions,
+  /// under the key `ID/WRITER`.
+  public static final String TOPIC = "_barnabas_sql_progress";
+
+  public static final Tally NONE = new Tally(0, 0, 0, 0, List.of());
+  private static final int LATEST_MAX = 10;
+
+  public Tally with(Result result) {
+    return switch (result) {
+      case Result.Write write when write.dead() -> this;
+      case Result.Write _, Result.Row _ -> new Tally(rows + 1, unreadable, failed, dropped, latest);
+      case Result.Problem problem ->
+          plus(
+              switch (problem.kind()) {
+                case UNREADABLE -> new Tally(0, 1, 0, 0, List.of(problem));
+                case FAILED -> new Tally(0, 0, 1, 0, List.of(problem));
+                case DROPPED -> new Tally(0, 0, 0, 1, List.of(problem));
+              });
+    };
+  }
+
+  public Tally plus(Tally other) {
+    List<Result.Problem> both =
+        Stream.concat(latest.stream(), other.latest.stream())
+            .skip(Math.max(0, latest.size() + other.latest.size() - LATEST_MAX))
+            .toList();
+    return new Tally(
+        rows + other.rows,
+        unreadable + other.unreadable,
+        failed + other.failed,
+        dropped + other.dropped,
+        both);
+  }
+
+  public long problems() {
+    return unreadable + failed + dropped;
+  }
+
+  public byte[] bytes() {
+    return Packed.of(
+        rows,
+        unreadable,
+        failed,
+        dropped,
+        latest.stream().map(each -> ByteBuffer.wrap(each.bytes())).toList());
+  }
+
+  public static Tally of(byte[] bytes) {
+    @Nullable Object[] all = Packed.values(bytes);
+    List<Result.Problem> latest = new ArrayList<>();
+    for (Object each : Packed.at(all, 4, List.class)) {
+      latest.add((Result.Problem) Result.of(Values.bytes((ByteBuffer) each)));
+    }
+    return new Tally(
+        Packed.at(all, 0, Long.class),
+        Packed.at(all, 1, Long.class),
+        Packed.at(all, 2, Long.class),
+        Packed.at(all, 3, Long.class),
+        latest);
+  }
+}

@@ -1,0 +1,16 @@
+package barnabas.sql.format;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the columns of a key or of a value. Any thread may use it.
+public interface Codec {
+  /// Leaves the buffer's position alone. The values share no memory with it.
+  ///
+  /// @return one value for each column
+  /// @throws SqlRefusal with the column and the reason, if the bytes can't be read
+  @Nullable Object[] read(ByteBuffer bytes);
+
+  /// @return null for a single unwrapped column that is null, and without columns
+  @Nullable ByteBuffer write(@Nullable Object[] values);
+}

@@ -1,0 +1,60 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.format.Format;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A stream or a table: a topic with columns.
+///
+/// @param window how the keys are windowed, if they are
+/// @param timestamp the column that gives ROWTIME, if the record's timestamp does not
+/// @param readOnly whether it was created as a SOURCE
+/// @param deadLetters the topic for records that can't be read, if there is one
+public record Source(
+    String name,
+    boolean table,
+    List<Column> columns,
+    String topic,
+    Format keyFormat,
+    Format valueFormat,
+    @Nullable KeyWindow window,
+    @Nullable TimestampColumn timestamp,
+    boolean readOnly,
+    @Nullable String deadLetters) {
+
+  /// Where in a record a column is.
+  public enum Place {
+    KEY,
+    VALUE,
+    HEADER
+  }
+
+  /// @param header its key, for the column of a single header; null for that of all
+  public record Column(String name, SqlType type, Place place, @Nullable String header) {
+    public Field field() {
+      return new Field(name, type);
+    }
+  }
+
+  /// @param type TUMBLING, HOPPING or SESSION
+  /// @param sizeMs 0 for sessions
+  public record KeyWindow(String type, long sizeMs) {
+    public boolean isSession() {
+      return type.equals("SESSION");
+    }
+  }
+
+  /// @param format of a STRING column
+  public record TimestampColumn(String name, @Nullable String format) {}
+
+  public List<Field> fields(Place place) {
+    return columns.stream().filter(each -> each.place() == place).map(Column::field).toList();
+  }
+
+  /// STREAM or TABLE.
+  public String kind() {
+    return table ? "TABLE" : "STREAM";
+  }
+}

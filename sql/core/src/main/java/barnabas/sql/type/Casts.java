@@ -1,0 +1,196 @@
+package barnabas.sql.type;
+
+import barnabas.sql.type.SqlType.ArrayOf;
+import barnabas.sql.type.SqlType.Decimal;
+import barnabas.sql.type.SqlType.MapOf;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.SqlType.Struct;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// What CAST does. Times without a zone are in UTC.
+public final class Casts {
+  /// ISO 8601, cut off anywhere behind the year, with `T` or a blank before the time.
+  private static final Pattern TIMESTAMP =
+      Pattern.compile(
+          "(\\d{4})(?:-(\\d\\d?)(?:-(\\d\\d?))?)?"
+              + "(?:[T ](\\d\\d?)(?::(\\d\\d)(?::(\\d\\d)(?:\\.(\\d{1,9}))?)?)?)? ?(Z|[+-][\\d:]+)?");
+
+  private static final int SHOWN_LETTERS_MAX = 60;
+
+  private Casts() {}
+
+  public static boolean exists(SqlType from, SqlType to) {
+    if (from.equals(to) || from == Simple.NULL || to == Simple.STRING) {
+      return true;
+    }
+    return switch (to) {
+      case ArrayOf b -> from instanceof ArrayOf a && exists(a.element(), b.element());
+      case MapOf b ->
+          from instanceof MapOf a && exists(a.key(), b.key()) && exists(a.value(), b.value());
+      case Struct b ->
+          from instanceof Struct a && b.fields().stream().allMatch(field -> hasTwin(a, field));
+      case Simple.TIMESTAMP -> from == Simple.STRING || from == Simple.DATE;
+      case Simple.DATE, Simple.TIME -> from == Simple.STRING || from == Simple.TIMESTAMP;
+      case Simple.BOOLEAN -> from == Simple.STRING;
+      default -> to.isNumber() && (from.isNumber() || from == Simple.STRING);
+    };
+  }
+
+  /// Needs types for which a cast [#exists].
+  ///
+  /// @throws SqlRefusal if this value has no counterpart
+  public static @Nullable Object cast(@Nullable Object value, SqlType from, SqlType to) {
+    if (value == null || from.equals(to)) {
+      return value;
+    }
+    return switch (to) {
+      case Simple.STRING -> Values.text(value, from);
+      case ArrayOf(SqlType element) ->
+          ((List<?>) value)
+              .stream().map(each -> cast(each, ((ArrayOf) from).element(), element)).toList();
+      case MapOf map -> castMap((Map<?, ?>) value, (MapOf) from, map);
+      case Struct struct -> castStruct((List<?>) value, (Struct) from, struct);
+      default ->
+          switch (value) {
+            case String text -> parse(text, to);
+            case Number number -> number(number, to);
+            case LocalDate date -> date.atStartOfDay().toInstant(ZoneOffset.UTC);
+            default ->
+                to == Simple.DATE
+                    ? LocalDate.ofInstant((Instant) value, ZoneOffset.UTC)
+                    : LocalTime.ofInstant((Instant) value, ZoneOffset.UTC);
+          };
+    };
+  }
+
+  /// The value of a type without parts that a text stands for.
+  ///
+  /// @throws SqlRefusal if it stands for none
+  public static Object parse(String text, SqlType to) {
+    String plain = text.strip();
+    try {
+      return switch (to) {
+        case Simple.STRING -> text;
+        case Simple.INTEGER -> Integer.valueOf(plain);
+        case Simple.BIGINT -> Long.valueOf(plain);
+        case Simple.DOUBLE -> Double.valueOf(plain);
+        case Simple.BOOLEAN -> truth(plain.toLowerCase(Locale.ROOT));
+        case Simple.TIMESTAMP -> timestamp(plain);
+        case Simple.DATE -> LocalDate.ofInstant(timestamp(plain), ZoneOffset.UTC);
+        case Simple.TIME -> LocalTime.parse(plain).truncatedTo(ChronoUnit.MILLIS);
+        case Simple.BYTES -> ByteBuffer.wrap(Base64.getDecoder().decode(plain));
+        case Decimal decimal when plain.length() <= 2 * Decimal.PRECISION_MAX ->
+            fit(new BigDecimal(plain), decimal);
+        default -> throw new IllegalArgumentException();
+      };
+    } catch (IllegalArgumentException | DateTimeException _) {
+      String shown =
+          text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
+      throw SqlRefusal.invalid("'" + shown + "' is no " + to + ".");
+    }
+  }
+
+  /// Rounds half up to the scale.
+  ///
+  /// @throws SqlRefusal if it has too many digits before the point
+  public static BigDecimal fit(BigDecimal value, Decimal type) {
+    long digits = (long) value.precision() - value.scale();
+    // Rounding a number with a huge exponent would take hours.
+    if (value.signum() == 0 || digits < -type.scale()) {
+      return BigDecimal.ZERO.setScale(type.scale());
+    } else if (digits <= type.precision()) {
+      BigDecimal rounded = value.setScale(type.scale(), RoundingMode.HALF_UP);
+      if (rounded.precision() <= type.precision()) {
+        return rounded;
+      }
+    }
+    throw SqlRefusal.invalid("Numeric field overflow: " + value + " does not fit " + type + ".");
+  }
+
+  private static Object number(Number number, SqlType to) {
+    return switch (to) {
+      case Simple.INTEGER -> Integer.valueOf(number.intValue());
+      case Simple.BIGINT -> Long.valueOf(number.longValue());
+      case Simple.DOUBLE -> Double.valueOf(number.doubleValue());
+      default ->
+          number instanceof BigDecimal exact
+              ? fit(exact, (Decimal) to)
+              : parse(number.toString(), to);
+    };
+  }
+
+  private static boolean truth(String text) {
+    boolean yes = "true".startsWith(text) || "yes".startsWith(text);
+    if (yes == ("false".startsWith(text) || "no".startsWith(text))) {
+      throw new IllegalArgumentException();
+    }
+    return yes;
+  }
+
+  private static Instant timestamp(String text) {
+    Matcher parts = TIMESTAMP.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException();
+    }
+    String fraction = Objects.requireNonNullElse(parts.group(7), "") + "000";
+    return LocalDateTime.of(
+            part(parts, 1, 0),
+            part(parts, 2, 1),
+            part(parts, 3, 1),
+            part(parts, 4, 0),
+            part(parts, 5, 0),
+            part(parts, 6, 0))
+        .toInstant(ZoneOffset.of(Objects.requireNonNullElse(parts.group(8), "Z")))
+        .plusMillis(Integer.parseInt(fraction.substring(0, 3)));
+  }
+
+  private static int part(Matcher parts, int group, int otherwise) {
+    return parts.group(group) == null ? otherwise : Integer.parseInt(parts.group(group));
+  }
+
+  private static boolean hasTwin(Struct from, Field field) {
+    return from.fields().stream()
+        .allMatch(each -> !each.name().equals(field.name()) || exists(each.type(), field.type()));
+  }
+
+  private static Object castMap(Map<?, ?> map, MapOf from, MapOf to) {
+    var result = new LinkedHashMap<@Nullable Object, @Nullable Object>();
+    map.forEach(
+        (key, value) ->
+            result.put(cast(key, from.key(), to.key()), cast(value, from.value(), to.value())));
+    return result;
+  }
+
+  /// Fields are matched by name. Those that `from` lacks are null.
+  private static Object castStruct(List<?> values, Struct from, Struct to) {
+    List<String> names = from.fields().stream().map(Field::name).toList();
+    List<@Nullable Object> result = new ArrayList<>();
+    for (Field field : to.fields()) {
+      int index = names.indexOf(field.name());
+      result.add(
+          index < 0
+              ? null
+              : cast(values.get(index), from.fields().get(index).type(), field.type()));
+    }
+    return result;
+  }
+}

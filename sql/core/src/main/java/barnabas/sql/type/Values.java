@@ -1,0 +1,65 @@
+package barnabas.sql.type;
+
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Order and text of values.
+public final class Values {
+  private static final DateTimeFormatter TIMESTAMP =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
+
+  private Values() {}
+
+  /// Orders two values of one type for which [Types#isOrdered] holds.
+  @SuppressWarnings("unchecked")
+  public static int compare(Object one, Object other) {
+    if (one instanceof Double a && other instanceof Double b) {
+      // The sum turns -0.0 into 0.0.
+      return Double.compare(a + 0.0, b + 0.0);
+    } else if (one instanceof ByteBuffer a && other instanceof ByteBuffer b) {
+      return Arrays.compareUnsigned(bytes(a), bytes(b));
+    }
+    return ((Comparable<Object>) one).compareTo(other);
+  }
+
+  /// A copy of what remains of a buffer.
+  public static byte[] bytes(ByteBuffer buffer) {
+    var bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
+    return bytes;
+  }
+
+  /// What `CAST(value AS STRING)` gives. BYTES are in Base64.
+  public static String text(@Nullable Object value, SqlType type) {
+    return switch (value) {
+      case null -> "null";
+      case BigDecimal decimal -> decimal.toPlainString();
+      case Instant instant -> TIMESTAMP.format(instant);
+      case ByteBuffer bytes -> Base64.getEncoder().encodeToString(bytes(bytes));
+      case List<?> list when type instanceof SqlType.ArrayOf(SqlType element) ->
+          list.stream()
+              .map(each -> text(each, element))
+              .collect(Collectors.joining(", ", "[", "]"));
+      case List<?> list when type instanceof SqlType.Struct(List<Field> fields) ->
+          IntStream.range(0, fields.size())
+              .filter(i -> list.get(i) != null)
+              .mapToObj(i -> fields.get(i).name() + "=" + text(list.get(i), fields.get(i).type()))
+              .collect(Collectors.joining(",", "Struct{", "}"));
+      case Map<?, ?> map when type instanceof SqlType.MapOf of ->
+          map.entrySet().stream()
+              .map(each -> text(each.getKey(), of.key()) + "=" + text(each.getValue(), of.value()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      default -> value.toString();
+    };
+  }
+}

@@ -1,0 +1,86 @@
+package barnabas.sql.service;
+
+import barnabas.sql.engine.Tally;
+import barnabas.sql.function.Definition;
+import barnabas.sql.plan.Source;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What a statement gives.
+public sealed interface Answer {
+
+  /// @param commandId as ksqlDB forms it, such as ``stream/`ORDERS`/create``; empty for INSERT …
+  ///   VALUES and for statements that change only the session
+  /// @param queryId of the persistent query that was started, if one was
+  /// @param sequence rises with each change of the catalogue
+  record Done(String commandId, String message, @Nullable String queryId, long sequence)
+      implements Answer {}
+
+  /// Of SELECT, and of PRINT, whose columns are ROWTIME (a TIMESTAMP), KEY, VALUE, PARTITION and
+  /// OFFSET.
+  ///
+  /// @param keys the names of the columns that are keys
+  record Rows(
+      String queryId, Sql.Effect effect, List<Field> columns, Set<String> keys, Cursor cursor)
+      implements Answer {}
+
+  /// SHOW STREAMS or SHOW TABLES.
+  record Sources(boolean tables, List<Source> sources) implements Answer {}
+
+  /// DESCRIBE of one stream or table.
+  record Described(Description description, boolean extended) implements Answer {}
+
+  /// DESCRIBE STREAMS, SHOW TABLES EXTENDED, and the like.
+  record Descriptions(List<Description> descriptions, boolean extended) implements Answer {}
+
+  record Queries(List<QueryFacts> queries, boolean extended) implements Answer {}
+
+  record Explained(QueryFacts query) implements Answer {}
+
+  record Topics(List<TopicFacts> topics) implements Answer {}
+
+  record FunctionList(List<Definition> functions) implements Answer {}
+
+  record FunctionDescribed(Definition function) implements Answer {}
+
+  record PropertyList(Map<String, String> properties, Set<String> overridden) implements Answer {}
+
+  record VariableList(Map<String, String> variables) implements Answer {}
+
+  record TypeList(Map<String, SqlType> types) implements Answer {}
+
+  /// ASSERT TOPIC has held.
+  record Asserted(String topic, boolean exists) implements Answer {}
+
+  /// @param statement that created it
+  /// @param topic null if it is gone
+  record Description(
+      Source source,
+      String statement,
+      @Nullable TopicFacts topic,
+      List<QueryFacts> readers,
+      List<QueryFacts> writers) {}
+
+  /// @param replicas how many each partition has
+  record TopicFacts(String name, List<Integer> replicas) {}
+
+  /// @param id empty for a statement that was only explained
+  /// @param state STARTING, RUNNING, PAUSED or ERROR; empty without an id
+  /// @param error why it is in ERROR, else empty
+  /// @param sink null for a push query
+  /// @param plan its steps, a line each
+  record QueryFacts(
+      String id,
+      String statement,
+      String state,
+      String error,
+      List<String> sources,
+      @Nullable Source sink,
+      List<Field> columns,
+      String plan,
+      Tally tally) {}
+}

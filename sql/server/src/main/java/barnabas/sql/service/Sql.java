@@ -1,0 +1,52 @@
+package barnabas.sql.service;
+
+import barnabas.sql.type.Field;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// SQL, as the protocols use it. Any thread may call it. Methods may block, and throw [SqlRefusal].
+public interface Sql {
+
+  /// Cuts a script into its statements, without comments in front or `;` behind. It finds only the
+  /// faults that make that impossible, such as an open quote.
+  List<String> split(String script);
+
+  /// What a statement would do, without doing it. Throws for a fault of its syntax.
+  Effect effect(String statement, Session session);
+
+  Answer execute(String statement, Session session);
+
+  /// The columns of a query, without running it.
+  List<Field> columns(String query, Session session);
+
+  /// Writes one row to a stream or table, as `INSERT INTO … VALUES` does.
+  ///
+  /// @param json an object with columns by their names
+  /// @return completes when it is acknowledged, or fails with a [SqlRefusal]
+  CompletableFuture<Void> insert(String target, String json, Session session);
+
+  /// Ends a push query of this caller.
+  ///
+  /// @return whether there was one
+  boolean closeQuery(String id, Caller caller);
+
+  Info info();
+
+  /// The kinds of statements.
+  enum Effect {
+    /// A SELECT that ends by itself.
+    PULL,
+    /// A SELECT with EMIT.
+    PUSH,
+    PRINT,
+    /// SHOW, DESCRIBE, EXPLAIN, ASSERT.
+    DESCRIBE,
+    /// SET, UNSET, DEFINE, UNDEFINE.
+    SESSION,
+    /// Of the catalogue or a topic.
+    CHANGE
+  }
+
+  /// @param trouble why statements can't be executed now; empty if they can
+  record Info(String release, String clusterId, String trouble) {}
+}
