@@ -89,6 +89,10 @@
                     <exclude>barnabas/host/GradualDeletion*.class</exclude>
                     <exclude>barnabas/host/NativeFileMeans*.class</exclude>
                     <exclude>barnabas/host/Connect*.class</exclude>
+                    <exclude>barnabas/host/Child*.class</exclude>
+                    <exclude>barnabas/host/Sql*.class</exclude>
+                    <exclude>barnabas/host/child/**</exclude>
+                    <exclude>barnabas/host/sql/**</exclude>
                     <exclude>barnabas/connect/**</exclude>
                     <exclude>barnabas/host/connect/**</exclude>
                     <exclude>barnabas/host/http/**</exclude>

@@ -15,11 +15,13 @@ import barnabas.metadata.acl.Resource;
 import barnabas.world.Loop;
 import barnabas.world.Network.Address;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides who may use a node's HTTP endpoints: the users of its listeners, if they have a right on
-/// the cluster. Callable anywhere; it decides and answers on the quorum's loop.
+/// the cluster or, for SQL, on a topic. Callable anywhere; it decides and answers on the quorum's
+/// loop.
 public final class HttpAccess {
   private final Node node;
   private final Loop loop;
@@ -40,13 +42,31 @@ public final class HttpAccess {
 
   /// @param token a name and a password, as PLAIN sends them
   public void byPassword(Address from, byte[] token, Need need, Consumer<Verdict> then) {
-    ServerMechanism plain = Objects.requireNonNull(security.offer(PlainServer.NAME)).mechanism();
-    loop.post(
-        () ->
-            reception
-                .logins()
-                .begin(plain, security.limits(), from.host())
-                .evaluate(token, step -> checked(from, step, need, then)));
+    check(from, token, principal -> then.accept(authorize(from, principal, need)), then);
+  }
+
+  /// Only finds out who somebody is.
+  ///
+  /// @param then also gets the principal; empty unless the verdict is ALLOWED
+  public void login(Address from, byte[] token, BiConsumer<Verdict, String> then) {
+    check(
+        from,
+        token,
+        principal -> {
+          reception.audit().loggedIn(who(principal, from), PlainServer.NAME);
+          then.accept(Verdict.ALLOWED, principal);
+        },
+        verdict -> then.accept(verdict, ""));
+  }
+
+  /// @param principal that [#login] has given
+  public void toTopic(Address from, String principal, TopicNeed need, Consumer<Verdict> then) {
+    loop.post(() -> then.accept(decideOnTopic(from, principal, need)));
+  }
+
+  /// Notes a change in the audit log.
+  public void administered(Address from, String principal, String api, String change) {
+    loop.post(() -> reception.audit().administered(who(principal, from), api, change));
   }
 
   /// @param subject of a certificate that TLS has verified
@@ -59,10 +79,21 @@ public final class HttpAccess {
     }
   }
 
-  private void checked(Address from, ServerExchange.Step step, Need need, Consumer<Verdict> then) {
+  private void check(
+      Address from, byte[] token, Consumer<String> accepted, Consumer<Verdict> otherwise) {
+    ServerMechanism plain = Objects.requireNonNull(security.offer(PlainServer.NAME)).mechanism();
+    loop.post(
+        () ->
+            reception
+                .logins()
+                .begin(plain, security.limits(), from.host())
+                .evaluate(token, step -> checked(from, step, accepted, otherwise)));
+  }
+
+  private void checked(
+      Address from, ServerExchange.Step step, Consumer<String> known, Consumer<Verdict> then) {
     switch (step) {
-      case ServerExchange.Accepted accepted ->
-          then.accept(authorize(from, accepted.principal().toString(), need));
+      case ServerExchange.Accepted accepted -> known.accept(accepted.principal().toString());
       case ServerExchange.Refused refused ->
           fail(who(refused.claimed(), from), PlainServer.NAME, refused.reason(), then);
       case ServerExchange.Unavailable _ -> then.accept(Verdict.UNAVAILABLE);
@@ -76,7 +107,7 @@ public final class HttpAccess {
   }
 
   private Verdict authorize(Address from, String principal, Need need) {
-    Verdict verdict = decide(from, principal, need);
+    Verdict verdict = decide(from, principal, need.operation(), Resource.CLUSTER, need.api());
     String change = need.change();
     if (verdict == Verdict.ALLOWED && change != null) {
       reception.audit().administered(who(principal, from), need.api(), change);
@@ -84,27 +115,47 @@ public final class HttpAccess {
     return verdict;
   }
 
-  private Verdict decide(Address from, String principal, Need need) {
+  /// As in Kafka, who may create in the cluster may create any topic.
+  private Verdict decideOnTopic(Address from, String principal, TopicNeed need) {
+    if (need.operation() == Operation.CREATE
+        && decide(from, principal, Operation.CREATE, Resource.CLUSTER, null) == Verdict.ALLOWED) {
+      return Verdict.ALLOWED;
+    }
+    return decide(
+        from,
+        principal,
+        need.operation(),
+        Resource.topic(need.topic()),
+        need.audited() ? need.api() : null);
+  }
+
+  /// @param api under which a refusal is audited; null to ask silently
+  private Verdict decide(
+      Address from,
+      String principal,
+      Operation operation,
+      Resource resource,
+      @Nullable String api) {
     if (policy == null || policy.superUsers().contains(principal)) {
       return Verdict.ALLOWED;
     }
     if (!node.metadata().hasCaughtUp()) {
       return Verdict.UNAVAILABLE;
     }
-    Access access =
-        policy.decide(
-            node.image().acls(), principal, from.host(), need.operation(), Resource.CLUSTER);
+    Access access = policy.decide(node.image().acls(), principal, from.host(), operation, resource);
     if (access.allowed()) {
       return Verdict.ALLOWED;
     }
-    reception
-        .audit()
-        .refused(
-            who(principal, from),
-            need.api(),
-            need.operation().name(),
-            Resource.CLUSTER.toString(),
-            access.explanation());
+    if (api != null) {
+      reception
+          .audit()
+          .refused(
+              who(principal, from),
+              api,
+              operation.name(),
+              resource.toString(),
+              access.explanation());
+    }
     return Verdict.FORBIDDEN;
   }
 
@@ -120,6 +171,11 @@ public final class HttpAccess {
   public record Need(String api, Operation operation, @Nullable String change) {
     public static final Need METRICS = new Need("Metrics", Operation.DESCRIBE, null);
   }
+
+  /// What a statement needs.
+  ///
+  /// @param audited whether a refusal is
+  public record TopicNeed(String api, Operation operation, String topic, boolean audited) {}
 
   /// What becomes of a request.
   public enum Verdict {

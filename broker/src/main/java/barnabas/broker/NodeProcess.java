@@ -1,6 +1,7 @@
 package barnabas.broker;
 
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -20,6 +21,11 @@ public interface NodeProcess {
 
   /// Its Kafka Connect worker; null if it can have none.
   default @Nullable ConnectWorker connectWorker() {
+    return null;
+  }
+
+  /// Its SQL server; null if it can have none.
+  default @Nullable SqlServer sqlServer() {
     return null;
   }
 

@@ -57,7 +57,7 @@ final class OneNode {
   private final long requestBytesMax;
   private final Interception interception;
   private final SortedMap<String, String> fixed = new TreeMap<>(Map.of("node.id", "1"));
-  private Node node;
+  Node node;
   private boolean up;
   String failure;
 

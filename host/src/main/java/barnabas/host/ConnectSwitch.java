@@ -1,14 +1,11 @@
 package barnabas.host;
 
 import barnabas.broker.Node;
-import barnabas.broker.NodeProcess;
 import barnabas.connect.WorkerState;
 import barnabas.host.connect.ConnectService;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.Configs;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
-import barnabas.world.Loop;
-import barnabas.world.Outcome;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -42,11 +39,6 @@ final class ConnectSwitch {
     this.given = given;
     this.meter = meter;
     this.enable = settings.fixed().getOrDefault(ENABLE, "auto").strip();
-  }
-
-  /// The same process, which also tells of its worker.
-  NodeProcess addedTo(NodeProcess process) {
-    return JARS == null || settings.listeners().isEmpty() ? process : new WithWorker(process, this);
   }
 
   /// Follows a node that has not started yet.
@@ -90,7 +82,7 @@ final class ConnectSwitch {
     }
     boolean always = enable.equalsIgnoreCase("true");
     if (service == null && (always || !plugins.isEmpty())) {
-      var plans = new ConnectSettings(settings, given, serving.listeners());
+      var plans = new ConnectSettings(new ChildSettings(settings, given, serving.listeners()));
       service = new ConnectService(Path.of(JARS), plans, always, serving.node(), meter);
     }
     if (service != null) {
@@ -117,7 +109,11 @@ final class ConnectSwitch {
     }
   }
 
-  private synchronized ConnectWorker status() {
+  /// Null if this node can have no worker.
+  synchronized @Nullable ConnectWorker status() {
+    if (JARS == null || settings.listeners().isEmpty()) {
+      return null;
+    }
     if (!refusal.isEmpty()) {
       return ConnectWorker.DEFAULT.withState(WorkerState.DISABLED.word()).withReason(refusal);
     }
@@ -126,27 +122,5 @@ final class ConnectSwitch {
           (serving == null ? WorkerState.STARTING : WorkerState.IDLE).word());
     }
     return service.status();
-  }
-
-  private record WithWorker(NodeProcess process, ConnectSwitch connect) implements NodeProcess {
-    @Override
-    public String release() {
-      return process.release();
-    }
-
-    @Override
-    public long startedMs() {
-      return process.startedMs();
-    }
-
-    @Override
-    public ConnectWorker connectWorker() {
-      return connect.status();
-    }
-
-    @Override
-    public void checkRestart(Loop asking, Outcome<Successor> outcome) {
-      process.checkRestart(asking, outcome);
-    }
   }
 }

@@ -31,7 +31,8 @@ record LocalClusterPlan(
       SortedMap<String, String> shared = given.values();
       shared.remove(Listeners.BOUND);
       for (String key : shared.keySet()) {
-        if (nodes.decides(key) || List.of("connect.dir", "connect.listener").contains(key)) {
+        if (nodes.decides(key)
+            || List.of("connect.dir", "connect.listener", "sql.dir").contains(key)) {
           throw StartRefused.of(key, "--nodes sets " + key + " for each node; leave it out");
         }
       }

@@ -52,6 +52,7 @@ public final class Server {
   private final Node node;
   private final HostLoop quorumLoop;
   private final ConnectSwitch connect;
+  private final SqlSwitch sql;
 
   /// Why the node did not start; empty if it serves, or was stopped before.
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -78,6 +79,7 @@ public final class Server {
     long sendBufferBytes = settings.number("socket.send.buffer.bytes", HostNetwork.SHARED_BUFFERS);
     var network = new HostNetwork(settings.connectionLimits(), (int) sendBufferBytes, meter);
     this.connect = new ConnectSwitch(settings, given, meter);
+    this.sql = new SqlSwitch(settings, given, meter);
     var world =
         new World(
             List.copyOf(loops),
@@ -88,12 +90,13 @@ public final class Server {
             new HostRandomness(),
             meter,
             Loggers.OF_PROCESS,
-            connect.addedTo(process));
+            new ChildrenProcess(process, connect, sql));
     this.node =
         new Node(
             world, NodeConfiguration.of(settings, catalogue, loopCount(), network, meter), failed);
     LiveSettings.follow(node, quorumLoop, network, settings, catalogue);
     connect.follow(node, catalogue);
+    sql.follow(node, catalogue);
   }
 
   /// Starts a broker and waits until it serves.
@@ -179,6 +182,7 @@ public final class Server {
       tellMetrics();
     }
     connect.begin(node, this::listeners);
+    sql.begin(node, this::listeners);
     return true;
   }
 
@@ -284,7 +288,8 @@ public final class Server {
   private boolean stop(Consumer<Runnable> how) {
     stopping = true;
     refusal.complete("");
-    // The worker commits its offsets as it stops, for which it needs its broker.
+    // The children commit their work as they stop, for which they need their broker.
+    sql.stop();
     connect.stop();
     closeMetrics();
     var stopped = new CompletableFuture<Boolean>();

@@ -16,9 +16,10 @@ class ConnectSettingsTest {
     var values = new TreeMap<>(Map.of("connect.dir", folder.resolve("old, new").toString()));
     var settings =
         new ConnectSettings(
-            ServerSettings.checked(values, ConfigCatalogue.load()),
-            GivenSettings.of(values),
-            List::of);
+            new ChildSettings(
+                ServerSettings.checked(values, ConfigCatalogue.load()),
+                GivenSettings.of(values),
+                List::of));
 
     assertThatThrownBy(settings::directory).hasMessageContainingAll("comma", "connect.dir");
   }

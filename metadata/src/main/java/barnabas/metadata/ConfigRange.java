@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks a value against the type and the range of its key: `1..`, `0..1`, `{a,b}` (with `i:` in
-/// front: in any case), `replicas`, `host:count`.
+/// front: in any case), `replicas`, `host:count`, `id` (of a broker, or empty).
 final class ConfigRange {
   private static final int SHOWN_CHARACTERS_MAX = 200;
 
@@ -24,7 +24,11 @@ final class ConfigRange {
       case DOUBLE -> fraction(key, value);
       case LIST -> list(key, value);
       case STRING, CLASS, PASSWORD ->
-          key.valid().equals("host:count") ? counts(value) : oneOf(key.valid(), value);
+          switch (key.valid()) {
+            case "host:count" -> counts(value);
+            case "id" -> id(value);
+            default -> oneOf(key.valid(), value);
+          };
     };
   }
 
@@ -110,6 +114,12 @@ final class ConfigRange {
       }
     }
     return null;
+  }
+
+  private static @Nullable String id(String value) {
+    return value.trim().matches("|0|[1-9][0-9]{0,9}")
+        ? null
+        : "it must be the id of a broker, or empty.";
   }
 
   private static @Nullable String oneOf(String valid, String value) {

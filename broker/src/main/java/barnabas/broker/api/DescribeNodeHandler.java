@@ -6,6 +6,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.DescribeNodeRequest;
 import barnabas.wire.DescribeNodeResponse;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
@@ -27,17 +28,20 @@ final class DescribeNodeHandler implements Handler {
     if (context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
       return;
     }
+    if (request.nodeId() != nodeId) {
+      context.answer(refusal(ErrorCode.INVALID_REQUEST, "node " + nodeId + " is at its address"));
+      return;
+    }
+    boolean seesSettings = context.may(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
+    SqlServer sql = process.sqlServer();
     context.answer(
-        request.nodeId() == nodeId
-            ? DescribeNodeResponse.DEFAULT
-                .withErrorMessage(null)
-                .withRelease(process.release())
-                .withStartedMs(process.startedMs())
-                .withConnectWorker(
-                    context.may(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER)
-                        ? process.connectWorker()
-                        : null)
-            : refusal(ErrorCode.INVALID_REQUEST, "node " + nodeId + " is at its address"));
+        DescribeNodeResponse.DEFAULT
+            .withErrorMessage(null)
+            .withRelease(process.release())
+            .withStartedMs(process.startedMs())
+            .withConnectWorker(seesSettings ? process.connectWorker() : null)
+            // Its users need its address. A reason may quote settings.
+            .withSqlServer(sql == null || seesSettings ? sql : sql.withReason("")));
   }
 
   @Override

@@ -7,42 +7,57 @@ import java.net.URLEncoder;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// One line between a broker and its installer or worker, on their standard input and output.
-/// Settings go this way too, so no secret is in a list of processes or in a file.
+/// One line between a broker and its installer, worker or SQL server, on their standard input and
+/// output. Settings go this way too, so no secret is in a list of processes or in a file.
 public record Message(Kind kind, List<String> fields) {
   /// Tells a message from what a JVM or a native library prints.
   private static final String MARK = "barnabas:";
 
   /// Each kind, with its fields.
   public enum Kind {
-    /// To either: name, value of something that it needs itself.
+    /// To any: name, value of something that it needs itself.
     OPTION(2),
-    /// To the worker: key, value of a setting of Kafka Connect.
+    /// To the worker and the server: key, value of a setting.
     SETTING(2),
     /// To the installer: address of a repository.
     REPOSITORY(1),
     /// To the installer: plugin to install.
     INSTALL(1),
-    /// To either: plugin, folder that a worker loads it from.
+    /// To installer and worker: plugin, folder that a worker loads it from.
     USE(2),
-    /// To either: that was all.
+    /// To the server: which listener, host, port.
+    LISTEN(3),
+    /// To the server: an option for Flink's JVM.
+    FLAG(1),
+    /// To any: that was all.
     BEGIN(0),
     /// From the installer: plugin, folder, checksum over its jars.
     INSTALLED(3),
     /// From the installer: plugin, reason.
     NOT_INSTALLED(2),
-    /// From the worker: the port of its REST API, once it has joined its group.
+    /// From the worker: the port of its REST API, once it has joined its group. From the server:
+    /// that, and the port for PostgreSQL's protocol or 0.
     READY(1),
-    /// From the worker: value, name, and then names and values of the labels of a metric.
+    /// From worker and server: value, name, and then names and values of the labels of a metric.
     SAMPLE(2),
-    /// From the worker, each second: the samples since the last one are complete.
+    /// From worker and server, each second: the samples since the last one are complete.
     HEARTBEAT(0),
-    /// From either: a line for the broker's log.
+    /// From any: a line for the broker's log.
     INFO(1),
-    /// From either: a warning for the broker's log.
+    /// From any: a warning for the broker's log.
     WARN(1),
-    /// From either: what went wrong last, which may be why the process ends.
+    /// From any: what went wrong last, which may be why the process ends.
     PROBLEM(1),
+    /// From the server: a client's host and port, number of the question, user, password.
+    LOGIN(5),
+    /// From the server: a client's host and port, number of the question, principal, operation,
+    /// topic, whether a refusal is audited.
+    RIGHT(7),
+    /// From the server: a client's host and port, principal, what it has changed.
+    CHANGED(4),
+    /// To the server: number of the question; ALLOWED, UNKNOWN, FORBIDDEN or UNAVAILABLE;
+    /// principal.
+    VERDICT(3),
     /// A line that is no message.
     PRINTED(1);
 

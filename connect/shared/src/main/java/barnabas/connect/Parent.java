@@ -13,13 +13,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /// The broker, as a process that it has started sees it. Shared by all threads.
 public final class Parent {
-  /// Option: `connect.dir`.
+  /// Option: `connect.dir` or `sql.dir`.
   public static final String DIRECTORY = "directory";
 
-  /// Option of the installer: the folder with the worker's jars.
+  /// Option of the installer: the folder with the worker's jars. Of the SQL server: that with
+  /// Flink's.
   public static final String RUNTIME = "runtime";
 
   /// Option of the worker, and the header that has its value in each request that the broker passes
@@ -29,6 +31,7 @@ public final class Parent {
   private final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
   private final PrintStream out = System.out;
   private final List<Message> orders = new ArrayList<>();
+  private volatile Consumer<Message> hearer = _ -> {};
 
   private Parent() {}
 
@@ -43,17 +46,25 @@ public final class Parent {
     return parent;
   }
 
+  /// @param hearer gets what the broker says from now on, and must not block
+  public void hear(Consumer<Message> hearer) {
+    this.hearer = hearer;
+  }
+
+  /// The orders of one kind.
+  public List<Message> orders(Kind kind) {
+    return orders.stream().filter(each -> each.kind() == kind).toList();
+  }
+
   /// The first fields of the orders of one kind.
   public List<String> all(Kind kind) {
-    return orders.stream().filter(each -> each.kind() == kind).map(each -> each.field(0)).toList();
+    return orders(kind).stream().map(each -> each.field(0)).toList();
   }
 
   /// The second fields of the orders of one kind, by their first.
   public Map<String, String> pairs(Kind kind) {
     Map<String, String> pairs = new LinkedHashMap<>();
-    orders.stream()
-        .filter(each -> each.kind() == kind)
-        .forEach(each -> pairs.put(each.field(0), each.field(1)));
+    orders(kind).forEach(each -> pairs.put(each.field(0), each.field(1)));
     return pairs;
   }
 
@@ -77,7 +88,7 @@ public final class Parent {
   private void endWithBroker() {
     try {
       while (true) {
-        read();
+        hearer.accept(read());
       }
     } catch (IOException _) {
       // Without its broker an orderly stop would wait in vain, beside the next broker's worker.

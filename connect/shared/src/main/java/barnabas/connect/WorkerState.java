@@ -2,16 +2,16 @@ package barnabas.connect;
 
 import java.util.Locale;
 
-/// What a broker says of its worker.
+/// What a broker says of its Connect worker, or of its SQL server.
 public enum WorkerState {
   /// This broker runs none.
   DISABLED,
-  /// There is no plugin, so none is needed.
+  /// None is needed: there is no plugin, or `sql.node` does not name this broker.
   IDLE,
   /// Plugins are being fetched. A worker may run meanwhile, without them.
   INSTALLING,
   STARTING,
-  /// It has joined its group, with all plugins that could be installed.
+  /// It serves. A worker has joined its group, with all plugins that could be installed.
   RUNNING,
   /// It could not be started, and will be tried again.
   FAILED;

@@ -2,6 +2,7 @@ package barnabas.host.connect;
 
 import barnabas.connect.Message;
 import barnabas.connect.Plugin;
+import barnabas.host.child.Upkeep;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What one run of the installer has made of a list of plugins. Owned by the supervisor's loop.
 final class Installation {
-  /// A string of DescribeNode has at most 32,767 bytes.
-  private static final int REASON_LETTERS_MAX = 4_000;
 
   private final List<String> asked;
   private final Map<String, ConnectPlugin> outcomes = new LinkedHashMap<>();
@@ -35,14 +34,8 @@ final class Installation {
   }
 
   void failed(String plugin, String reason) {
-    outcomes.put(plugin, ConnectPlugin.DEFAULT.withPlugin(plugin).withReason(shortened(reason)));
-  }
-
-  /// A reason may quote whatever a process has printed.
-  static String shortened(String reason) {
-    return reason.length() <= REASON_LETTERS_MAX
-        ? reason
-        : reason.substring(0, REASON_LETTERS_MAX) + "…";
+    outcomes.put(
+        plugin, ConnectPlugin.DEFAULT.withPlugin(plugin).withReason(Upkeep.shortened(reason)));
   }
 
   /// The installer has ended. A plugin that it did not come to stays as it was, or has failed.

@@ -1,6 +1,6 @@
 package barnabas.host.connect;
 
-import barnabas.connect.Message;
+import barnabas.host.child.Child;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +9,13 @@ import java.util.Map;
 interface Programs {
 
   /// @param inUse folders by their plugins, which must stay
-  Child installer(List<String> plugins, Map<String, String> inUse, Listener listener)
+  Child installer(List<String> plugins, Map<String, String> inUse, Child.Listener listener)
       throws IOException;
 
   /// Also opens the REST API, which refuses requests until [#route].
   ///
   /// @param folders by their plugins
-  Child worker(Map<String, String> folders, Listener listener) throws IOException;
+  Child worker(Map<String, String> folders, Child.Listener listener) throws IOException;
 
   /// Has requests passed on to the worker at this port, or refused if it is 0.
   void route(int port);
@@ -24,21 +24,4 @@ interface Programs {
   String url();
 
   void closeRest();
-
-  /// A process.
-  interface Child {
-    long pid();
-
-    /// Asks it to end.
-    void stop();
-
-    void kill();
-  }
-
-  /// Hears a child, on the supervisor's loop: its messages in order, and then its end.
-  interface Listener {
-    void said(Message message);
-
-    void ended(int exitCode);
-  }
 }

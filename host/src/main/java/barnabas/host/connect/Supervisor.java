@@ -4,12 +4,14 @@ import barnabas.connect.Backoff;
 import barnabas.connect.Message;
 import barnabas.connect.WorkerState;
 import barnabas.host.HostMeter.CounterReading;
+import barnabas.host.child.Child;
+import barnabas.host.child.Role;
+import barnabas.host.child.Upkeep;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,28 +26,33 @@ import org.slf4j.LoggerFactory;
 /// what is. A worker goes on while plugins are fetched, and is replaced only if they have changed.
 final class Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+  private static final Role WORKER =
+      new Role(
+          "the Connect worker",
+          LoggerFactory.getLogger("barnabas.host.connect.Connect"),
+          "connect_worker",
+          "it did not join its group",
+          "connect.jvm.options",
+          "worker.log");
 
   private final Loop loop;
   private final Programs programs;
   private final boolean always;
-  private final Meter meter;
   private final Consumer<Status> publish;
   private final Backoff installPauses = new Backoff();
-  private final Backoff workerPauses = new Backoff();
+  private final Upkeep worker;
 
   private List<String> wanted = List.of();
-  private Programs.@Nullable Child installer;
+  private @Nullable Child installer;
 
   /// The last that was completed; null before the first.
   private @Nullable Installation installed;
 
   private boolean installIsDue = true;
   private Loop.@Nullable Timer installPause;
-  private @Nullable WorkerRun worker;
-  private Loop.@Nullable Timer workerPause;
 
-  /// Why the last worker did not come up; empty if it did.
-  private String failure = "";
+  /// What the worker that was started last has loaded.
+  private Map<String, String> loaded = Map.of();
 
   private @Nullable Runnable stopped;
 
@@ -57,7 +64,7 @@ final class Supervisor {
     this.loop = loop;
     this.programs = programs;
     this.always = always;
-    this.meter = meter;
+    this.worker = new Upkeep(loop, WORKER, meter, new Working());
     this.publish = publish;
   }
 
@@ -69,7 +76,7 @@ final class Supervisor {
       // Somebody is at work, and waits.
       installPauses.reset();
       installPause = cancelled(installPause);
-      forgetWorkerFailures();
+      worker.forgetFailures();
       if (installer != null) {
         installer.kill();
       }
@@ -93,19 +100,20 @@ final class Supervisor {
     }
     Map<String, String> folders = installed == null ? Map.of() : installed.folders();
     boolean needed = stopped == null && installed != null && (always || !folders.isEmpty());
-    if (worker != null) {
+    if (worker.hasProcess()) {
       if (stopped != null) {
         worker.stop("the broker stops");
-      } else if (!needed || !worker.folders().equals(folders)) {
+      } else if (!needed || !loaded.equals(folders)) {
         worker.stop(needed ? "its plugins have changed" : "there is no plugin left");
       }
     } else if (!needed) {
       programs.closeRest();
-    } else if (workerPause == null) {
-      startWorker(folders);
+    } else {
+      loaded = folders;
+      worker.start(listener -> programs.worker(folders, listener));
     }
     publish.accept(status(needed));
-    if (stopped != null && worker == null && installer == null) {
+    if (stopped != null && !worker.hasProcess() && installer == null) {
       stopped.run();
     }
   }
@@ -115,7 +123,7 @@ final class Supervisor {
     var installation = new Installation(wanted);
     // A worker that ends meanwhile is started again with what was installed before.
     Map<String, String> inUse = new TreeMap<>(installed == null ? Map.of() : installed.folders());
-    inUse.putAll(worker == null ? Map.of() : worker.folders());
+    inUse.putAll(worker.hasProcess() ? loaded : Map.of());
     try {
       installer = programs.installer(wanted, inUse, new Installing(installation));
     } catch (IOException e) {
@@ -127,7 +135,8 @@ final class Supervisor {
   private void accept(Installation installation) {
     List<ConnectPlugin> before = installed == null ? List.of() : installed.outcomes();
     if (installed != null && !installed.folders().equals(installation.folders())) {
-      forgetWorkerFailures();
+      // With other plugins the worker may well come up.
+      worker.forgetFailures();
     }
     installed = installation;
     installation.outcomes().stream().filter(each -> !before.contains(each)).forEach(this::log);
@@ -150,73 +159,16 @@ final class Supervisor {
     }
   }
 
-  private void startWorker(Map<String, String> folders) {
-    try {
-      worker = WorkerRun.start(loop, programs, folders, this::workerChanged, this::workerEnded);
-    } catch (IOException e) {
-      pauseWorker(String.valueOf(e.getMessage()), false);
-    }
-  }
-
-  private void workerChanged() {
-    if (worker != null && worker.isReady()) {
-      failure = "";
-    }
-    reconcile();
-  }
-
-  private void workerEnded(WorkerRun.End end) {
-    worker = null;
-    if (end.readyMs() >= Backoff.PAUSE_MS_MAX) {
-      workerPauses.reset();
-    }
-    if (!end.asked()) {
-      meter.counter("connect_worker_restarts").add(1);
-      pauseWorker(end.reason(), end.readyMs() >= 0);
-    }
-    reconcile();
-  }
-
-  private void pauseWorker(String reason, boolean hasRun) {
-    long pauseMs = workerPauses.nextMs();
-    LOG.warn(
-        "the Connect worker {}, and is started again in {} s: {}",
-        hasRun ? "has ended" : "did not come up",
-        pauseMs / 1_000,
-        reason);
-    failure = hasRun ? "" : reason;
-    workerPause =
-        loop.after(
-            pauseMs,
-            () -> {
-              workerPause = null;
-              reconcile();
-            });
-  }
-
-  /// With other plugins the worker may well come up.
-  private void forgetWorkerFailures() {
-    workerPauses.reset();
-    workerPause = cancelled(workerPause);
-    failure = "";
-  }
-
   private Status status(boolean needed) {
     WorkerState state = state(needed);
-    List<CounterReading> metrics = new ArrayList<>();
-    if (state != WorkerState.IDLE) {
-      boolean up = worker != null && worker.isReady();
-      metrics.add(new CounterReading("connect_worker_up", List.of(), up ? 1 : 0));
-      metrics.addAll(worker == null ? List.of() : worker.samples());
-    }
     return new Status(
         ConnectWorker.DEFAULT
             .withState(state.word())
             .withReason(state == WorkerState.FAILED ? whyFailed(needed) : "")
             .withUrl(programs.url())
-            .withPid(worker == null ? -1 : worker.pid())
+            .withPid(worker.pid())
             .withPlugins(installed == null ? List.of() : installed.outcomes()),
-        metrics);
+        state == WorkerState.IDLE ? List.of() : worker.metrics());
   }
 
   private WorkerState state(boolean needed) {
@@ -226,14 +178,14 @@ final class Supervisor {
     if (!needed) {
       return installed.hasFailures() ? WorkerState.FAILED : WorkerState.IDLE;
     }
-    if (!failure.isEmpty()) {
+    if (!worker.failure().isEmpty()) {
       return WorkerState.FAILED;
     }
-    return worker != null && worker.isReady() ? WorkerState.RUNNING : WorkerState.STARTING;
+    return worker.isReady() ? WorkerState.RUNNING : WorkerState.STARTING;
   }
 
   private String whyFailed(boolean needed) {
-    return needed ? Installation.shortened(failure) : "no plugin could be installed";
+    return needed ? worker.failure() : "no plugin could be installed";
   }
 
   private static Loop.@Nullable Timer cancelled(Loop.@Nullable Timer timer) {
@@ -243,7 +195,25 @@ final class Supervisor {
     return null;
   }
 
-  private final class Installing implements Programs.Listener {
+  private final class Working implements Upkeep.Owner {
+    @Override
+    public void ready(Message ready) {
+      programs.route(Integer.parseInt(ready.field(0)));
+      WORKER.log().info("the Connect worker runs, with its REST API at {}", programs.url());
+    }
+
+    @Override
+    public void gone() {
+      programs.route(0);
+    }
+
+    @Override
+    public void changed() {
+      reconcile();
+    }
+  }
+
+  private final class Installing implements Child.Listener {
     private final Installation installation;
     private String lastWords = "";
 

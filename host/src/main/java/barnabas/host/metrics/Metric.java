@@ -186,6 +186,16 @@ enum Metric {
   CONNECT_SOURCE_LAG_MILLISECONDS(
       METER_GAUGE, "connector", "How long after its commit Debezium read the last change."),
   CONNECT_DEAD_LETTERS(METER_GAUGE, "connector", "Records in a sink's dead-letter topic."),
+  SQL_SERVER_UP(METER_GAUGE, "Whether the SQL server runs: 1 or 0; only where it should."),
+  SQL_SERVER_RESTARTS(METER_COUNTER, "Times that the SQL server ended unasked."),
+  SQL_QUERY_STATE(METER_GAUGE, "query state", "A persistent query in that state: 1."),
+  SQL_QUERY_ROWS(METER_COUNTER, "query", "Rows that a persistent query has written."),
+  SQL_QUERY_PROBLEMS(
+      METER_COUNTER,
+      "query kind",
+      "Records that gave a persistent query no row: unreadable, failed or dropped."),
+  SQL_PUSH_QUERIES(METER_GAUGE, "Push queries that run."),
+  SQL_VIEW_BYTES(METER_GAUGE, "Memory that the SQL server's table views take."),
   BROKER_BUGS(METER_COUNTER, "Bugs that cost no more than a request. Must stay 0.");
 
   private static final String PREFIX = "barnabas_";

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.connect.Message;
 import barnabas.connect.Message.Kind;
+import barnabas.host.child.Child;
+import barnabas.host.child.Upkeep;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.world.Loop;
@@ -166,9 +168,9 @@ class SupervisorTest {
   @Test
   void aSilentWorkerIsKilled() {
     running(A);
-    world.runFor(WorkerRun.SILENCE_MS_MAX - 1_000);
+    world.runFor(Upkeep.SILENCE_MS_MAX - 1_000);
     workers.getLast().say(Kind.HEARTBEAT);
-    world.runFor(WorkerRun.SILENCE_MS_MAX - 1_000);
+    world.runFor(Upkeep.SILENCE_MS_MAX - 1_000);
     assertThat(workers.getLast().killed).isFalse();
 
     world.runFor(2_000);
@@ -183,7 +185,7 @@ class SupervisorTest {
 
     on(() -> supervisor.stop(() -> stopped.set(true)));
     workers.getLast().say(Kind.HEARTBEAT);
-    world.runFor(WorkerRun.STOP_MS_MAX);
+    world.runFor(Upkeep.STOP_MS_MAX);
     assertThat(workers.getLast().killed).isTrue();
     assertThat(stopped).isFalse();
     workers.getLast().end(137);
@@ -212,13 +214,13 @@ class SupervisorTest {
   }
 
   /// A process whose part the test plays.
-  private final class Played implements Programs.Child {
+  private final class Played implements Child {
     final Map<String, String> folders;
-    final Programs.Listener listener;
+    final Child.Listener listener;
     boolean stopped;
     boolean killed;
 
-    Played(Map<String, String> folders, Programs.Listener listener) {
+    Played(Map<String, String> folders, Child.Listener listener) {
       this.folders = folders;
       this.listener = listener;
     }
@@ -237,6 +239,9 @@ class SupervisorTest {
     }
 
     @Override
+    public void tell(Message message) {}
+
+    @Override
     public void stop() {
       stopped = true;
     }
@@ -249,13 +254,14 @@ class SupervisorTest {
 
   private final class PlayedPrograms implements Programs {
     @Override
-    public Child installer(List<String> plugins, Map<String, String> inUse, Listener listener) {
+    public Child installer(
+        List<String> plugins, Map<String, String> inUse, Child.Listener listener) {
       installers.add(new Played(inUse, listener));
       return installers.getLast();
     }
 
     @Override
-    public Child worker(Map<String, String> folders, Listener listener) throws IOException {
+    public Child worker(Map<String, String> folders, Child.Listener listener) throws IOException {
       if (!refusal.isEmpty()) {
         throw new IOException(refusal);
       }

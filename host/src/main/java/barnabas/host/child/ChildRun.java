@@ -1,4 +1,4 @@
-package barnabas.host.connect;
+package barnabas.host.child;
 
 import barnabas.connect.Message;
 import barnabas.host.HostMeter.CounterReading;
@@ -6,33 +6,23 @@ import barnabas.world.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// One process of the worker, from its start to its end. One that is silent for too long is killed.
-/// Owned by the supervisor's loop.
-final class WorkerRun implements Programs.Listener {
-  /// Longer than the 60 s after which Connect says why it can't reach its brokers.
-  static final long START_MS_MAX = 180_000;
-
-  static final long SILENCE_MS_MAX = 60_000;
-
-  /// Connect gives its tasks 5 s.
-  static final long STOP_MS_MAX = 15_000;
-
-  private static final Logger LOG = LoggerFactory.getLogger("barnabas.host.connect.Connect");
+/// One process, from its start to its end. One that is silent for too long is killed. Owned by the
+/// supervisor's loop.
+final class ChildRun implements Child.Listener {
   private static final int SIGNAL_EXIT_CODE = 128;
 
   private final Loop loop;
-  private final Programs programs;
-  private final Map<String, String> folders;
+  private final Role role;
+  private final Logger log;
+  private final Upkeep.Owner owner;
   private final Runnable changed;
   private final Consumer<End> ended;
-  private Programs.@Nullable Child child;
+  private @Nullable Child child;
   private Loop.@Nullable Timer deadline;
   private @Nullable Long readyNanos;
   private boolean stopping;
@@ -48,36 +38,30 @@ final class WorkerRun implements Programs.Listener {
   /// @param readyMs for how long it ran; -1 if it did not come up
   record End(boolean asked, long readyMs, String reason) {}
 
-  private WorkerRun(
-      Loop loop,
-      Programs programs,
-      Map<String, String> folders,
-      Runnable changed,
-      Consumer<End> ended) {
+  private ChildRun(
+      Loop loop, Role role, Upkeep.Owner owner, Runnable changed, Consumer<End> ended) {
     this.loop = loop;
-    this.programs = programs;
-    this.folders = folders;
+    this.role = role;
+    this.log = role.log();
+    this.owner = owner;
     this.changed = changed;
     this.ended = ended;
   }
 
   /// @param changed runs when it has become ready, or has new samples
-  static WorkerRun start(
+  static ChildRun start(
       Loop loop,
-      Programs programs,
-      Map<String, String> folders,
+      Role role,
+      Child.Starter starter,
+      Upkeep.Owner owner,
       Runnable changed,
       Consumer<End> ended)
       throws IOException {
-    var run = new WorkerRun(loop, programs, folders, changed, ended);
-    run.child = programs.worker(folders, run);
-    run.killAfter(START_MS_MAX, "it did not join its group");
-    LOG.info("the Connect worker starts as process {}", run.pid());
+    var run = new ChildRun(loop, role, owner, changed, ended);
+    run.child = starter.start(run);
+    run.killAfter(Upkeep.START_MS_MAX, role.notReady());
+    role.log().info("{} starts as process {}", role.name(), run.pid());
     return run;
-  }
-
-  Map<String, String> folders() {
-    return folders;
   }
 
   long pid() {
@@ -96,10 +80,10 @@ final class WorkerRun implements Programs.Listener {
   void stop(String why) {
     if (!stopping) {
       stopping = true;
-      LOG.info("the Connect worker stops, since {}", why);
-      programs.route(0);
+      log.info("{} stops, since {}", role.name(), why);
+      owner.gone();
       child().stop();
-      killAfter(STOP_MS_MAX, "it did not stop");
+      killAfter(Upkeep.STOP_MS_MAX, "it did not stop");
     }
   }
 
@@ -107,25 +91,41 @@ final class WorkerRun implements Programs.Listener {
   public void said(Message message) {
     loop.requireCurrent();
     switch (message.kind()) {
-      case READY -> ready(Integer.parseInt(message.field(0)));
+      case READY -> ready(message);
       case SAMPLE -> nextSamples.add(sample(message.fields()));
       case HEARTBEAT -> heartbeat();
-      case INFO -> LOG.info("{}", message.field(0));
-      case WARN -> LOG.warn("{}", message.field(0));
+      case INFO -> log.info("{}", message.field(0));
+      case WARN -> log.warn("{}", message.field(0));
       case PROBLEM -> problem = message.field(0);
       case PRINTED -> {
-        LOG.warn("the Connect worker printed: {}", message.field(0));
+        log.warn("{} printed: {}", role.name(), message.field(0));
         problem = problem.isEmpty() ? message.field(0) : problem;
       }
-      case OPTION, SETTING, REPOSITORY, INSTALL, USE, BEGIN, INSTALLED, NOT_INSTALLED ->
-          LOG.warn("the Connect worker sent {}, which is not its message", message);
+      case OPTION,
+          SETTING,
+          REPOSITORY,
+          INSTALL,
+          USE,
+          LISTEN,
+          FLAG,
+          BEGIN,
+          INSTALLED,
+          NOT_INSTALLED,
+          LOGIN,
+          RIGHT,
+          CHANGED,
+          VERDICT -> {
+        if (!owner.asked(message, child())) {
+          log.warn("{} sent {}, which is not its message", role.name(), message);
+        }
+      }
     }
   }
 
   @Override
   public void ended(int exitCode) {
     cancelDeadline();
-    programs.route(0);
+    owner.gone();
     long readyMs = readyNanos == null ? -1 : (loop.nanos() - readyNanos) / 1_000_000;
     ended.accept(new End(stopping, readyMs, reason(exitCode)));
   }
@@ -138,16 +138,15 @@ final class WorkerRun implements Programs.Listener {
       return "it got signal " + (exitCode - SIGNAL_EXIT_CODE);
     }
     if (problem.contains("OutOfMemoryError")) {
-      return "it ran out of memory; raise -Xmx in connect.jvm.options";
+      return "it ran out of memory; raise -Xmx in " + role.optionsKey();
     }
-    return problem.isEmpty() ? "its exit code is " + exitCode + "; see worker.log" : problem;
+    return problem.isEmpty() ? "its exit code is " + exitCode + "; see " + role.details() : problem;
   }
 
-  private void ready(int port) {
+  private void ready(Message message) {
     if (!stopping) {
       readyNanos = loop.nanos();
-      programs.route(port);
-      LOG.info("the Connect worker runs, with its REST API at {}", programs.url());
+      owner.ready(message);
       heartbeat();
     }
   }
@@ -158,7 +157,7 @@ final class WorkerRun implements Programs.Listener {
     // It has outlived whatever went wrong.
     problem = "";
     if (!stopping) {
-      killAfter(SILENCE_MS_MAX, "it gave no sign of life");
+      killAfter(Upkeep.SILENCE_MS_MAX, "it gave no sign of life");
     }
     changed.run();
   }
@@ -171,7 +170,7 @@ final class WorkerRun implements Programs.Listener {
             () -> {
               overdue =
                   why + " within " + ms / 1_000 + " s" + (problem.isEmpty() ? "" : ": ") + problem;
-              LOG.warn("the Connect worker is killed: {}", overdue);
+              log.warn("{} is killed: {}", role.name(), overdue);
               child().kill();
             });
   }
@@ -182,7 +181,7 @@ final class WorkerRun implements Programs.Listener {
     }
   }
 
-  private Programs.Child child() {
+  private Child child() {
     return Objects.requireNonNull(child);
   }
 

@@ -1,4 +1,4 @@
-package barnabas.host.connect;
+package barnabas.host.child;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class ChildProcessTest implements Programs.Listener {
+class ChildProcessTest implements Child.Listener {
   private final List<Message> heard = new ArrayList<>();
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
 

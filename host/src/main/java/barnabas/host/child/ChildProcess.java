@@ -1,4 +1,4 @@
-package barnabas.host.connect;
+package barnabas.host.child;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,19 +11,27 @@ import java.io.OutputStream;
 import java.io.Reader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A process that speaks in [Message]s. Its pipes have threads of their own, so one that neither
 /// reads nor ends holds nobody up. Callable on any thread.
-final class ChildProcess implements Programs.Child {
+public final class ChildProcess implements Child {
   private static final Logger LOG = LoggerFactory.getLogger(ChildProcess.class);
   private static final int LINE_LETTERS_MAX = 32 << 10;
 
   /// Lines that wait for the loop. A process that prints more waits itself.
   private static final int WAITING_MAX = 64;
+
+  /// Messages that wait for the process to read them.
+  private static final int UNSENT_MAX = 4_096;
+
+  private static final long WRITER_IDLE_MS_MAX = 60_000;
 
   /// A process that the child has started may keep its output open.
   private static final long LAST_LINES_MS_MAX = 1_000;
@@ -34,22 +42,30 @@ final class ChildProcess implements Programs.Child {
 
   private final Process process;
   private final Loop loop;
-  private final Programs.Listener listener;
+  private final Listener listener;
   private final Semaphore room = new Semaphore(WAITING_MAX);
+  private final Executor writer =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          WRITER_IDLE_MS_MAX,
+          TimeUnit.MILLISECONDS,
+          new LinkedBlockingQueue<>(UNSENT_MAX),
+          this::thread,
+          new ThreadPoolExecutor.DiscardPolicy());
 
   /// Of the loop.
   private boolean over;
 
-  private ChildProcess(Process process, Loop loop, Programs.Listener listener) {
+  private ChildProcess(Process process, Loop loop, Listener listener) {
     this.process = process;
     this.loop = loop;
     this.listener = listener;
   }
 
   /// @param orders all that it needs to begin
-  static ChildProcess start(
-      List<String> command, List<Message> orders, Loop loop, Programs.Listener listener)
-      throws IOException {
+  public static ChildProcess start(
+      List<String> command, List<Message> orders, Loop loop, Listener listener) throws IOException {
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().removeAll(JVM_VARIABLES);
     var child = new ChildProcess(builder.start(), loop, listener);
@@ -65,6 +81,11 @@ final class ChildProcess implements Programs.Child {
     return process.pid();
   }
 
+  @Override
+  public void tell(Message message) {
+    send(message.line());
+  }
+
   /// Its input stays open: the end of that tells it that the broker is gone.
   @Override
   public void stop() {
@@ -78,7 +99,7 @@ final class ChildProcess implements Programs.Child {
   }
 
   private void send(String lines) {
-    inThread(
+    writer.execute(
         () -> {
           try {
             OutputStream in = process.getOutputStream();
@@ -92,11 +113,12 @@ final class ChildProcess implements Programs.Child {
 
   private void follow() {
     var read = new CompletableFuture<Boolean>();
-    inThread(
-        () -> {
-          readAll();
-          read.complete(true);
-        });
+    thread(
+            () -> {
+              readAll();
+              read.complete(true);
+            })
+        .start();
     var _ =
         process
             .onExit()
@@ -146,7 +168,7 @@ final class ChildProcess implements Programs.Child {
     listener.ended(process.exitValue());
   }
 
-  private void inThread(Runnable task) {
-    Thread.ofPlatform().name("pipe-" + pid()).daemon().start(task);
+  private Thread thread(Runnable task) {
+    return Thread.ofPlatform().name("pipe-" + pid()).daemon().unstarted(task);
   }
 }

@@ -1,0 +1,166 @@
+package barnabas.host;
+
+import barnabas.auth.SecurityProtocol;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.sockets.HostNetwork;
+import barnabas.world.Network;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// What the settings of Kafka Connect and of SQL have in common. They are read anew for each start
+/// of a process, so a file that was corrected needs no restart of the broker.
+///
+/// @param listening where the node's listeners have come to listen, as `NAME://host:port`
+record ChildSettings(
+    ServerSettings settings, GivenSettings given, Supplier<List<String>> listening) {
+  private static final int USUAL_BROKER_PORT = 9092;
+
+  /// The folder that a key names, or else one in the first log directory. It need not exist.
+  Path directory(String key, String usualName) {
+    Path directory =
+        text(key).isEmpty()
+            ? settings.directories().getFirst().resolve(usualName)
+            : Path.of(text(key));
+    return directory.toAbsolutePath().normalize();
+  }
+
+  List<String> words(String key) {
+    return text(key).isEmpty() ? List.of() : List.of(text(key).split("\\s+", -1));
+  }
+
+  /// An HTTP endpoint. It has the first listener's host and TLS, unless it is set.
+  ///
+  /// @param name as in `listener.name.connect.ssl.keystore.location`
+  ListenerSetting listener(String key, String name, int usualPort) throws IOException {
+    SortedMap<String, String> values = withTlsOfFirst(name);
+    try {
+      HttpSetting http =
+          text(key).isEmpty()
+              ? new HttpSetting(
+                  usualAddress(first().bind().host(), usualPort), first().tls() != null)
+              : HttpSetting.parse(key, text(key));
+      var listener =
+          new ListenerSetting(
+              name,
+              http.address(),
+              advertised(http.address()),
+              http.secure() || needsLogin() ? http.logins(key, name, values) : null);
+      if (!http.secure()) {
+        HttpSetting.isOpen(key, listener, values);
+      }
+      return listener;
+    } catch (StartRefused e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// The host that clients are told for an endpoint, with port 0.
+  Network.Address advertised(Network.Address bind) {
+    String host = bind.host();
+    boolean likeFirst = ListenerSetting.isWildcard(host) || host.equals(first().bind().host());
+    return new Network.Address(likeFirst ? first().advertised().host() : host, 0);
+  }
+
+  boolean hasAcls() {
+    return AccessPolicy.of(settings.fixed()) != null;
+  }
+
+  /// Else an endpoint would be a way around the logins and rights of the listeners.
+  boolean needsLogin() {
+    return hasAcls() || settings.listeners().stream().anyMatch(ListenerSetting::authenticates);
+  }
+
+  /// Several brokers on one machine must not race for the usual port.
+  Network.Address usualAddress(String host, int usualPort) {
+    var usual = new Network.Address(host, usualPort);
+    try {
+      if (first().bind().port() == USUAL_BROKER_PORT) {
+        HostNetwork.checkFree(usual);
+        return usual;
+      }
+    } catch (IOException _) {
+      // Another program has it. The log and DescribeNode tell the port that is taken instead.
+    }
+    return new Network.Address(usual.host(), 0);
+  }
+
+  /// All values, with the TLS of an endpoint. Its clients log in by password: a worker forwards
+  /// that to the leader, and can't forward a certificate.
+  SortedMap<String, String> withTlsOfFirst(String name) throws IOException {
+    SortedMap<String, String> values = values();
+    String ofFirst = "listener.name." + first().name().toLowerCase(Locale.ROOT) + ".ssl.";
+    String own = "listener.name." + name.toLowerCase(Locale.ROOT) + ".ssl.";
+    SortedMap<String, String> all = new TreeMap<>(values);
+    if (values.keySet().stream().noneMatch(key -> key.startsWith(own))) {
+      values.forEach(
+          (key, value) -> {
+            if (key.startsWith(ofFirst)) {
+              all.put(own + key.substring(ofFirst.length()), value);
+            }
+          });
+    }
+    all.put(own + "client.auth", "none");
+    return all;
+  }
+
+  /// A child's own broker is the one that is up as long as it is. Of its listeners, that of the
+  /// brokers is surest to be reached from here.
+  ///
+  /// @param clientKey of the setting that has given the protocol
+  Network.Address broker(String protocol, String clientKey) throws IOException {
+    String ofBrokers = settings.membership().cluster().interBrokerListener();
+    ListenerSetting chosen =
+        settings.listeners().stream()
+            .filter(listener -> protocolOf(listener).name().equalsIgnoreCase(protocol))
+            .min(Comparator.comparing(listener -> !listener.name().equals(ofBrokers)))
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "no listener is %s; set %s to a file with the properties of a client"
+                            .formatted(protocol, clientKey)));
+    if (chosen.advertised().port() != 0) {
+      return chosen.advertised();
+    }
+    String bound = listening.get().get(settings.listeners().indexOf(chosen));
+    return new Network.Address(
+        chosen.advertised().host(),
+        ListenerSetting.port(bound.substring(bound.lastIndexOf(':') + 1)));
+  }
+
+  private static SecurityProtocol protocolOf(ListenerSetting listener) {
+    return listener.security() == null
+        ? SecurityProtocol.PLAINTEXT
+        : listener.security().sessions().protocol();
+  }
+
+  private ListenerSetting first() {
+    return settings.listeners().getFirst();
+  }
+
+  SortedMap<String, String> file(String key) throws IOException {
+    try {
+      return text(key).isEmpty() ? new TreeMap<>() : PropertiesText.read(Path.of(text(key)));
+    } catch (IOException e) {
+      throw new IOException(key + ": " + e.getMessage(), e);
+    }
+  }
+
+  String text(String key) {
+    return settings.fixed().getOrDefault(key, "").strip();
+  }
+
+  /// With the secrets that the node never has.
+  SortedMap<String, String> values() throws IOException {
+    try {
+      return given.resolved(System.getenv()).values();
+    } catch (StartRefused e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+}

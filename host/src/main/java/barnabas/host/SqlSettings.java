@@ -1,0 +1,105 @@
+package barnabas.host;
+
+import barnabas.connect.SqlOrders;
+import barnabas.host.sql.SqlPlan;
+import barnabas.world.Network;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the `sql.` keys and the files that they name.
+record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
+  private static final String CLIENT_CONFIG = "sql.client.config";
+  private static final String FLINK_ADDRESS = "sql.flink.address";
+  private static final String NAME = "SQL";
+
+  /// ksqlDB's.
+  private static final int USUAL_REST_PORT = 8088;
+
+  /// Not PostgreSQL's own, which a database on the same machine may want later.
+  private static final int USUAL_POSTGRES_PORT = 5488;
+
+  @Override
+  public SqlPlan read() throws IOException {
+    ListenerSetting rest = keys.listener(SqlOrders.REST, NAME, USUAL_REST_PORT);
+    Path directory = keys.directory("sql.dir", "sql");
+    DataDirectory.prepare(directory);
+    try {
+      return new SqlPlan(
+          directory,
+          rest,
+          postgres(rest),
+          rest.tls() == null ? Map.of() : tls(),
+          keys.hasAcls(),
+          client(),
+          keys.words("sql.jvm.options"),
+          keys.words("sql.flink.jvm.options"),
+          flink());
+    } catch (StartRefused e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// It has the TLS and the logins of the REST API, and unless it is set also its host.
+  private @Nullable ListenerSetting postgres(ListenerSetting rest)
+      throws IOException, StartRefused {
+    String key = SqlOrders.POSTGRES;
+    String text = keys.text(key);
+    if (text.equalsIgnoreCase("off")) {
+      return null;
+    }
+    if (text.contains("://")) {
+      throw new IOException(key + " needs host:port or off; it has TLS if sql.listener has");
+    }
+    Network.Address address =
+        text.isEmpty()
+            ? keys.usualAddress(rest.bind().host(), USUAL_POSTGRES_PORT)
+            : HttpSetting.parse(key, text).address();
+    var listener = new ListenerSetting(NAME, address, keys.advertised(address), rest.security());
+    if (rest.tls() == null) {
+      listener.checkOpen(
+          key,
+          key + " " + address + " would be open to other machines without encryption",
+          "https:// in front of sql.listener gives it TLS and logins",
+          keys.values());
+    }
+    return listener;
+  }
+
+  private Map<String, String> tls() throws IOException {
+    SortedMap<String, String> values = keys.withTlsOfFirst(NAME);
+    SortedMap<String, String> tls = new TreeMap<>();
+    for (String prefix : new String[] {"", "listener.name.sql."}) {
+      values.forEach(
+          (key, value) -> {
+            if (key.startsWith(prefix + "ssl.")) {
+              tls.put(key.substring(prefix.length()), value);
+            }
+          });
+    }
+    return tls;
+  }
+
+  /// The file may be one that a producer or a consumer uses too.
+  private Map<String, String> client() throws IOException {
+    SortedMap<String, String> client = keys.file(CLIENT_CONFIG);
+    client.keySet().removeIf(key -> !key.matches("(security|ssl|sasl)\\..*|config\\.providers.*"));
+    String protocol = client.getOrDefault("security.protocol", "PLAINTEXT");
+    client.put("bootstrap.servers", keys.broker(protocol, CLIENT_CONFIG).toString());
+    return client;
+  }
+
+  private Map<String, String> flink() throws IOException, StartRefused {
+    SortedMap<String, String> flink = keys.file("sql.flink.config");
+    String text = keys.text(FLINK_ADDRESS);
+    if (!text.isEmpty()) {
+      Network.Address address = HttpSetting.parse(FLINK_ADDRESS, text).address();
+      flink.put("rest.address", address.host());
+      flink.put("rest.port", Integer.toString(address.port()));
+    }
+    return flink;
+  }
+}

@@ -1,0 +1,54 @@
+package barnabas.host.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.broker.HttpAccess;
+import barnabas.broker.HttpAccess.TopicNeed;
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.metadata.acl.Operation;
+import barnabas.world.Network.Address;
+import java.util.function.Consumer;
+
+/// Puts the SQL server's questions to the broker's users and ACLs. Callable on any thread.
+record Questions(HttpAccess access) {
+  private static final String API = "Sql";
+
+  /// @param reply is called on the quorum's loop
+  /// @return false if the message is no question
+  boolean answer(Message question, Consumer<Message> reply) {
+    if (question.kind() == Kind.LOGIN) {
+      byte[] token = ("\0" + question.field(3) + "\0" + question.field(4)).getBytes(UTF_8);
+      access.login(
+          from(question),
+          token,
+          (verdict, principal) -> reply.accept(verdict(question, verdict, principal)));
+    } else if (question.kind() == Kind.RIGHT) {
+      var need =
+          new TopicNeed(
+              API,
+              Operation.valueOf(question.field(4)),
+              question.field(5),
+              Boolean.parseBoolean(question.field(6)));
+      String principal = question.field(3);
+      access.toTopic(
+          from(question),
+          principal,
+          need,
+          verdict -> reply.accept(verdict(question, verdict, principal)));
+    } else if (question.kind() == Kind.CHANGED) {
+      access.administered(from(question), question.field(2), API, question.field(3));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private static Address from(Message question) {
+    return new Address(question.field(0), Integer.parseInt(question.field(1)));
+  }
+
+  private static Message verdict(Message question, HttpAccess.Verdict verdict, String principal) {
+    return Message.of(Kind.VERDICT, question.field(2), verdict.name(), principal);
+  }
+}

@@ -1,0 +1,43 @@
+package barnabas.host.sql;
+
+import barnabas.broker.Node;
+import barnabas.connect.WorkerState;
+import barnabas.host.HostMeter;
+import barnabas.host.child.SupervisorLoop;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The [SqlSupervisor] on a loop of its own. Callable on any thread.
+public final class SqlHosting {
+  private volatile SqlSupervisor.Status status = status(WorkerState.STARTING, "");
+  private final SupervisorLoop thread =
+      new SupervisorLoop("sql", reason -> status = status(WorkerState.FAILED, reason));
+  private final SqlSupervisor supervisor;
+
+  /// @param jars has the folders `server` and `flink`
+  public SqlHosting(Path jars, SqlPlan.Source plans, String release, Node node, HostMeter meter) {
+    var program = new SqlProgram(jars, plans, release, node, thread.loop());
+    this.supervisor = new SqlSupervisor(thread.loop(), program, meter, next -> status = next);
+    meter.gauges("sql", () -> status.metrics());
+  }
+
+  /// @param here whether `sql.node` names this broker
+  public void want(boolean here) {
+    thread.loop().post(() -> supervisor.want(here));
+  }
+
+  public SqlServer status() {
+    return status.server();
+  }
+
+  /// Waits until the server has ended.
+  public void stop() {
+    thread.stop(supervisor::stop);
+  }
+
+  private static SqlSupervisor.Status status(WorkerState state, String reason) {
+    return new SqlSupervisor.Status(
+        SqlServer.DEFAULT.withState(state.word()).withReason(reason), List.of());
+  }
+}

@@ -1,0 +1,144 @@
+package barnabas.host.sql;
+
+import barnabas.broker.HttpAccess;
+import barnabas.broker.Node;
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.connect.Parent;
+import barnabas.connect.SqlOrders;
+import barnabas.host.ListenerSetting;
+import barnabas.host.child.Child;
+import barnabas.host.child.ChildProcess;
+import barnabas.host.child.Jvm;
+import barnabas.security.ServerSecurity;
+import barnabas.sockets.HostNetwork;
+import barnabas.world.Loop;
+import barnabas.world.Network.Address;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Starts the SQL server with the broker's own Java. Owned by the supervisor's loop.
+final class SqlProgram implements Program {
+  private static final String MAIN_CLASS = "barnabas.sql.server.Main";
+
+  private final Path jars;
+  private final SqlPlan.Source plans;
+  private final String release;
+  private final Node node;
+  private final Loop loop;
+  private @Nullable SqlPlan plan;
+  private @Nullable Questions questions;
+
+  /// Those of the last process that came up; 0 if there was none.
+  private int restPort;
+
+  private int postgresPort;
+
+  /// @param jars has the folders `server` and `flink`
+  SqlProgram(Path jars, SqlPlan.Source plans, String release, Node node, Loop loop) {
+    this.jars = jars;
+    this.plans = plans;
+    this.release = release;
+    this.node = node;
+    this.loop = loop;
+  }
+
+  @Override
+  public Child start(Child.Listener listener) throws IOException {
+    SqlPlan next = plans.read();
+    ServerSecurity security = next.rest().security();
+    plan = next;
+    questions =
+        security == null
+            ? null
+            : new Questions(new HttpAccess(node, next.rest().name(), security.sessions()));
+    return ChildProcess.start(command(next.jvmOptions()), orders(next), loop, listener);
+  }
+
+  @Override
+  public Places places(Message ready) {
+    SqlPlan started = Objects.requireNonNull(plan);
+    restPort = Integer.parseInt(ready.field(0));
+    postgresPort = Integer.parseInt(ready.field(1));
+    ListenerSetting postgres = started.postgres();
+    return new Places(
+        (started.tls().isEmpty() ? "http://" : "https://")
+            + new Address(started.rest().advertised().host(), restPort),
+        postgres == null ? "" : new Address(postgres.advertised().host(), postgresPort).toString());
+  }
+
+  @Override
+  public boolean answer(Message question, Child child) {
+    return questions != null && questions.answer(question, child::tell);
+  }
+
+  private List<String> command(List<String> options) throws IOException {
+    Path folder = jars.resolve("server");
+    Path cache = folder.resolve("server.aot");
+    List<String> flags = new ArrayList<>();
+    if (Files.exists(cache) && !Jvm.chooseCollector(options)) {
+      flags.addAll(List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=auto"));
+    }
+    flags.addAll(Jvm.lasting(options));
+    return Jvm.command(flags, classPath(folder), MAIN_CLASS);
+  }
+
+  /// The start-up cache is good for one order of the jars only.
+  private static String classPath(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(Path::toString)
+          .filter(name -> name.endsWith(".jar"))
+          .sorted()
+          .collect(Collectors.joining(File.pathSeparator));
+    } catch (NoSuchFileException e) {
+      throw new IOException("SQL is not installed: there is no folder " + folder, e);
+    }
+  }
+
+  private List<Message> orders(SqlPlan next) throws IOException {
+    List<Message> orders = new ArrayList<>();
+    orders.add(Message.of(Kind.OPTION, Parent.DIRECTORY, next.directory().toString()));
+    orders.add(Message.of(Kind.OPTION, Parent.RUNTIME, jars.resolve("flink").toString()));
+    orders.add(Message.of(Kind.OPTION, SqlOrders.RELEASE, release));
+    orders.add(Message.of(Kind.OPTION, SqlOrders.LOGINS, "" + (questions != null)));
+    orders.add(Message.of(Kind.OPTION, SqlOrders.ACLS, "" + next.hasAcls()));
+    orders.add(listen(SqlOrders.REST, next.rest().bind(), restPort));
+    if (next.postgres() != null) {
+      orders.add(listen(SqlOrders.POSTGRES, next.postgres().bind(), postgresPort));
+    }
+    add(orders, SqlOrders.CLIENT, next.client());
+    add(orders, SqlOrders.TLS, next.tls());
+    add(orders, SqlOrders.FLINK, next.flink());
+    next.flinkJvmOptions().forEach(option -> orders.add(Message.of(Kind.FLAG, option)));
+    return orders;
+  }
+
+  /// Where any port will do, clients find the next process at the port of the last.
+  private static Message listen(String key, Address asked, int lastPort) throws IOException {
+    var address = new Address(asked.host(), asked.port() == 0 ? lastPort : asked.port());
+    try {
+      HostNetwork.checkFree(address);
+    } catch (IOException e) {
+      if (asked.port() != 0) {
+        throw new IOException(key + ": " + e.getMessage(), e);
+      }
+      address = asked;
+    }
+    return Message.of(Kind.LISTEN, key, address.host(), "" + address.port());
+  }
+
+  private static void add(List<Message> orders, String prefix, Map<String, String> settings) {
+    settings.forEach((key, value) -> orders.add(Message.of(Kind.SETTING, prefix + key, value)));
+  }
+}

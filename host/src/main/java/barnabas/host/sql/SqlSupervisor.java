@@ -1,0 +1,118 @@
+package barnabas.host.sql;
+
+import barnabas.connect.Message;
+import barnabas.connect.WorkerState;
+import barnabas.host.HostMeter.CounterReading;
+import barnabas.host.child.Child;
+import barnabas.host.child.Role;
+import barnabas.host.child.Upkeep;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the SQL server running while `sql.node` names this broker. Owned by its loop.
+final class SqlSupervisor implements Upkeep.Owner {
+  private static final Logger LOG = LoggerFactory.getLogger("barnabas.host.sql.Sql");
+  private static final Role SERVER =
+      new Role(
+          "the SQL server",
+          LOG,
+          "sql_server",
+          "it did not read its catalogue",
+          "sql.jvm.options",
+          "the broker's log");
+
+  private final Loop loop;
+  private final Program program;
+  private final Consumer<Status> publish;
+  private final Upkeep server;
+  private boolean wanted;
+  private Program.Places places = Program.Places.NONE;
+  private @Nullable Runnable stopped;
+
+  /// What other threads may know.
+  record Status(SqlServer server, List<CounterReading> metrics) {}
+
+  SqlSupervisor(Loop loop, Program program, Meter meter, Consumer<Status> publish) {
+    this.loop = loop;
+    this.program = program;
+    this.publish = publish;
+    this.server = new Upkeep(loop, SERVER, meter, this);
+  }
+
+  void want(boolean here) {
+    loop.requireCurrent();
+    if (here != wanted) {
+      wanted = here;
+      server.forgetFailures();
+    }
+    changed();
+  }
+
+  /// @param then runs once no process is left
+  void stop(Runnable then) {
+    loop.requireCurrent();
+    stopped = then;
+    changed();
+  }
+
+  @Override
+  public void ready(Message ready) {
+    places = program.places(ready);
+    LOG.info(
+        "the SQL server runs, with its REST API at {}{}",
+        places.url(),
+        places.postgres().isEmpty() ? "" : " and PostgreSQL's protocol at " + places.postgres());
+  }
+
+  @Override
+  public void gone() {
+    places = Program.Places.NONE;
+  }
+
+  @Override
+  public boolean asked(Message question, Child child) {
+    return program.answer(question, child);
+  }
+
+  @Override
+  public void changed() {
+    if (stopped != null) {
+      server.stop("the broker stops");
+    } else if (wanted) {
+      server.start(program);
+    } else {
+      server.stop("sql.node no longer names this broker");
+    }
+    publish.accept(status());
+    if (stopped != null && !server.hasProcess()) {
+      stopped.run();
+    }
+  }
+
+  private Status status() {
+    return new Status(
+        SqlServer.DEFAULT
+            .withState(state().word())
+            .withReason(server.failure())
+            .withUrl(places.url())
+            .withPostgres(places.postgres())
+            .withPid(server.pid()),
+        wanted ? server.metrics() : List.of());
+  }
+
+  private WorkerState state() {
+    if (!wanted) {
+      return WorkerState.IDLE;
+    }
+    if (!server.failure().isEmpty()) {
+      return WorkerState.FAILED;
+    }
+    return server.isReady() ? WorkerState.RUNNING : WorkerState.STARTING;
+  }
+}

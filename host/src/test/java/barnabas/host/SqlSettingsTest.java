@@ -1,0 +1,83 @@
+package barnabas.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.host.sql.SqlPlan;
+import barnabas.metadata.ConfigCatalogue;
+import barnabas.world.Network.Address;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SqlSettingsTest {
+  @TempDir private Path folder;
+
+  @Test
+  void withoutSettingsItFollowsTheFirstListener() throws Exception {
+    SqlPlan plan = plan(Map.of());
+
+    assertThat(List.of(plan.rest().bind(), plan.postgres().bind()))
+        .containsOnly(new Address("127.0.0.1", 0));
+    assertThat(plan.rest().security()).isNull();
+    assertThat(plan.client()).isEqualTo(Map.of("bootstrap.servers", "127.0.0.1:32400"));
+    assertThat(plan.directory()).isEqualTo(folder.resolve("sql")).isDirectory();
+  }
+
+  @Test
+  void neitherProtocolIsOpenedToOtherMachinesUnasked() {
+    for (String key : List.of("sql.listener", "sql.postgres.listener")) {
+      assertThatThrownBy(() -> plan(Map.of(key, "0.0.0.0:32401")))
+          .isInstanceOf(IOException.class)
+          .hasMessageContainingAll(key, ListenerSetting.ALLOW_INSECURE);
+    }
+  }
+
+  @Test
+  void aclsMakeClientsLogIn() throws Exception {
+    SqlPlan plan =
+        plan(
+            Map.of(
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users",
+                "User:ANONYMOUS"));
+
+    assertThat(plan.hasAcls()).isTrue();
+    assertThat(plan.rest().authenticates()).isTrue();
+  }
+
+  @Test
+  void postgresCanBeOff() throws Exception {
+    assertThat(plan(Map.of("sql.postgres.listener", "off")).postgres()).isNull();
+  }
+
+  @Test
+  void theAddressOfAFlinkClusterCountsBeforeItsFile() throws Exception {
+    Path file = Files.writeString(folder.resolve("flink"), "rest.port=1\nparallelism.default=2\n");
+
+    SqlPlan plan = plan(Map.of("sql.flink.config", "" + file, "sql.flink.address", "flink:8081"));
+
+    assertThat(plan.flink())
+        .isEqualTo(
+            Map.of("rest.address", "flink", "rest.port", "8081", "parallelism.default", "2"));
+  }
+
+  @Test
+  void theNodeIsNamedByItsId() {
+    assertThatThrownBy(() -> plan(Map.of("sql.node", "first"))).hasMessageContaining("sql.node");
+  }
+
+  private SqlPlan plan(Map<String, String> own) throws IOException, StartRefused {
+    var values = new TreeMap<>(own);
+    values.put("log.dirs", folder.toString());
+    values.put("listeners", "PLAINTEXT://127.0.0.1:32400");
+    ServerSettings settings = ServerSettings.checked(values, ConfigCatalogue.load());
+    return new SqlSettings(new ChildSettings(settings, GivenSettings.of(values), List::of)).read();
+  }
+}

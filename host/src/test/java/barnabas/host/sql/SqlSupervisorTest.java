@@ -1,0 +1,193 @@
+package barnabas.host.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.host.HostMeter.CounterReading;
+import barnabas.host.child.Child;
+import barnabas.host.child.Upkeep;
+import barnabas.sim.ports.SimWorld;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class SqlSupervisorTest {
+  private final SimWorld world = new SimWorld(1);
+  private final Loop loop = world.node("broker").loop("sql");
+  private final List<Played> servers = new ArrayList<>();
+  private final SqlSupervisor supervisor =
+      new SqlSupervisor(loop, new PlayedProgram(), Meter.NONE, next -> told = next);
+  private SqlSupervisor.Status told;
+  private String refusal = "";
+
+  @Test
+  void theServerRunsWhileThisBrokerIsNamed() {
+    running();
+    assertThat(told.server().state()).isEqualTo("running");
+    assertThat(told.server().url()).isEqualTo("http://here:4711");
+
+    on(() -> supervisor.want(false));
+    assertThat(servers.getLast().stopped).isTrue();
+    servers.getLast().end(143);
+    world.runFor(100_000);
+
+    assertThat(told.server().state()).isEqualTo("idle");
+    assertThat(told.server().url()).isEmpty();
+    assertThat(told.metrics()).isEmpty();
+    assertThat(servers).hasSize(1);
+  }
+
+  @Test
+  void aNewServerStartsOnlyAfterTheOldOneHasEnded() {
+    running();
+
+    on(() -> supervisor.want(false));
+    on(() -> supervisor.want(true));
+    assertThat(told.server().state()).isEqualTo("starting");
+    assertThat(servers).hasSize(1);
+    servers.getLast().end(143);
+
+    assertThat(servers).hasSize(2);
+  }
+
+  @Test
+  void aServerThatDiesIsStartedAgainAfterAPause() {
+    running();
+
+    servers.getLast().end(137);
+    on(() -> supervisor.want(true));
+    assertThat(told.metrics()).containsExactly(new CounterReading("sql_server_up", List.of(), 0));
+    assertThat(servers).hasSize(1);
+    world.runFor(1_100);
+
+    assertThat(servers).hasSize(2);
+  }
+
+  @Test
+  void settingsThatWereCorrectedAreTakenWithoutARestart() {
+    refusal = "there is no file";
+    on(() -> supervisor.want(true));
+    assertThat(told.server().state() + ": " + told.server().reason())
+        .isEqualTo("failed: " + refusal);
+
+    refusal = "";
+    world.runFor(1_100);
+    servers.getLast().say(Kind.READY, "4711", "0");
+
+    assertThat(told.server().state()).isEqualTo("running");
+    assertThat(told.server().reason()).isEmpty();
+  }
+
+  @Test
+  void samplesCountFromTheirHeartbeatOn() {
+    running();
+
+    servers.getLast().say(Kind.SAMPLE, "7", "sql_query_rows", "query", "Q");
+    assertThat(told.metrics()).hasSize(1);
+    servers.getLast().say(Kind.HEARTBEAT);
+
+    assertThat(told.metrics())
+        .contains(new CounterReading("sql_query_rows", List.of("query", "Q"), 7));
+  }
+
+  @Test
+  void aSilentServerIsKilled() {
+    running();
+
+    world.runFor(Upkeep.SILENCE_MS_MAX + 1_000);
+
+    assertThat(servers.getLast().killed).isTrue();
+  }
+
+  @Test
+  void aServerThatStopsStillGetsAnswersAndIsWaitedFor() {
+    running();
+    var stopped = new AtomicBoolean();
+
+    on(() -> supervisor.stop(() -> stopped.set(true)));
+    servers.getLast().say(Kind.LOGIN, "127.0.0.1", "1", "1", "alice", "secret");
+    assertThat(servers.getLast().heard).hasSize(1);
+    assertThat(stopped).isFalse();
+    servers.getLast().end(143);
+
+    assertThat(stopped).isTrue();
+    assertThat(servers).hasSize(1);
+  }
+
+  private void running() {
+    on(() -> supervisor.want(true));
+    servers.getLast().say(Kind.READY, "4711", "0");
+  }
+
+  private void on(Runnable task) {
+    loop.post(task);
+    world.runFor(10);
+  }
+
+  /// A process whose part the test plays.
+  private final class Played implements Child {
+    final Listener listener;
+    final List<Message> heard = new ArrayList<>();
+    boolean stopped;
+    boolean killed;
+
+    Played(Listener listener) {
+      this.listener = listener;
+    }
+
+    void say(Kind kind, String... fields) {
+      on(() -> listener.said(Message.of(kind, fields)));
+    }
+
+    void end(int exitCode) {
+      on(() -> listener.ended(exitCode));
+    }
+
+    @Override
+    public long pid() {
+      return 1;
+    }
+
+    @Override
+    public void tell(Message message) {
+      heard.add(message);
+    }
+
+    @Override
+    public void stop() {
+      stopped = true;
+    }
+
+    @Override
+    public void kill() {
+      killed = true;
+    }
+  }
+
+  private final class PlayedProgram implements Program {
+    @Override
+    public Child start(Child.Listener listener) throws IOException {
+      if (!refusal.isEmpty()) {
+        throw new IOException(refusal);
+      }
+      servers.add(new Played(listener));
+      return servers.getLast();
+    }
+
+    @Override
+    public Places places(Message ready) {
+      return new Places("http://here:" + ready.field(0), "");
+    }
+
+    @Override
+    public boolean answer(Message question, Child child) {
+      child.tell(Message.of(Kind.VERDICT, question.field(2), "UNKNOWN", ""));
+      return true;
+    }
+  }
+}
