@@ -1,0 +1,51 @@
+package barnabas.sql.format;
+
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The formats that Barnabas reads and writes.
+public final class Codecs {
+  private Codecs() {}
+
+  /// Several columns in JSON are always wrapped.
+  ///
+  /// @throws SqlRefusal if the format is unknown, or can't hold these columns
+  public static Codec of(Format format, List<Field> columns) {
+    Codec none = new NoColumns();
+    return switch (format.name()) {
+      case "JSON" -> columns.isEmpty() ? none : new JsonCodec(columns, format.wrapped());
+      case "DELIMITED" -> columns.isEmpty() ? none : new DelimitedCodec(columns, format);
+      case "KAFKA" -> columns.isEmpty() ? none : new KafkaCodec(columns);
+      case "NONE" -> {
+        if (!columns.isEmpty()) {
+          throw Scalars.cannotHold("NONE", columns.getFirst(), "It has no columns.");
+        }
+        yield none;
+      }
+      case "AVRO", "PROTOBUF", "PROTOBUF_NOSR", "JSON_SR" ->
+          throw new SqlRefusal(
+              SqlRefusal.Kind.UNSUPPORTED,
+              "The format "
+                  + format.name()
+                  + " is not supported: it needs a schema registry, which Barnabas doesn't have yet.");
+      default ->
+          throw SqlRefusal.invalid(
+              "Unknown format: " + format.name() + ". There are JSON, DELIMITED, KAFKA and NONE.");
+    };
+  }
+
+  private static final class NoColumns implements Codec {
+    @Override
+    public @Nullable Object[] read(ByteBuffer bytes) {
+      return new Object[0];
+    }
+
+    @Override
+    public @Nullable ByteBuffer write(@Nullable Object[] values) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package barnabas.sql.format;
+
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.ArrayOf;
+import barnabas.sql.type.SqlType.Decimal;
+import barnabas.sql.type.SqlType.MapOf;
+import barnabas.sql.type.SqlType.Struct;
+import barnabas.sql.type.Values;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Values as JSON, and what can be told of JSON without a type.
+public final class Json {
+  private static final int DEPTH_MAX = 200;
+  private static final int DOCUMENT_BYTES_MAX = 64 << 20;
+  private static final int REASON_LETTERS_MAX = 160;
+
+  static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(DEPTH_MAX)
+                  .maxNumberLength(2 * Decimal.PRECISION_MAX)
+                  .maxStringLength(DOCUMENT_BYTES_MAX)
+                  .build())
+          .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+          .build();
+
+  private Json() {}
+
+  /// Writes a value as ksqlDB's REST API shows it: times as ISO text, and structs as objects.
+  public static void write(JsonGenerator out, @Nullable Object value, SqlType type)
+      throws IOException {
+    write(out, value, type, Times.TEXT);
+  }
+
+  /// What [#write] writes.
+  public static String text(@Nullable Object value, SqlType type) {
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(text)) {
+      write(out, value, type);
+    } catch (IOException e) {
+      throw refusal(e);
+    }
+    return text.toString();
+  }
+
+  /// The names at the top level of an object, in their order.
+  ///
+  /// @throws SqlRefusal if it is no JSON object
+  public static Set<String> fieldNames(String json) {
+    if (!(tree(json) instanceof JsonTree.Members(Map<String, JsonTree> members))) {
+      throw SqlRefusal.invalid("Expected a JSON object, but found " + Scalars.shown(json) + ".");
+    }
+    return members.keySet();
+  }
+
+  /// The columns that sample objects have, with names in upper case. Empty if fewer than half of
+  /// the samples are JSON objects.
+  public static List<Field> infer(List<ByteBuffer> samples) {
+    return Inference.columns(samples);
+  }
+
+  /// Reads one value of any kind.
+  ///
+  /// @throws SqlRefusal if it is no JSON
+  public static JsonTree tree(String json) {
+    try (JsonParser in = FACTORY.createParser(json)) {
+      return tree(in);
+    } catch (IOException e) {
+      throw refusal(e);
+    }
+  }
+
+  static JsonTree tree(JsonParser in) throws IOException {
+    if (in.nextToken() == null) {
+      throw SqlRefusal.invalid("Invalid JSON: it is empty.");
+    }
+    JsonTree tree = branch(in);
+    end(in);
+    return tree;
+  }
+
+  /// Tells UTF-8 from UTF-16 and UTF-32 by the first bytes, and skips a byte order mark.
+  static JsonParser parser(ByteBuffer bytes) throws IOException {
+    if (bytes.remaining() > DOCUMENT_BYTES_MAX) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT, "JSON may have " + DOCUMENT_BYTES_MAX + " bytes at most.");
+    }
+    return bytes.hasArray()
+        ? FACTORY.createParser(
+            bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining())
+        : FACTORY.createParser(Values.bytes(bytes));
+  }
+
+  static void end(JsonParser in) throws IOException {
+    if (in.nextToken() != null) {
+      throw SqlRefusal.invalid("Invalid JSON: there is more behind the first value.");
+    }
+  }
+
+  /// The value at the current token as JSON without blanks. Numbers keep their digits.
+  static String source(JsonParser in) throws IOException {
+    return branch(in).json();
+  }
+
+  /// The parser's reason without its hints for programmers.
+  static SqlRefusal refusal(IOException e) {
+    String reason =
+        String.valueOf(
+                e instanceof JsonProcessingException json
+                    ? json.getOriginalMessage()
+                    : e.getMessage())
+            .replaceFirst(
+                "(?s)(: was expecting \\(| \\((start marker|for \\w+ starting)|: enable `).*", "")
+            .replaceFirst(", from `[^`]*`", "");
+    return SqlRefusal.invalid(
+        "Invalid JSON: "
+            + reason.substring(0, Math.min(reason.length(), REASON_LETTERS_MAX))
+            + ".");
+  }
+
+  static void write(JsonGenerator out, @Nullable Object value, SqlType type, Times times)
+      throws IOException {
+    switch (value) {
+      case null -> out.writeNull();
+      case String text -> out.writeString(text);
+      case Long number -> out.writeNumber(number.longValue());
+      case Double number -> out.writeNumber(number.doubleValue());
+      case Integer number -> out.writeNumber(number.intValue());
+      case Boolean truth -> out.writeBoolean(truth);
+      case BigDecimal number -> out.writeNumber(number.toPlainString());
+      case List<?> list when type instanceof Struct(List<Field> fields) -> {
+        out.writeStartObject();
+        for (int i = 0; i < fields.size(); i++) {
+          out.writeFieldName(fields.get(i).name());
+          write(out, list.get(i), fields.get(i).type(), times);
+        }
+        out.writeEndObject();
+      }
+      case List<?> list -> {
+        out.writeStartArray();
+        for (Object each : list) {
+          write(out, each, ((ArrayOf) type).element(), times);
+        }
+        out.writeEndArray();
+      }
+      case Map<?, ?> map -> {
+        out.writeStartObject();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          out.writeFieldName(Values.text(entry.getKey(), ((MapOf) type).key()));
+          write(out, entry.getValue(), ((MapOf) type).value(), times);
+        }
+        out.writeEndObject();
+      }
+      default -> {
+        if (times == Times.NUMBERS && Scalars.isTime(type)) {
+          out.writeNumber(Scalars.timeAsNumber(value));
+        } else {
+          out.writeString(Values.text(value, type));
+        }
+      }
+    }
+  }
+
+  private static JsonTree branch(JsonParser in) throws IOException {
+    return switch (in.currentToken()) {
+      case START_OBJECT -> {
+        Map<String, JsonTree> members = new LinkedHashMap<>();
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+          in.nextToken();
+          members.put(name, branch(in));
+        }
+        yield new JsonTree.Members(members);
+      }
+      case START_ARRAY -> {
+        List<JsonTree> items = new ArrayList<>();
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+          items.add(branch(in));
+        }
+        yield new JsonTree.Items(items);
+      }
+      default -> new JsonTree.Leaf(in.currentToken(), in.getText());
+    };
+  }
+
+  /// How TIMESTAMP, DATE and TIME are written.
+  enum Times {
+    TEXT,
+    NUMBERS
+  }
+}

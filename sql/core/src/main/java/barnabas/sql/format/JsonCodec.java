@@ -1,0 +1,94 @@
+package barnabas.sql.format;
+
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.ArrayOf;
+import barnabas.sql.type.SqlType.Decimal;
+import barnabas.sql.type.SqlType.MapOf;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.SqlType.Struct;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Columns as the fields of a JSON object, or one column as a JSON value alone.
+final class JsonCodec implements Codec {
+  private final List<Field> columns;
+  private final boolean wrapped;
+  private final SqlType type;
+  private final JsonReader reader;
+
+  JsonCodec(List<Field> columns, boolean wrapped) {
+    for (Field column : columns) {
+      if (!holds(column.type())) {
+        throw Scalars.cannotHold("JSON", column, "A MAP's key can't be an ARRAY, MAP or STRUCT.");
+      }
+    }
+    this.columns = List.copyOf(columns);
+    this.wrapped = wrapped || columns.size() > 1;
+    type = this.wrapped ? new Struct(this.columns) : columns.getFirst().type();
+    reader = new JsonReader(type);
+  }
+
+  @Override
+  public @Nullable Object[] read(ByteBuffer bytes) {
+    try (JsonParser in = Json.parser(bytes)) {
+      JsonToken first = in.nextToken();
+      if (first == null) {
+        throw SqlRefusal.invalid("Invalid JSON: it is empty.");
+      }
+      @Nullable Object[] values = wrapped ? readWrapped(in, first) : readAlone(in);
+      Json.end(in);
+      return values;
+    } catch (IOException e) {
+      throw Json.refusal(e);
+    }
+  }
+
+  @Override
+  public @Nullable ByteBuffer write(@Nullable Object[] values) {
+    Object value = wrapped ? Arrays.asList(values) : values[0];
+    if (value == null) {
+      return null;
+    }
+    var bytes = new ByteArrayOutputStream(128);
+    try (JsonGenerator out = Json.FACTORY.createGenerator(bytes)) {
+      Json.write(out, value, type, Json.Times.NUMBERS);
+    } catch (IOException e) {
+      throw Json.refusal(e);
+    }
+    return ByteBuffer.wrap(bytes.toByteArray());
+  }
+
+  private @Nullable Object[] readWrapped(JsonParser in, JsonToken first) throws IOException {
+    return switch (first) {
+      case START_OBJECT -> reader.fields(in, "Column");
+      case VALUE_NULL -> new Object[columns.size()];
+      default -> throw JsonReader.mismatch(in, "a JSON object");
+    };
+  }
+
+  private @Nullable Object[] readAlone(JsonParser in) throws IOException {
+    try {
+      return new @Nullable Object[] {reader.read(in)};
+    } catch (SqlRefusal reason) {
+      throw Scalars.within("Column", columns.getFirst(), reason);
+    }
+  }
+
+  private static boolean holds(SqlType type) {
+    return switch (type) {
+      case ArrayOf(SqlType element) -> holds(element);
+      case MapOf(SqlType key, SqlType value) -> Scalars.isScalar(key) && holds(value);
+      case Struct(List<Field> fields) -> fields.stream().allMatch(field -> holds(field.type()));
+      case Simple _, Decimal _ -> true;
+    };
+  }
+}

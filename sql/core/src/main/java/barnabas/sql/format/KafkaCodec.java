@@ -1,0 +1,65 @@
+package barnabas.sql.format;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One column, as the serializers of Kafka's Java client write it: big-endian, or UTF-8.
+final class KafkaCodec implements Codec {
+  private static final List<SqlType> TYPES =
+      List.of(Simple.INTEGER, Simple.BIGINT, Simple.DOUBLE, Simple.STRING, Simple.BYTES);
+
+  private final Field column;
+
+  KafkaCodec(List<Field> columns) {
+    column = columns.getFirst();
+    if (columns.size() > 1) {
+      throw Scalars.cannotHold("KAFKA", columns.get(1), "It has one column only. JSON has more.");
+    } else if (!TYPES.contains(column.type())) {
+      throw Scalars.cannotHold("KAFKA", column, "It has INT, BIGINT, DOUBLE, STRING and BYTES.");
+    }
+  }
+
+  @Override
+  public @Nullable Object[] read(ByteBuffer bytes) {
+    return new Object[] {
+      switch (column.type()) {
+        case Simple.STRING -> new String(Values.bytes(bytes), UTF_8);
+        case Simple.INTEGER -> sized(bytes, Integer.BYTES).getInt();
+        case Simple.BIGINT -> sized(bytes, Long.BYTES).getLong();
+        case Simple.DOUBLE -> sized(bytes, Double.BYTES).getDouble();
+        default -> ByteBuffer.wrap(Values.bytes(bytes));
+      }
+    };
+  }
+
+  @Override
+  public @Nullable ByteBuffer write(@Nullable Object[] values) {
+    Object value = values[0];
+    return switch (value) {
+      case null -> null;
+      case String text -> ByteBuffer.wrap(text.getBytes(UTF_8));
+      case Integer number -> ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
+      case Long number -> ByteBuffer.allocate(Long.BYTES).putLong(0, number);
+      case Double number -> ByteBuffer.allocate(Double.BYTES).putDouble(0, number);
+      default -> ByteBuffer.wrap(Values.bytes((ByteBuffer) value));
+    };
+  }
+
+  private ByteBuffer sized(ByteBuffer bytes, int size) {
+    if (bytes.remaining() != size) {
+      String reason =
+          "Found %d bytes, but %s in the format KAFKA has %d."
+              .formatted(bytes.remaining(), column.type(), size);
+      throw Scalars.within("Column", column, SqlRefusal.invalid(reason));
+    }
+    return bytes.slice();
+  }
+}

@@ -1,0 +1,88 @@
+package barnabas.sql.format;
+
+import barnabas.sql.type.Casts;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Decimal;
+import barnabas.sql.type.SqlType.Simple;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+
+/// What the formats share about values without parts. In a record, a TIMESTAMP is milliseconds
+/// since 1970, a DATE is days since then, and a TIME is milliseconds since midnight.
+final class Scalars {
+  private static final long DAY_MS = 86_400_000;
+  private static final int SHOWN_LETTERS_MAX = 60;
+
+  private Scalars() {}
+
+  static boolean isScalar(SqlType type) {
+    return type instanceof Simple || type instanceof Decimal;
+  }
+
+  static boolean isTime(SqlType type) {
+    return type == Simple.TIMESTAMP || type == Simple.DATE || type == Simple.TIME;
+  }
+
+  static long timeAsNumber(Object time) {
+    return switch (time) {
+      case Instant instant -> instant.toEpochMilli();
+      case LocalDate date -> date.toEpochDay();
+      default -> ((LocalTime) time).toNanoOfDay() / 1_000_000;
+    };
+  }
+
+  /// An INTEGER, a BIGINT or a time.
+  static Object ofWhole(long number, SqlType type) {
+    if (type == Simple.BIGINT) {
+      return number;
+    } else if (type == Simple.INTEGER && number == (int) number) {
+      return (int) number;
+    } else if (type == Simple.TIMESTAMP) {
+      return Instant.ofEpochMilli(number);
+    } else if (type == Simple.DATE && number == (int) number) {
+      return LocalDate.ofEpochDay(number);
+    } else if (type == Simple.TIME && number >= 0 && number < DAY_MS) {
+      return LocalTime.ofNanoOfDay(number * 1_000_000);
+    }
+    throw outOfRange(Long.toString(number), type);
+  }
+
+  /// As a cast, but a time may also be a number.
+  static Object ofText(String text, SqlType type) {
+    if (isTime(type) && isWhole(text.strip())) {
+      return ofWhole((Long) Casts.parse(text, Simple.BIGINT), type);
+    }
+    return Casts.parse(text, type);
+  }
+
+  static SqlRefusal outOfRange(String number, SqlType type) {
+    return SqlRefusal.invalid(shown(number) + " is out of range for " + type + ".");
+  }
+
+  /// @param what `Column` or `Field`
+  static SqlRefusal within(String what, Field field, SqlRefusal reason) {
+    return SqlRefusal.invalid(what + " " + Field.shown(field.name()) + ": " + reason.getMessage());
+  }
+
+  static SqlRefusal cannotHold(String format, Field column, String why) {
+    return SqlRefusal.invalid(
+        "The format %s can't hold the column %s of type %s. %s"
+            .formatted(format, Field.shown(column.name()), column.type(), why));
+  }
+
+  static String shown(String text) {
+    return text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
+  }
+
+  private static boolean isWhole(String text) {
+    for (int i = text.startsWith("-") ? 1 : 0; i < text.length(); i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return !text.isEmpty();
+  }
+}

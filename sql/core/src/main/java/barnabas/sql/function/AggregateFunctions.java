@@ -1,0 +1,67 @@
+package barnabas.sql.function;
+
+/// Functions of the rows of a group.
+final class AggregateFunctions {
+  static final Catalog CATALOG = new Catalog("AGGREGATE");
+
+  private static final String OF_REALS = "(x DOUBLE) -> DOUBLE";
+
+  static {
+    numbers(CATALOG);
+    values(CATALOG);
+  }
+
+  private AggregateFunctions() {}
+
+  private static void numbers(Catalog c) {
+    c.aggregate("COUNT", "The number of rows, or of values that are not NULL.")
+        .folded("([value ANY]) -> BIGINT", Sums.Count::new);
+    c.aggregate(
+            "COUNT_DISTINCT",
+            "The number of distinct values; an estimate from 2,048 on. For streams only.")
+        .folded("(value ANY) -> BIGINT", DistinctCount::new);
+    c.aggregate("SUM", "The sum; 0 without values.").folded("(x NUMBER) -> NUMBER", Sums.Sum::new);
+    c.aggregate("AVG", "The mean; 0 without values.").folded(OF_REALS, Sums.Mean::new);
+    c.aggregate("STDDEV_SAMPLE", "The sample standard deviation; 0 with fewer than two values.")
+        .folded(OF_REALS, Moments::new);
+    c.synonym("STDDEV_SAMP", "STDDEV_SAMPLE");
+    c.aggregate(
+            "CORRELATION",
+            "Pearson's coefficient of the rows that have both; NaN with fewer than two.")
+        .folded("(x DOUBLE, y DOUBLE) -> DOUBLE", Moments::new);
+  }
+
+  private static void values(Catalog c) {
+    c.aggregate("MIN", "The least value. For streams only.")
+        .folded("(value ORDERED) -> ORDERED", b -> new Picks.Extreme(b, Order.ASCENDING));
+    c.aggregate("MAX", "The greatest value. For streams only.")
+        .folded("(value ORDERED) -> ORDERED", b -> new Picks.Extreme(b, Order.DESCENDING));
+    c.aggregate(
+            "TOPK",
+            "The k greatest values; with other columns, as structs of sort_col, col0, col1 and so on. For streams only.")
+        .folded(
+            "(value ORDERED, other ANY..., k INTEGER) -> ARRAY<ORDERED>",
+            b -> Picks.Top.of(b, false));
+    c.aggregate("TOPKDISTINCT", "The k greatest distinct values. For streams only.")
+        .folded("(value ORDERED, k INTEGER) -> ARRAY<ORDERED>", b -> Picks.Top.of(b, true));
+    c.aggregate("COLLECT_LIST", "The first 1,000 values, NULL included.")
+        .folded("(value T) -> ARRAY<T>", Gatherings.All::new);
+    c.aggregate("COLLECT_SET", "The first 1,000 distinct values, NULL included. For streams only.")
+        .folded("(value T) -> ARRAY<T>", b -> new Gatherings.Listed(b, true));
+    c.aggregate("HISTOGRAM", "How often each of the first 1,000 distinct values occurs.")
+        .folded("(value STRING) -> MAP<STRING, BIGINT>", Gatherings.Histogram::new);
+    byOffset(
+        c.aggregate("EARLIEST_BY_OFFSET", "The first value, or the first n. For streams only."),
+        false);
+    byOffset(
+        c.aggregate("LATEST_BY_OFFSET", "The last value, or the last n. For streams only."), true);
+  }
+
+  private static void byOffset(Entry entry, boolean latest) {
+    entry
+        .folded("(value T, [ignore_nulls BOOLEAN]) -> T", b -> new Picks.ByOffset(b, latest, false))
+        .folded(
+            "(value T, n INTEGER, [ignore_nulls BOOLEAN]) -> ARRAY<T>",
+            b -> new Picks.ByOffset(b, latest, true));
+  }
+}

@@ -1,0 +1,128 @@
+package barnabas.sql.function;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The values of one call, as a body reads them. BYTES read as a text of one character for each
+/// byte, so that one body serves them and STRING.
+final class Call {
+  /// Of a STRING or BYTES that a function makes longer.
+  static final int TEXT_LENGTH_MAX = 4 << 20;
+
+  /// Of an ARRAY that a function makes from less, and of the rows of CUBE_EXPLODE.
+  static final int ELEMENTS_MAX = 100_000;
+
+  private final Binding binding;
+  private final @Nullable Object[] values;
+
+  Call(Binding binding, @Nullable Object[] values) {
+    this.binding = binding;
+    this.values = values;
+  }
+
+  int count() {
+    return values.length;
+  }
+
+  /// Whether the argument is given, and not null.
+  boolean has(int index) {
+    return index < values.length && values[index] != null;
+  }
+
+  @Nullable Object nullable(int index) {
+    return index < values.length ? values[index] : null;
+  }
+
+  /// The arguments from this one on.
+  List<@Nullable Object> from(int index) {
+    return Arrays.asList(values).subList(index, values.length);
+  }
+
+  Object value(int index) {
+    return requireNonNull(values[index]);
+  }
+
+  SqlType type(int index) {
+    return binding.parameters().get(index);
+  }
+
+  SqlType resultType() {
+    return binding.type();
+  }
+
+  String text(int index) {
+    return value(index) instanceof ByteBuffer bytes
+        ? new String(Values.bytes(bytes), ISO_8859_1)
+        : (String) value(index);
+  }
+
+  String text(int index, String otherwise) {
+    return has(index) ? text(index) : otherwise;
+  }
+
+  /// Makes a STRING or BYTES of a text, as the first argument is.
+  Object likeFirst(String text) {
+    return type(0) == Simple.BYTES ? ByteBuffer.wrap(text.getBytes(ISO_8859_1)) : text;
+  }
+
+  int integer(int index) {
+    return (Integer) value(index);
+  }
+
+  int integer(int index, int otherwise) {
+    return has(index) ? integer(index) : otherwise;
+  }
+
+  long whole(int index) {
+    return ((Number) value(index)).longValue();
+  }
+
+  double real(int index) {
+    return ((Number) value(index)).doubleValue();
+  }
+
+  Instant instant(int index) {
+    return (Instant) value(index);
+  }
+
+  /// Empty for null.
+  List<?> list(int index) {
+    return has(index) ? (List<?>) value(index) : List.of();
+  }
+
+  /// Empty for null.
+  Map<?, ?> map(int index) {
+    return has(index) ? (Map<?, ?>) value(index) : Map.of();
+  }
+
+  void boundLength(long length) {
+    bound(length, TEXT_LENGTH_MAX, "characters or bytes");
+  }
+
+  void boundElements(long count) {
+    bound(count, ELEMENTS_MAX, "elements");
+  }
+
+  SqlRefusal refusal(String reason) {
+    return SqlRefusal.invalid(binding.name() + ": " + reason);
+  }
+
+  private void bound(long size, int max, String unit) {
+    if (size > max) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT,
+          "The result of " + binding.name() + " may have " + max + " " + unit + " at most.");
+    }
+  }
+}

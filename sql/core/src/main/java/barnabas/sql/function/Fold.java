@@ -1,0 +1,44 @@
+package barnabas.sql.function;
+
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An aggregate with the types of its binding. It keeps nothing but what the state holds.
+abstract class Fold implements Aggregate {
+  /// Of the values that one state holds.
+  static final int VALUES_MAX = 1_000;
+
+  private final Binding binding;
+
+  Fold(Binding binding) {
+    this.binding = binding;
+  }
+
+  @Override
+  public final List<SqlType> parameters() {
+    return binding.parameters();
+  }
+
+  @Override
+  public final SqlType type() {
+    return binding.type();
+  }
+
+  /// A state that is a list, to be changed.
+  @SuppressWarnings("unchecked")
+  static List<@Nullable Object> list(@Nullable Object state) {
+    return state == null ? new ArrayList<>() : (List<@Nullable Object>) state;
+  }
+
+  /// The literal that says how many values to keep.
+  static int size(Binding binding, int index) {
+    int size = (Integer) binding.literal(index);
+    if (size < 1 || size > VALUES_MAX) {
+      throw SqlRefusal.invalid(binding.name() + " keeps from 1 to " + VALUES_MAX + " values.");
+    }
+    return size;
+  }
+}

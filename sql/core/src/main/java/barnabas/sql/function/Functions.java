@@ -1,0 +1,106 @@
+package barnabas.sql.function;
+
+import barnabas.sql.type.SqlRefusal;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// All functions, by name. A category is set up when a search first reaches it, because that counts
+/// towards the time to a query's first row.
+public final class Functions {
+  private Functions() {}
+
+  public static @Nullable Definition find(String upperCaseName) {
+    Entry entry = search(upperCaseName);
+    return entry == null ? null : entry.definition();
+  }
+
+  /// In the order of their names.
+  public static List<Definition> all() {
+    return Arrays.stream(Category.values())
+        .flatMap(category -> category.catalog().entries().stream())
+        .map(Entry::definition)
+        .sorted(Comparator.comparing(Definition::name))
+        .toList();
+  }
+
+  /// Binds a scalar function or a table function.
+  ///
+  /// @throws SqlRefusal if there is none of this name, or it does not take these arguments
+  public static Scalar scalar(String name, List<Argument> arguments) {
+    return entry(name).scalar(arguments);
+  }
+
+  /// Binds an aggregate function. It is [Aggregate.Reversible] if it can aggregate a table.
+  ///
+  /// @throws SqlRefusal if there is none of this name, or it does not take these arguments
+  public static Aggregate aggregate(String name, List<Argument> arguments) {
+    return entry(name).aggregate(arguments);
+  }
+
+  private static Entry entry(String name) {
+    Entry entry = search(name);
+    if (entry == null) {
+      throw SqlRefusal.unknown(
+          "Can't find any functions with the name '" + name + "'. SHOW FUNCTIONS lists them.");
+    }
+    return entry;
+  }
+
+  private static @Nullable Entry search(String name) {
+    for (boolean likely : new boolean[] {true, false}) {
+      for (Category category : Category.values()) {
+        Entry entry = category.isLikely(name) == likely ? category.catalog().find(name) : null;
+        if (entry != null) {
+          return entry;
+        }
+      }
+    }
+    return null;
+  }
+
+  /// Each has parts of names for which it is searched first. They only save time.
+  private enum Category {
+    AGGREGATE("COUNT"),
+    CONDITIONAL("NULL"),
+    STRING("SPLIT MASK UCASE LCASE"),
+    TIME("TIME DATE NOW"),
+    NUMBER("ROUND ABS CEIL FLOOR GEO_"),
+    COLLECTION("ARRAY MAP EXPLODE TRANSFORM FILTER REDUCE"),
+    JSON("JSON"),
+    REGEX("REGEXP"),
+    BYTES("BYTES UUID"),
+    URL("URL_");
+
+    private final String hints;
+
+    Category(String hints) {
+      this.hints = hints;
+    }
+
+    boolean isLikely(String name) {
+      for (String hint : hints.split(" ", -1)) {
+        if (name.contains(hint)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    Catalog catalog() {
+      return switch (this) {
+        case AGGREGATE -> AggregateFunctions.CATALOG;
+        case CONDITIONAL -> ConditionalFunctions.CATALOG;
+        case STRING -> StringFunctions.CATALOG;
+        case TIME -> TimeFunctions.CATALOG;
+        case NUMBER -> NumberFunctions.CATALOG;
+        case COLLECTION -> CollectionFunctions.CATALOG;
+        case JSON -> JsonFunctions.CATALOG;
+        case REGEX -> RegexFunctions.CATALOG;
+        case BYTES -> BytesFunctions.CATALOG;
+        case URL -> UrlFunctions.CATALOG;
+      };
+    }
+  }
+}

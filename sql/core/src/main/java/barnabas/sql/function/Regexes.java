@@ -1,0 +1,87 @@
+package barnabas.sql.function;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.sql.type.SqlRefusal;
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Compiled regular expressions of RE2, which match in linear time. Any thread may use them.
+final class Regexes {
+  private static final int CACHED_MAX = 256;
+  private static final int LETTERS_MAX = 1_000;
+
+  /// Of an expression with its counted repetitions written out, as the compiler does.
+  private static final int EXPANDED_MAX = 5_000;
+
+  private static final Map<String, Pattern> CACHE = new ConcurrentHashMap<>();
+
+  private Regexes() {}
+
+  static Pattern of(String regex) {
+    Pattern pattern = CACHE.get(regex);
+    if (pattern == null) {
+      pattern = compile(regex);
+      if (CACHE.size() >= CACHED_MAX) {
+        CACHE.clear();
+      }
+      CACHE.put(regex, pattern);
+    }
+    return pattern;
+  }
+
+  private static Pattern compile(String regex) {
+    if (regex.length() > LETTERS_MAX || isTooLarge(regex)) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT,
+          "A regular expression may have %d characters, and %d with its repetitions written out."
+              .formatted(LETTERS_MAX, EXPANDED_MAX));
+    }
+    try {
+      return Pattern.compile(regex);
+    } catch (PatternSyntaxException e) {
+      throw SqlRefusal.invalid(
+          "'%s' is no regular expression of RE2, which has no lookaround and no backreferences: %s."
+              .formatted(regex, e.getDescription()));
+    }
+  }
+
+  private static boolean isTooLarge(String regex) {
+    Deque<Long> opened = new ArrayDeque<>();
+    long size = 0;
+    long last = 0;
+    Matcher token = Tokens.PATTERN.matcher(regex);
+    while (token.find() && size <= EXPANDED_MAX) {
+      String text = token.group();
+      if (token.group(1) != null) {
+        long times =
+            Math.max(1, Long.parseLong(requireNonNullElse(token.group(2), token.group(1))));
+        size += last * (times - 1);
+        last *= times;
+      } else if (text.equals("(")) {
+        opened.push(size);
+      } else if (text.equals(")") && !opened.isEmpty()) {
+        last = size - opened.pop();
+      } else if (!"*+?".contains(text) && !text.startsWith("(?") && !text.equals("\\Q\\E")) {
+        size++;
+        last = 1;
+      }
+    }
+    return size > EXPANDED_MAX;
+  }
+
+  /// A repetition, flags, a quotation, an escape, a class, or one character.
+  private static final class Tokens {
+    static final Pattern PATTERN =
+        Pattern.compile(
+            "(?s)\\{(\\d{1,9})(?:,(\\d{1,9})?)?\\}|\\(\\?[imsU-]*\\)|\\\\Q.*?\\\\E|\\\\x\\{\\w*\\}|\\\\."
+                + "|\\[\\^?\\]?(?:\\[:\\^?\\w+:\\]|\\\\.|[^\\]])*\\]|.");
+
+    private Tokens() {}
+  }
+}
