@@ -1,0 +1,176 @@
+package barnabas.sql.rest;
+
+import static barnabas.sql.rest.Trees.object;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Tally;
+import barnabas.sql.plan.Source;
+import barnabas.sql.service.Answer.Description;
+import barnabas.sql.service.Answer.QueryFacts;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Streams, tables, queries and types as parts of entities. `tally`, `error`, `sqlType` and
+/// `deadLetterTopic` are additions.
+final class Descriptions {
+  private Descriptions() {}
+
+  static Object source(Description description, boolean extended) {
+    Source source = description.source();
+    List<Integer> replicas =
+        description.topic() == null ? List.of() : description.topic().replicas();
+    var it = object("name", source.name(), "type", source.kind(), "topic", source.topic());
+    it.put("windowType", windowType(source));
+    it.put("fields", source.columns().stream().map(each -> column(each)).toList());
+    it.put("key", source.fields(Source.Place.KEY).stream().map(Field::name).findFirst().orElse(""));
+    it.put("timestamp", source.timestamp() == null ? "" : source.timestamp().name());
+    it.put("keyFormat", source.keyFormat().name());
+    it.put("valueFormat", source.valueFormat().name());
+    it.put("format", source.valueFormat().name());
+    it.put("partitions", replicas.size());
+    it.put("replication", replicas.isEmpty() ? 0 : replicas.getFirst());
+    it.put("statement", description.statement());
+    it.put("extended", extended);
+    it.put("readQueries", description.readers().stream().map(Descriptions::running).toList());
+    it.put("writeQueries", description.writers().stream().map(Descriptions::running).toList());
+    Tally written = sum(description.writers());
+    Tally read = sum(description.readers());
+    // Rows are those that came in. Problems arise on both sides.
+    Tally both =
+        written.plus(new Tally(0, read.unreadable(), read.failed(), read.dropped(), read.latest()));
+    it.put("statistics", "total-messages: " + both.rows());
+    it.put("errorStats", errorStats(both));
+    for (String unknown :
+        List.of(
+            "queryOffsetSummaries",
+            "sourceConstraints",
+            "clusterStatistics",
+            "clusterErrorStats")) {
+      it.put(unknown, List.of());
+    }
+    it.put("deadLetterTopic", source.deadLetters());
+    it.put("tally", tally(both));
+    return it;
+  }
+
+  /// As SHOW QUERIES lists it.
+  static Object running(QueryFacts query) {
+    Map<String, @Nullable Object> it = common(query);
+    it.put("queryString", query.statement());
+    it.put("sinkKafkaTopics", query.sink() == null ? List.of() : List.of(query.sink().topic()));
+    it.put("statusCount", query.state().isEmpty() ? Map.of() : Map.of(state(query), 1));
+    return it;
+  }
+
+  /// As EXPLAIN describes it.
+  static Object query(QueryFacts query) {
+    Map<String, @Nullable Object> it = common(query);
+    it.put("statementText", query.statement());
+    it.put("windowType", query.sink() == null ? null : windowType(query.sink()));
+    it.put("fields", query.columns().stream().map(Descriptions::field).toList());
+    it.put("sources", query.sources());
+    it.put("executionPlan", query.plan());
+    it.put("topology", "");
+    it.put("overriddenProperties", Map.of());
+    it.put("ksqlHostQueryStatus", Map.of());
+    Object error =
+        object(
+            "errorMessage",
+            query.error(),
+            "type",
+            "UNKNOWN",
+            "timestamp",
+            System.currentTimeMillis());
+    it.put("queryErrors", query.error().isEmpty() ? List.of() : List.of(error));
+    it.put("tasksMetadata", List.of());
+    return it;
+  }
+
+  static Object schema(SqlType type) {
+    var it = object("type", type, "fields", null, "memberSchema", null);
+    switch (type) {
+      case SqlType.Simple _ -> {}
+      case SqlType.Decimal(int precision, int scale) ->
+          it.putAll(
+              object(
+                  "type", "DECIMAL", "parameters", object("precision", precision, "scale", scale)));
+      case SqlType.ArrayOf(SqlType element) ->
+          it.putAll(object("type", "ARRAY", "memberSchema", schema(element)));
+      case SqlType.MapOf map ->
+          it.putAll(object("type", "MAP", "memberSchema", schema(map.value())));
+      case SqlType.Struct(List<Field> fields) ->
+          it.putAll(
+              object(
+                  "type", "STRUCT", "fields", fields.stream().map(Descriptions::field).toList()));
+    }
+    it.put("sqlType", type);
+    return it;
+  }
+
+  static Object tally(Tally tally) {
+    var it = object("rows", tally.rows(), "unreadable", tally.unreadable());
+    it.put("failed", tally.failed());
+    it.put("dropped", tally.dropped());
+    it.put("latest", tally.latest().stream().map(Descriptions::problem).toList());
+    return it;
+  }
+
+  static Object problem(Result.Problem problem) {
+    var it = object("kind", problem.kind(), "topic", problem.topic());
+    it.put("partition", problem.partition());
+    it.put("offset", problem.offset());
+    it.put("reason", problem.reason());
+    return it;
+  }
+
+  private static Map<String, @Nullable Object> common(QueryFacts query) {
+    var it = object("id", query.id(), "queryType", query.sink() == null ? "PUSH" : "PERSISTENT");
+    it.put("state", query.state().isEmpty() ? null : state(query));
+    it.put("sinks", query.sink() == null ? List.of() : List.of(query.sink().name()));
+    it.put("starting", query.state().equals("STARTING"));
+    it.put("error", query.error());
+    it.put("tally", tally(query.tally()));
+    return it;
+  }
+
+  /// ksqlDB's clients know no STARTING.
+  private static String state(QueryFacts query) {
+    return query.state().equals("STARTING") ? "RUNNING" : query.state();
+  }
+
+  private static Object column(Source.Column column) {
+    Map<String, @Nullable Object> it = field(column.field());
+    if (column.place() != Source.Place.VALUE) {
+      it.put("type", column.place());
+    }
+    if (column.header() != null) {
+      it.put("headerKey", column.header());
+    }
+    return it;
+  }
+
+  private static Map<String, @Nullable Object> field(Field field) {
+    return object("name", field.name(), "schema", schema(field.type()));
+  }
+
+  private static @Nullable String windowType(Source source) {
+    return source.window() == null ? null : source.window().type();
+  }
+
+  private static Tally sum(List<QueryFacts> queries) {
+    return queries.stream().map(QueryFacts::tally).reduce(Tally.NONE, Tally::plus);
+  }
+
+  private static String errorStats(Tally tally) {
+    if (tally.problems() == 0) {
+      return "";
+    }
+    return "consumer-failed-messages: %d failed-expressions: %d dropped-messages: %d"
+            .formatted(tally.unreadable(), tally.failed(), tally.dropped())
+        + tally.latest().stream().map(each -> "\n" + each).collect(Collectors.joining());
+  }
+}

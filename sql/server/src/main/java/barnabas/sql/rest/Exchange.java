@@ -1,0 +1,152 @@
+package barnabas.sql.rest;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
+import org.jspecify.annotations.Nullable;
+
+/// A request with its response. One thread reads, and one writes; both block.
+final class Exchange {
+  /// Of a request, and of a line of `/inserts-stream`.
+  static final int BODY_BYTES_MAX = 1 << 20;
+
+  /// Clients of HTTP/2 connect once, and some never again.
+  private static final Duration HTTP2_IDLE_MAX = Duration.ofDays(1);
+
+  private static final int PROBE_BYTES = 256;
+
+  private final Request request;
+  private final Response response;
+  private volatile boolean failed;
+
+  Exchange(Request request, Response response) {
+    this.request = request;
+    this.response = response;
+  }
+
+  String method() {
+    return request.getMethod();
+  }
+
+  /// Decoded, without a slash at its end.
+  String path() {
+    String path = String.valueOf(request.getHttpURI().getDecodedPath());
+    return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+  }
+
+  /// What the client calls this server, without the port.
+  String host() {
+    return Request.getServerName(request);
+  }
+
+  String hostAndPort() {
+    return host() + ":" + Request.getServerPort(request);
+  }
+
+  InetSocketAddress peer() {
+    return (InetSocketAddress) request.getConnectionMetaData().getRemoteSocketAddress();
+  }
+
+  @Nullable String header(String name) {
+    return request.getHeaders().get(name);
+  }
+
+  Form accepted(Form otherwise) {
+    return Form.of(request.getHeaders().getQualityCSV(HttpHeader.ACCEPT), otherwise);
+  }
+
+  boolean isHttp2() {
+    return request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2;
+  }
+
+  /// Whether the client wants to hear of records that did not count.
+  boolean wantsProblems() {
+    return "true".equalsIgnoreCase(header("Barnabas-Problems"));
+  }
+
+  /// Whether it is `barnabas sql`, which wants tombstones, PRINT in columns, and its session back.
+  boolean isShell() {
+    return "true".equalsIgnoreCase(header("Barnabas-Shell"));
+  }
+
+  /// The client may pass: its connection is kept, and the answer may take its time.
+  void admitted() {
+    request.addIdleTimeoutListener(_ -> false);
+    request.addFailureListener(_ -> failed = true);
+    if (isHttp2()) {
+      endPoint().setIdleTimeout(HTTP2_IDLE_MAX.toMillis());
+    }
+  }
+
+  InputStream input() {
+    return Content.Source.asInputStream(request);
+  }
+
+  /// @throws HttpRefusal 413
+  byte[] body() throws IOException {
+    if (request.getLength() <= BODY_BYTES_MAX) {
+      byte[] body = input().readNBytes(BODY_BYTES_MAX + 1);
+      if (body.length <= BODY_BYTES_MAX) {
+        return body;
+      }
+    }
+    throw new HttpRefusal(413, "A request has at most " + BODY_BYTES_MAX + " bytes.");
+  }
+
+  /// Answers in one write.
+  void answer(Object tree) throws IOException {
+    contentType((accepted(Form.JSON) == Form.V1 ? Form.V1 : Form.JSON).contentType());
+    write(Trees.bytes(tree), true);
+  }
+
+  void refuse(HttpRefusal refusal) throws IOException {
+    status(refusal.status());
+    if (refusal.status() == 401) {
+      response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Basic realm=\"sql\"");
+    }
+    answer(refusal.body());
+  }
+
+  void status(int status) {
+    response.setStatus(status);
+  }
+
+  void contentType(String type) {
+    response.getHeaders().put(HttpHeader.CONTENT_TYPE, type);
+  }
+
+  boolean isBegun() {
+    return response.isCommitted();
+  }
+
+  void write(byte[] bytes, boolean last) throws IOException {
+    if (!last && !isBegun() && !isHttp2()) {
+      // No request may follow, since isGone would swallow it. Chunks still tell an end from a
+      // break.
+      response.getHeaders().put(HttpHeader.CONNECTION, "close");
+      if (request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
+        response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
+      }
+    }
+    Content.Sink.write(response, last, ByteBuffer.wrap(bytes));
+  }
+
+  /// Whether the client has hung up. Only after the body was read and the answer begun: with
+  /// HTTP/1.1 nobody else reads the socket then.
+  boolean isGone() throws IOException {
+    return failed || (!isHttp2() && endPoint().fill(BufferUtil.allocate(PROBE_BYTES)) < 0);
+  }
+
+  private EndPoint endPoint() {
+    return request.getConnectionMetaData().getConnection().getEndPoint();
+  }
+}

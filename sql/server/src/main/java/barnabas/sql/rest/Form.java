@@ -1,0 +1,38 @@
+package barnabas.sql.rest;
+
+import java.util.List;
+import java.util.Locale;
+
+/// The content types of answers.
+enum Form {
+  /// A JSON array. Each row is an object.
+  V1("application/vnd.ksql.v1+json"),
+  /// A JSON array. Each row is an array.
+  JSON("application/json"),
+  /// A JSON value a line. Each row is an array.
+  DELIMITED("application/vnd.ksqlapi.delimited.v1");
+
+  private final String contentType;
+
+  Form(String contentType) {
+    this.contentType = contentType;
+  }
+
+  String contentType() {
+    return contentType;
+  }
+
+  /// The first of a client's wishes that there is.
+  ///
+  /// @param accepted the types of `Accept`, best first
+  static Form of(List<String> accepted, Form otherwise) {
+    for (String wish : accepted) {
+      for (Form form : values()) {
+        if (wish.toLowerCase(Locale.ROOT).startsWith(form.contentType)) {
+          return form;
+        }
+      }
+    }
+    return otherwise;
+  }
+}

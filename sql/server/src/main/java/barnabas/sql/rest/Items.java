@@ -1,0 +1,93 @@
+package barnabas.sql.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+
+/// An answer that comes bit by bit, as lines or as a JSON array. Owned by the thread that writes.
+final class Items {
+  private static final int HELD_BYTES_MAX = 32 << 10;
+
+  private final Exchange exchange;
+  private final Style style;
+  private final ByteArrayOutputStream held = new ByteArrayOutputStream(512);
+  private final JsonGenerator json;
+  private boolean empty = true;
+
+  /// What stands between items.
+  enum Style {
+    LINES,
+    /// Lines, each in a frame of its own: npm's ksqldb-client takes each frame for one value.
+    FRAMES,
+    ARRAY,
+    /// An array whose items end their lines at once, for clients that wait for whole lines. It has
+    /// to end with [Items#addLast].
+    OPEN_ARRAY
+  }
+
+  /// Writes one item.
+  interface Item {
+    void write(JsonGenerator out) throws IOException;
+  }
+
+  Items(Exchange exchange, Style style) throws IOException {
+    this.exchange = exchange;
+    this.style = style;
+    this.json = Trees.JSON.createGenerator(held);
+    if (isArray()) {
+      json.writeRaw('[');
+    }
+  }
+
+  void addTree(Object tree) throws IOException {
+    add(out -> Trees.write(out, tree));
+  }
+
+  void add(Item item) throws IOException {
+    put(item);
+    if (style != Style.ARRAY) {
+      json.writeRaw(style == Style.OPEN_ARRAY ? ",\n" : "\n");
+    }
+    if (style == Style.FRAMES || held.size() >= HELD_BYTES_MAX) {
+      flush();
+    }
+  }
+
+  /// Adds one more, and ends the answer.
+  void addLast(Object tree) throws IOException {
+    put(out -> Trees.write(out, tree));
+    if (!isArray()) {
+      json.writeRaw('\n');
+    }
+    end();
+  }
+
+  /// Sends what is held, or else only the head of the answer, if that is still to be sent.
+  void flush() throws IOException {
+    json.flush();
+    if (held.size() > 0 || !exchange.isBegun()) {
+      exchange.write(held.toByteArray(), false);
+      held.reset();
+    }
+  }
+
+  void end() throws IOException {
+    if (isArray()) {
+      json.writeRaw("]\n");
+    }
+    json.close();
+    exchange.write(held.toByteArray(), true);
+  }
+
+  private void put(Item item) throws IOException {
+    if (style == Style.ARRAY && !empty) {
+      json.writeRaw(",\n");
+    }
+    empty = false;
+    item.write(json);
+  }
+
+  private boolean isArray() {
+    return style == Style.ARRAY || style == Style.OPEN_ARRAY;
+  }
+}

@@ -1,0 +1,226 @@
+package barnabas.sql.rest;
+
+import static barnabas.sql.rest.Trees.object;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.format.Json;
+import barnabas.sql.service.Answer;
+import barnabas.sql.service.Caller;
+import barnabas.sql.service.Session;
+import barnabas.sql.service.Sql;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The answer to `/query` or `/query-stream`. Owned by the request's thread.
+final class RowStream {
+  /// How often a quiet query looks whether its client is still there, and for how long a pull query
+  /// holds its rows back in the hope of a single write.
+  private static final Duration LOOK = Duration.ofMillis(250);
+
+  private static final Pattern LIMIT = Pattern.compile("(?i)\\bLIMIT\\s+(\\d{1,18})\\s*$");
+  private static final DateTimeFormatter ROWTIME =
+      DateTimeFormatter.ofPattern("uuuu/MM/dd HH:mm:ss.SSS X").withZone(ZoneOffset.UTC);
+
+  private final Exchange exchange;
+  private final String statement;
+  private final Answer.Rows rows;
+  private final Form form;
+  private final boolean text;
+  private final boolean endless;
+  private final boolean problems;
+  private final Items items;
+  private long rowCount;
+
+  private RowStream(Exchange exchange, String statement, Answer.Rows rows, Form form)
+      throws IOException {
+    this.exchange = exchange;
+    this.statement = statement;
+    this.rows = rows;
+    this.text = rows.effect() == Sql.Effect.PRINT && !exchange.isShell();
+    this.form = text ? Form.DELIMITED : form;
+    this.endless = rows.effect() != Sql.Effect.PULL;
+    this.problems = exchange.wantsProblems();
+    this.items = new Items(exchange, style(exchange, this.form, endless));
+    exchange.contentType(form.contentType());
+  }
+
+  /// @param field of the request, which has the statement
+  static void serve(Sql sql, Exchange exchange, Caller caller, String field, Form form)
+      throws IOException {
+    Arguments arguments = Arguments.of(exchange.body(), caller);
+    List<String> statements = Statements.split(sql, arguments.required(field));
+    String statement = statements.getLast();
+    try {
+      prepare(sql, statements, arguments.session(), form);
+      var rows = (Answer.Rows) sql.execute(statement, arguments.session());
+      try (var _ = rows.cursor()) {
+        new RowStream(exchange, statement, rows, form).send();
+      }
+    } catch (SqlRefusal refusal) {
+      throw HttpRefusal.of(refusal, statement + ";", List.of());
+    }
+  }
+
+  /// Runs the SET and DEFINE in front, and makes sure that one query follows.
+  private static void prepare(Sql sql, List<String> statements, Session session, Form form) {
+    for (String before : statements.subList(0, statements.size() - 1)) {
+      if (sql.effect(before, session) != Sql.Effect.SESSION) {
+        throw SqlRefusal.invalid("A request has one query, and only SET or DEFINE before it.");
+      }
+      sql.execute(before, session);
+    }
+    switch (sql.effect(statements.getLast(), session)) {
+      case PULL, PUSH -> {}
+      case PRINT -> {
+        if (form == Form.JSON) {
+          throw new HttpRefusal(406, "PRINT has only the form " + Form.DELIMITED.contentType());
+        }
+      }
+      case DESCRIBE, SESSION, CHANGE ->
+          throw SqlRefusal.invalid("Only SELECT and PRINT run here. Send the rest to '/ksql'.");
+    }
+  }
+
+  private static Items.Style style(Exchange exchange, Form form, boolean endless) {
+    return switch (form) {
+      case V1 -> endless ? Items.Style.OPEN_ARRAY : Items.Style.ARRAY;
+      case JSON -> Items.Style.ARRAY;
+      case DELIMITED ->
+          exchange.isHttp2() && exchange.accepted(Form.JSON) == Form.DELIMITED
+              ? Items.Style.FRAMES
+              : Items.Style.LINES;
+    };
+  }
+
+  private void send() throws IOException {
+    if (!text) {
+      items.addTree(header());
+    }
+    Object last;
+    try {
+      copy();
+      last = form == Form.V1 && endless ? object("finalMessage", finalMessage()) : null;
+    } catch (SqlRefusal refusal) {
+      if (!exchange.isBegun()) {
+        throw refusal;
+      }
+
+      last =
+          form == Form.V1
+              ? object("errorMessage", refusal.getMessage())
+              : HttpRefusal.of(refusal).body();
+    }
+    if (problems) {
+      items.addTree(object("tally", Descriptions.tally(rows.cursor().tally())));
+    }
+    if (last == null) {
+      items.end();
+    } else {
+      items.addLast(last);
+    }
+  }
+
+  private void copy() throws IOException {
+    long lookedNanos = System.nanoTime();
+    while (true) {
+      if (endless) {
+        items.flush();
+      }
+      List<Result> results = rows.cursor().next(LOOK);
+      if (results == null) {
+        return;
+      }
+      for (Result result : results) {
+        add(result);
+      }
+      if (System.nanoTime() - lookedNanos >= LOOK.toNanos()) {
+        lookedNanos = System.nanoTime();
+        items.flush();
+        if (exchange.isGone()) {
+          throw new EOFException("the client has gone");
+        }
+      }
+    }
+  }
+
+  private void add(Result result) throws IOException {
+    if (result instanceof Result.Row row) {
+      rowCount++;
+      if (text) {
+        items.add(out -> out.writeRaw(printed(row.values())));
+      } else if (form == Form.V1 || !row.tombstone() || exchange.isShell()) {
+        items.add(out -> write(out, row));
+      }
+    } else if (result instanceof Result.Problem problem && problems) {
+      items.addTree(object("problem", Descriptions.problem(problem)));
+    }
+  }
+
+  private void write(JsonGenerator out, Result.Row row) throws IOException {
+    boolean wrapped = form == Form.V1 || row.tombstone();
+    if (wrapped) {
+      out.writeStartObject();
+      out.writeObjectFieldStart("row");
+      out.writeFieldName("columns");
+    }
+    out.writeStartArray();
+    for (int i = 0; i < rows.columns().size(); i++) {
+      Json.write(out, row.values().get(i), rows.columns().get(i).type());
+    }
+    out.writeEndArray();
+    if (row.tombstone()) {
+      out.writeBooleanField("tombstone", true);
+    }
+    if (wrapped) {
+      out.writeEndObject();
+      out.writeEndObject();
+    }
+  }
+
+  private Object header() {
+    List<Field> columns = rows.columns();
+    if (form == Form.V1) {
+      String schema =
+          columns.stream()
+              .map(each -> each + (!endless && rows.keys().contains(each.name()) ? " KEY" : ""))
+              .collect(Collectors.joining(", "));
+      return object("header", object("queryId", rows.queryId(), "schema", schema));
+    }
+    var header = object("queryId", endless ? rows.queryId() : null);
+    header.put("columnNames", columns.stream().map(Field::name).toList());
+    header.put("columnTypes", columns.stream().map(Field::type).toList());
+    return header;
+  }
+
+  private String finalMessage() {
+    Matcher limit = LIMIT.matcher(statement);
+    return limit.find() && rowCount >= Long.parseLong(limit.group(1))
+        ? "Limit Reached"
+        : "Query Completed";
+  }
+
+  /// A record of PRINT, on one line.
+  private static String printed(List<@Nullable Object> values) {
+    return "rowtime: %s, key: %s, value: %s, partition: %s"
+        .formatted(
+            values.get(0) instanceof Instant time ? ROWTIME.format(time) : "N/A",
+            Objects.toString(values.get(1), "<null>"),
+            Objects.toString(values.get(2), "<null>"),
+            values.get(3))
+        .replace("\n", "\\n")
+        .replace("\r", "\\r");
+  }
+}

@@ -1,0 +1,216 @@
+package barnabas.sql.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.type.SqlRefusal;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpClient.Version;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Timeout(30)
+class RestServerTest {
+  private static final String PULL = "{\"ksql\":\"SELECT;\",\"sql\":\"SELECT;\"}";
+  private static final String PUSH = "{\"ksql\":\"SELECT EMIT LIMIT 2;\",\"sql\":\"SELECT EMIT;\"}";
+  private static final String CREATE = "{\"ksql\":\"CREATE;\"}";
+  private static final Result PROBLEM =
+      new Result.Problem(Result.Problem.Kind.UNREADABLE, "t", 0, 7, "no JSON");
+
+  private final ScriptedSql sql = new ScriptedSql();
+  private final HttpClient client = HttpClient.newHttpClient();
+  private Version version = Version.HTTP_1_1;
+  private RestServer server = open(Duration.ofMinutes(1));
+
+  RestServerTest() throws IOException {}
+
+  @AfterEach
+  void close() {
+    client.shutdownNow();
+    server.close();
+  }
+
+  @Test
+  void aPullQueryIsAnsweredInOnePiece() throws Exception {
+    sql.gives(row(1), PROBLEM, row(2));
+
+    HttpResponse<String> answer = post("/query", PULL);
+
+    assertThat(answer.headers().firstValue("Content-Length")).isPresent();
+    assertThat(answer.body())
+        .isEqualTo(
+            """
+            [{"header":{"queryId":"q","schema":"`ID` INTEGER KEY"}},
+            {"row":{"columns":[1]}},
+            {"row":{"columns":[2]}}]
+            """);
+    assertThat(sql.closed).isDone();
+  }
+
+  @Test
+  void aPushQueryHasTombstonesAndAFinalMessage() throws Exception {
+    sql.gives(row(1), new Result.Row(List.of(1), true));
+
+    assertThat(post("/query", PUSH).body())
+        .endsWith(
+            """
+            {"row":{"columns":[1],"tombstone":true}},
+            {"finalMessage":"Limit Reached"}]
+            """);
+  }
+
+  @Test
+  void problemsComeWithATallyIfTheyAreAskedFor() throws Exception {
+    sql.gives(row(1), PROBLEM);
+
+    List<String> lines =
+        post("/query-stream", PULL, "Barnabas-Problems", "true").body().lines().toList();
+
+    assertThat(lines).hasSize(4);
+    assertThat(lines.get(2)).startsWith("{\"problem\":").contains("\"offset\":7", "no JSON");
+    assertThat(lines.get(3)).startsWith("{\"tally\":{\"rows\":1,\"unreadable\":1");
+  }
+
+  @Test
+  void aFailureIsAStatusBeforeTheAnswerBeginsAndItsLastItemAfterwards() throws Exception {
+    sql.script.addAll(List.of(SqlRefusal.invalid("Early."), row(1), SqlRefusal.invalid("Late.")));
+
+    assertThat(post("/query", PULL).statusCode()).isEqualTo(400);
+    assertThat(post("/query", PUSH).body()).endsWith("[1]}},\n{\"errorMessage\":\"Late.\"}]\n");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
+  void aQuietQueryOutlastsIdleTimesAndEndsWithItsClient(Version wanted) throws Exception {
+    server.close();
+    server = open(Duration.ofMillis(100));
+    version = wanted;
+    client.send(request("/info").build(), BodyHandlers.discarding());
+    HttpResponse<InputStream> answer =
+        client.send(
+            request("/query-stream").POST(BodyPublishers.ofString(PUSH)).build(),
+            BodyHandlers.ofInputStream());
+    var lines = new BufferedReader(new InputStreamReader(answer.body(), UTF_8));
+
+    assertThat(answer.version()).isEqualTo(wanted);
+    assertThat(lines.readLine()).contains("\"queryId\":\"q\"");
+    assertThat(sql.closed.copy().completeOnTimeout(false, 1_300, TimeUnit.MILLISECONDS).join())
+        .isFalse();
+    sql.script.add(row(1));
+    assertThat(lines.readLine()).isEqualTo("[1]");
+
+    lines.close();
+
+    assertThat(sql.closed).succeedsWithin(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void anErrorNamesItsStatementAndWhatWasDoneBefore() throws Exception {
+    HttpResponse<String> answer = post("/ksql", "{\"ksql\":\"CREATE; DROP missing; DROP;\"}");
+
+    assertThat(answer.statusCode()).isEqualTo(400);
+    assertThat(answer.body())
+        .contains("40001", "\"statementText\":\"DROP missing;\"", "[{\"@type\":\"currentStatus\"");
+    assertThat(sql.executed).containsExactly("CREATE");
+  }
+
+  @Test
+  void aQueryAmongStatementsIsRefusedBeforeAnyRuns() throws Exception {
+    assertThat(post("/ksql", "{\"ksql\":\"CREATE; SELECT;\"}").body()).contains("40002");
+    assertThat(sql.executed).isEmpty();
+  }
+
+  @Test
+  void eachInsertIsAcknowledgedByItsNumber() throws Exception {
+    String rows = "{\"target\":\"s\"}\r\n{}\n\n{\"missing\":1}";
+
+    List<String> acks = post("/inserts-stream", rows).body().lines().toList();
+
+    assertThat(acks.getFirst()).isEqualTo("{\"status\":\"ok\",\"seq\":0}");
+    assertThat(acks.getLast()).startsWith("{\"status\":\"error\",\"seq\":1").contains("missing");
+  }
+
+  @Test
+  void bodiesThatAreWrongOrTooLongAreRefused() throws Exception {
+    for (String body : List.of("", "[]", "{\"ksql\":", "{}", "{\"ksql\":\"\"}")) {
+      assertThat(post("/ksql", body).statusCode()).as(body).isEqualTo(400);
+    }
+    assertThat(raw("localhost", "Content-Length: 2000000")).contains(" 413 ");
+  }
+
+  @Test
+  void aWebPageRunsNothing() throws Exception {
+    assertThat(post("/ksql", CREATE, "Origin", "null", "Content-Type", "text/plain").statusCode())
+        .isEqualTo(403);
+    assertThat(raw("page.example", "Content-Length: 0")).contains(" 403 ");
+    assertThat(sql.executed).isEmpty();
+  }
+
+  @Test
+  void aLoginIsAskedForAndChecked() throws Exception {
+    sql.password = "se:cret";
+
+    assertThat(post("/ksql", CREATE).headers().firstValue("WWW-Authenticate")).isPresent();
+    assertThat(loggedIn("alice:wrong")).isEqualTo(401);
+    assertThat(loggedIn("alice")).isEqualTo(401);
+    assertThat(sql.executed).isEmpty();
+    assertThat(loggedIn("alice:se:cret")).isEqualTo(200);
+    assertThat(loggedIn("alice:se:cret ")).isEqualTo(200);
+  }
+
+  private int loggedIn(String pair) throws Exception {
+    String basic = "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
+    return post("/ksql", CREATE, "Authorization", basic).statusCode();
+  }
+
+  private RestServer open(Duration idleMax) throws IOException {
+    var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
+    return RestServer.open(address, sql, sql, idleMax);
+  }
+
+  private HttpResponse<String> post(String path, String body, String... headers) throws Exception {
+    HttpRequest.Builder request = request(path).POST(BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return client.send(request.build(), BodyHandlers.ofString());
+  }
+
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+        .version(version);
+  }
+
+  /// The status line for headers that the JDK's client would not send.
+  private String raw(String host, String header) throws IOException {
+    try (var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port())) {
+      String head = "POST /ksql HTTP/1.1\r\nHost: %s\r\n%s\r\n\r\n".formatted(host, header);
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+    }
+  }
+
+  private static Result row(int id) {
+    return new Result.Row(List.of(id), false);
+  }
+}

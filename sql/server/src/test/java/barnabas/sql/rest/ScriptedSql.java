@@ -1,0 +1,151 @@
+package barnabas.sql.rest;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Tally;
+import barnabas.sql.service.Answer;
+import barnabas.sql.service.Caller;
+import barnabas.sql.service.Cursor;
+import barnabas.sql.service.Gate;
+import barnabas.sql.service.Session;
+import barnabas.sql.service.Sql;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/// What stands behind the API in a test: one query whose results the test gives, and one user.
+final class ScriptedSql implements Sql, Cursor, Gate, Caller {
+  /// Results, refusals, and an empty `Optional` for the end.
+  final BlockingQueue<Object> script = new LinkedBlockingQueue<>();
+
+  final List<String> executed = new CopyOnWriteArrayList<>();
+  final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  volatile @Nullable String password;
+  private volatile Tally tally = Tally.NONE;
+
+  void gives(Object... all) {
+    script.addAll(List.of(all));
+    script.add(Optional.empty());
+  }
+
+  @Override
+  public List<String> split(String text) {
+    return Stream.of(text.split(";", -1)).map(String::strip).filter(it -> !it.isEmpty()).toList();
+  }
+
+  @Override
+  public Effect effect(String statement, Session session) {
+    if (statement.startsWith("SELECT")) {
+      return statement.contains("EMIT") ? Effect.PUSH : Effect.PULL;
+    }
+    return Effect.CHANGE;
+  }
+
+  @Override
+  public Answer execute(String statement, Session session) {
+    Effect effect = effect(statement, session);
+    if (statement.contains("missing")) {
+      throw SqlRefusal.unknown("It is missing.");
+    }
+    executed.add(statement);
+    return effect == Effect.CHANGE
+        ? new Answer.Done("stream/`S`/create", "Stream created", null, executed.size())
+        : new Answer.Rows("q", effect, columns(statement, session), Set.of("ID"), this);
+  }
+
+  @Override
+  public List<Field> columns(String query, Session session) {
+    return List.of(new Field("ID", SqlType.Simple.INTEGER));
+  }
+
+  @Override
+  public CompletableFuture<Void> insert(String target, String json, Session session) {
+    return CompletableFuture.runAsync(() -> execute(json, session));
+  }
+
+  @Override
+  public boolean closeQuery(String id, Caller caller) {
+    return false;
+  }
+
+  @Override
+  public Info info() {
+    return new Info("1.0", "cluster", "");
+  }
+
+  @Override
+  public @Nullable List<Result> next(Duration wait) {
+    try {
+      return switch (script.poll(wait.toMillis(), TimeUnit.MILLISECONDS)) {
+        case null -> List.of();
+        case Result result -> {
+          tally = tally.with(result);
+          yield List.of(result);
+        }
+        case SqlRefusal refusal -> throw refusal;
+        default -> null;
+      };
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  public Tally tally() {
+    return tally;
+  }
+
+  @Override
+  public void close() {
+    closed.complete(true);
+  }
+
+  @Override
+  public @Nullable SSLContext tls() {
+    return null;
+  }
+
+  @Override
+  public SSLParameters tlsParameters() {
+    return new SSLParameters();
+  }
+
+  @Override
+  public boolean needsLogin() {
+    return password != null;
+  }
+
+  @Override
+  public @Nullable Caller login(InetSocketAddress from, String user, String given) {
+    return password == null || given.equals(password) ? this : null;
+  }
+
+  @Override
+  public String principal() {
+    return "User:alice";
+  }
+
+  @Override
+  public boolean may(Right right, String topic) {
+    return true;
+  }
+
+  @Override
+  public void require(Right right, String topic) {}
+
+  @Override
+  public void changed(String what) {}
+}
