@@ -70,6 +70,7 @@
     <connect.version>4.3.2</connect.version>
     <flink.version>2.3.0</flink.version>
     <jetty.version>12.1.15</jetty.version>
+    <jline.version>4.6.0</jline.version>
     <log4j.version>2.26.1</log4j.version>
     <zstd.version>1.6.0-1</zstd.version>
     <lz4.version>1.14.1</lz4.version>
@@ -143,6 +144,13 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
+      <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
+      <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId><version>${jline.version}</version></dependency>
+      <dependency>
+        <groupId>org.jline</groupId><artifactId>jline-terminal</artifactId><version>${jline.version}</version>
+        <!-- Its JNI libraries: jline-terminal-ffm needs none. -->
+        <exclusions><exclusion><groupId>org.jline</groupId><artifactId>jline-native</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${connect.version}</version></dependency>
       <dependency><groupId>jakarta.ws.rs</groupId><artifactId>jakarta.ws.rs-api</artifactId><version>3.1.0</version></dependency>

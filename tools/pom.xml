@@ -30,6 +30,9 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>
+    <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId></dependency>
   </dependencies>
 
   <!-- target/dist holds everything that the launcher's class path names. -->

@@ -39,6 +39,7 @@ public final class Main {
           "acls",
           "cluster",
           "connect",
+          "sql",
           "log",
           "secure",
           "completion",
@@ -148,6 +149,7 @@ public final class Main {
       case "quotas" -> new CommandLine(new QuotasCommand(terminal));
       case "users" -> new CommandLine(new UsersCommand(terminal));
       case "acls" -> new CommandLine(new AclsCommand(terminal));
+      case "sql" -> new CommandLine(new SqlCommand(terminal));
       case "secure" -> new CommandLine(new SecureCommand(terminal));
       case "completion" -> new CommandLine(new CompletionCommand(terminal));
       case "start" -> new CommandLine(new StartCommand());
