@@ -88,7 +88,9 @@ public final class Parent {
   private void endWithBroker() {
     try {
       while (true) {
-        hearer.accept(read());
+        // The hearer may be set while this waits.
+        Message next = read();
+        hearer.accept(next);
       }
     } catch (IOException _) {
       // Without its broker an orderly stop would wait in vain, beside the next broker's worker.
