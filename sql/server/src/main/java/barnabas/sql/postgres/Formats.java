@@ -1,0 +1,32 @@
+package barnabas.sql.postgres;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Which values are binary: none if the list is empty, else one flag for all, or one for each.
+record Formats(List<Boolean> binary) {
+  static final Formats TEXT = new Formats(List.of());
+
+  static Formats read(Wire.Body body) {
+    List<Boolean> binary = new ArrayList<>();
+    for (int left = body.count(); left > 0; left--) {
+      int code = body.count();
+      if (code > 1) {
+        throw new Refusal("22023", "There is no format " + code + ".");
+      }
+      binary.add(code == 1);
+    }
+    return new Formats(binary);
+  }
+
+  void require(int count) {
+    if (binary.size() > 1 && binary.size() != count) {
+      throw new Refusal(
+          Refusal.PROTOCOL, "Bind has %d formats for %d values.".formatted(binary.size(), count));
+    }
+  }
+
+  boolean isBinary(int index) {
+    return !binary.isEmpty() && binary.get(binary.size() == 1 ? 0 : index);
+  }
+}

@@ -1,0 +1,100 @@
+package barnabas.sql.postgres;
+
+import barnabas.sql.service.Caller;
+import barnabas.sql.service.Gate;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import javax.net.ssl.SSLContext;
+
+/// What a connection turns out to be after its first messages.
+sealed interface Login {
+  int VERSION = 3 << 16;
+  int CANCEL_REQUEST = 80_877_102;
+  int SSL_REQUEST = 80_877_103;
+  int GSS_REQUEST = 80_877_104;
+  int STARTUP_BYTES_MAX = 10_000;
+
+  /// Room for a token in the place of a password.
+  int PASSWORD_BYTES_MAX = 16 << 10;
+
+  /// @throws Refusal which ends the connection
+  static Login read(Wire wire, Gate gate) throws IOException {
+    SSLContext tls = gate.tls();
+    boolean askedForTls = false;
+    boolean askedForGss = false;
+    while (true) {
+      Wire.Body body = wire.body(STARTUP_BYTES_MAX);
+      int code = body.integer();
+      if (code == CANCEL_REQUEST) {
+        // Most clients send it without TLS, whatever the session has.
+        return new Key(body.integer(), body.integer());
+      } else if (code == GSS_REQUEST && !askedForGss) {
+        askedForGss = true;
+        wire.replies().letter('N');
+      } else if (code == SSL_REQUEST && !askedForTls) {
+        askedForTls = true;
+        if (tls == null) {
+          wire.replies().letter('N');
+        } else {
+          wire.secure(tls, gate.tlsParameters());
+        }
+      } else if (code >>> 16 != VERSION >>> 16) {
+        throw new Refusal(
+            Refusal.UNSUPPORTED,
+            "The protocol %d.%d is not supported, only 3.0.".formatted(code >>> 16, code & 0xffff));
+      } else if (tls != null && !askedForTls) {
+        throw new Refusal("28000", "This server needs TLS.", "Connect with sslmode=verify-full.");
+      } else {
+        return admit(wire, gate, options(wire, code, body));
+      }
+    }
+  }
+
+  private static Map<String, String> options(Wire wire, int version, Wire.Body body)
+      throws IOException {
+    Map<String, String> options = new TreeMap<>();
+    for (String name = body.string(); !name.isEmpty(); name = body.string()) {
+      options.put(name, body.string());
+    }
+    List<String> extensions =
+        options.keySet().stream().filter(name -> name.startsWith("_pq_.")).toList();
+    if (version != VERSION || !extensions.isEmpty()) {
+      wire.replies().negotiate(VERSION, extensions);
+      extensions.forEach(options::remove);
+    }
+    return options;
+  }
+
+  private static Admitted admit(Wire wire, Gate gate, Map<String, String> options)
+      throws IOException {
+    String user = options.getOrDefault("user", "");
+    if (user.isEmpty()) {
+      throw new Refusal("28000", "The startup message names no user.");
+    }
+    String password = "";
+    if (gate.needsLogin()) {
+      wire.replies().askForPassword();
+      wire.flush();
+      if (wire.type() != 'p') {
+        throw new Refusal(Refusal.PROTOCOL, "A password was expected.");
+      }
+      password = wire.body(PASSWORD_BYTES_MAX).string();
+    }
+    var from = (InetSocketAddress) wire.socket().getRemoteSocketAddress();
+    Caller caller = gate.login(from, user, password);
+    if (caller == null) {
+      // PostgreSQL's words, which some clients look for.
+      throw new Refusal("28P01", "password authentication failed for user \"" + user + "\"");
+    }
+    return new Admitted(caller, user, options);
+  }
+
+  /// What names a session in a CancelRequest.
+  record Key(int process, int secret) implements Login {}
+
+  /// @param options of the startup message
+  record Admitted(Caller caller, String user, Map<String, String> options) implements Login {}
+}

@@ -1,0 +1,92 @@
+package barnabas.sql.postgres;
+
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Simple;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// The types of PostgreSQL that results have, or that parameters may have.
+enum PgType {
+  BOOL(16, 1, "boolean"),
+  BYTEA(17, -1, "bytea"),
+  NAME(19, 64, "name"),
+  INT8(20, 8, "bigint"),
+  INT2(21, 2, "smallint"),
+  INT4(23, 4, "integer"),
+  TEXT(25, -1, "text"),
+  OID(26, 4, "oid"),
+  JSON(114, -1, "json"),
+  FLOAT4(700, 4, "real"),
+  FLOAT8(701, 8, "double precision"),
+  UNKNOWN(705, -2, "unknown"),
+  BPCHAR(1042, -1, "character"),
+  VARCHAR(1043, -1, "character varying"),
+  DATE(1082, 4, "date"),
+  TIME(1083, 8, "time without time zone"),
+  TIMESTAMP(1114, 8, "timestamp without time zone"),
+  TIMESTAMPTZ(1184, 8, "timestamp with time zone"),
+  NUMERIC(1700, -1, "numeric"),
+  UUID(2950, 16, "uuid");
+
+  /// PostgreSQL adds the size of a length to each modifier.
+  private static final int MODIFIER_BASE = 4;
+
+  final int oid;
+
+  /// Negative if it varies.
+  final int bytes;
+
+  /// As the SQL standard calls it.
+  final String title;
+
+  PgType(int oid, int bytes, String title) {
+    this.oid = oid;
+    this.bytes = bytes;
+    this.title = title;
+  }
+
+  static PgType of(SqlType type) {
+    return switch (type) {
+      case Simple.NULL, Simple.STRING -> TEXT;
+      case Simple.BOOLEAN -> BOOL;
+      case Simple.INTEGER -> INT4;
+      case Simple.BIGINT -> INT8;
+      case Simple.DOUBLE -> FLOAT8;
+      case Simple.BYTES -> BYTEA;
+      case Simple.TIMESTAMP -> TIMESTAMPTZ;
+      case Simple.DATE -> DATE;
+      case Simple.TIME -> TIME;
+      case SqlType.Decimal _ -> NUMERIC;
+      case SqlType.ArrayOf _, SqlType.MapOf _, SqlType.Struct _ -> JSON;
+    };
+  }
+
+  static @Nullable PgType withOid(long oid) {
+    for (PgType type : values()) {
+      if (type.oid == oid) {
+        return type;
+      }
+    }
+    return null;
+  }
+
+  /// Precision and scale in one number; -1 for types without them.
+  static int modifier(SqlType type) {
+    return type instanceof SqlType.Decimal(int precision, int scale)
+        ? (precision << 16 | scale) + MODIFIER_BASE
+        : -1;
+  }
+
+  /// Such as `numeric(10,2)`.
+  String title(long modifier) {
+    long both = modifier - MODIFIER_BASE;
+    return this == NUMERIC && both >= 0
+        ? "numeric(" + (both >> 16) + "," + (both & 0xffff) + ")"
+        : title;
+  }
+
+  /// As `pg_type` calls it.
+  String shortName() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

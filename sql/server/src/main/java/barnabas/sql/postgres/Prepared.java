@@ -1,0 +1,138 @@
+package barnabas.sql.postgres;
+
+import barnabas.sql.type.SqlRefusal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// One statement with places for parameters.
+///
+/// @param oids the type of each parameter; 0 where the client has left that to us
+record Prepared(String text, List<Integer> oids) {
+  /// Also with its parameters in it.
+  static final int LETTERS_MAX = 256 << 10;
+
+  private static final int PARAMETERS_MAX = 10_000;
+
+  /// Each costs some attempts to plan the statement.
+  private static final int INFERRED_MAX = 64;
+
+  private static final List<PgType> GUESSES =
+      List.of(PgType.TEXT, PgType.NUMERIC, PgType.INT4, PgType.BOOL, PgType.BYTEA, PgType.TIME);
+
+  static Prepared of(String script, List<Integer> declared) {
+    List<String> statements = Token.statements(script);
+    if (statements.size() > 1) {
+      throw new Refusal(Refusal.SYNTAX, "A prepared statement can't have several commands.");
+    }
+    String text = statements.isEmpty() ? "" : statements.getFirst();
+    List<Integer> oids = new ArrayList<>(declared);
+    oids.replaceAll(oid -> oid == PgType.UNKNOWN.oid ? 0 : oid);
+    boolean ofLimit = false;
+    for (Token token : Token.all(text)) {
+      if (token.kind() == Token.Kind.PARAMETER) {
+        int index = index(token, PARAMETERS_MAX);
+        oids.addAll(Collections.nCopies(Math.max(0, index + 1 - oids.size()), 0));
+        if (ofLimit && oids.get(index) == 0) {
+          oids.set(index, PgType.INT8.oid);
+        }
+      }
+      ofLimit = token.is("limit");
+    }
+    return new Prepared(text, oids);
+  }
+
+  /// Gives each parameter without a type the first with which the statement makes sense.
+  ///
+  /// @param plan throws a [SqlRefusal] for a statement that makes none
+  Prepared inferred(Consumer<String> plan) {
+    if (!oids.contains(0)) {
+      return this;
+    }
+    var asText =
+        new Prepared(text, oids.stream().map(oid -> oid == 0 ? PgType.TEXT.oid : oid).toList());
+    if (Collections.frequency(oids, 0) > INFERRED_MAX || asText.suits(plan)) {
+      return asText;
+    }
+    List<Integer> found = new ArrayList<>(oids);
+    for (int i = 0; i < found.size(); i++) {
+      if (oids.get(i) == 0) {
+        found.set(i, guess(found, i, plan).oid);
+      }
+    }
+    return new Prepared(text, found);
+  }
+
+  /// The statement with some value for each parameter.
+  String sample() {
+    List<String> literals =
+        oids.stream().map(oid -> oid == 0 ? "NULL" : Literals.sample(oid)).toList();
+    return bound(literals, true);
+  }
+
+  /// The statement with these literals for its parameters. It loses its comments and `E'…'`, so
+  /// that its next reader can't disagree with [Token] about where a literal begins.
+  String bound(List<String> literals) {
+    return bound(literals, false);
+  }
+
+  private String bound(List<String> literals, boolean sample) {
+    var out = new StringBuilder();
+    int at = 0;
+    boolean ofLimit = false;
+    for (Token token : Token.all(text)) {
+      for (; at < token.start(); at++) {
+        out.append(text.charAt(at) == '\n' ? '\n' : ' ');
+      }
+      if (token.kind() == Token.Kind.PARAMETER) {
+        String literal = literals.get(index(token, literals.size()));
+        out.append(' ').append(sample && ofLimit ? "1" : literal).append(' ');
+      } else if (token.kind() == Token.Kind.STRING && text.charAt(at) != '\'') {
+        out.append(' ').append(Literals.string(token.text()));
+      } else {
+        out.append(text, at, token.end());
+      }
+      if (out.length() > LETTERS_MAX) {
+        throw new Refusal(
+            Refusal.LIMIT,
+            "With its parameters, a statement has at most " + LETTERS_MAX + " characters.");
+      }
+      at = token.end();
+      ofLimit = token.is("limit");
+    }
+    return out.toString();
+  }
+
+  private PgType guess(List<Integer> known, int index, Consumer<String> plan) {
+    List<Integer> tried = new ArrayList<>(known);
+    for (PgType type : GUESSES) {
+      tried.set(index, type.oid);
+      if (new Prepared(text, tried).suits(plan)) {
+        return type;
+      }
+    }
+    return PgType.TEXT;
+  }
+
+  private boolean suits(Consumer<String> plan) {
+    try {
+      plan.accept(sample());
+      return true;
+    } catch (SqlRefusal refusal) {
+      if (refusal.kind() == SqlRefusal.Kind.FORBIDDEN
+          || refusal.kind() == SqlRefusal.Kind.UNAVAILABLE) {
+        throw refusal;
+      }
+      return false;
+    }
+  }
+
+  private static int index(Token parameter, int count) {
+    int number = parameter.text().length() > 9 ? 0 : Integer.parseInt(parameter.text());
+    if (number < 1 || number > count) {
+      throw new Refusal("42P02", "There is no parameter $" + parameter.text() + ".");
+    }
+    return number - 1;
+  }
+}

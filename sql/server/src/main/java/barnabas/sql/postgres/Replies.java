@@ -1,0 +1,174 @@
+package barnabas.sql.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.sql.type.Field;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The server's messages, as the chapter "Message Formats" of PostgreSQL's manual draws them. Owned
+/// by the connection's thread.
+final class Replies {
+  static final char PARSE_COMPLETE = '1';
+  static final char BIND_COMPLETE = '2';
+  static final char CLOSE_COMPLETE = '3';
+  static final char EMPTY_QUERY = 'I';
+  static final char NO_DATA = 'n';
+  static final char PORTAL_SUSPENDED = 's';
+
+  private static final int SCRATCH_BYTES = 4 << 10;
+
+  private final OutputStream out;
+  private final ByteBuffer scratch = ByteBuffer.allocate(SCRATCH_BYTES);
+  private ByteBuffer message = scratch;
+
+  Replies(OutputStream out) {
+    this.out = out;
+  }
+
+  void flush() throws IOException {
+    out.flush();
+  }
+
+  /// The answer to a request for encryption, which is no message.
+  void letter(char letter) throws IOException {
+    out.write(letter);
+    flush();
+  }
+
+  /// A message without fields.
+  void bare(char type) throws IOException {
+    begin(type).end();
+  }
+
+  void askForPassword() throws IOException {
+    begin('R').integer(3).end();
+  }
+
+  void authenticated() throws IOException {
+    begin('R').integer(0).end();
+  }
+
+  void negotiate(int version, List<String> unknownOptions) throws IOException {
+    begin('v').integer(version).integer(unknownOptions.size());
+    unknownOptions.forEach(this::string);
+    end();
+  }
+
+  void key(Login.Key key) throws IOException {
+    begin('K').integer(key.process()).integer(key.secret()).end();
+  }
+
+  void setting(String name, String value) throws IOException {
+    begin('S').string(name).string(value).end();
+  }
+
+  void ready(char status) throws IOException {
+    begin('Z').octet(status).end();
+    flush();
+  }
+
+  void complete(String tag) throws IOException {
+    begin('C').string(tag).end();
+  }
+
+  void parameters(List<Integer> oids) throws IOException {
+    begin('t').count(oids.size());
+    oids.forEach(this::integer);
+    end();
+  }
+
+  /// @param columns null for a statement without rows
+  void columns(@Nullable List<Field> columns, Formats formats) throws IOException {
+    if (columns == null) {
+      bare(NO_DATA);
+      return;
+    }
+    formats.require(columns.size());
+    begin('T').count(columns.size());
+    for (int i = 0; i < columns.size(); i++) {
+      Field column = columns.get(i);
+      PgType type = PgType.of(column.type());
+      string(column.name()).integer(0).count(0).integer(type.oid).count(type.bytes);
+      integer(PgType.modifier(column.type())).count(formats.isBinary(i) ? 1 : 0);
+    }
+    end();
+  }
+
+  void row(List<Field> columns, List<@Nullable Object> values, Formats formats) throws IOException {
+    begin('D').count(columns.size());
+    for (int i = 0; i < columns.size(); i++) {
+      Object value = values.get(i);
+      if (value == null) {
+        integer(-1);
+      } else {
+        byte[] bytes =
+            formats.isBinary(i)
+                ? Cells.binary(value, columns.get(i).type())
+                : Cells.text(value, columns.get(i).type()).getBytes(UTF_8);
+        integer(bytes.length).room(bytes.length).put(bytes);
+      }
+    }
+    end();
+  }
+
+  /// @param severity ERROR, or FATAL if the connection ends
+  void error(String severity, Refusal refusal) throws IOException {
+    report('E', severity, refusal.state(), refusal.getMessage(), refusal.hint());
+  }
+
+  void warning(String text) throws IOException {
+    report('N', "WARNING", "01000", text, "");
+  }
+
+  private void report(char type, String severity, String state, String text, String hint)
+      throws IOException {
+    begin(type).string("S" + severity).string("V" + severity).string("C" + state);
+    string("M" + text);
+    if (!hint.isEmpty()) {
+      string("H" + hint);
+    }
+    octet(0).end();
+  }
+
+  private Replies begin(char type) {
+    message = scratch.clear();
+    return octet(type).integer(0);
+  }
+
+  private void end() throws IOException {
+    message.putInt(1, message.position() - 1);
+    out.write(message.array(), 0, message.position());
+  }
+
+  private Replies octet(int value) {
+    room(1).put((byte) value);
+    return this;
+  }
+
+  private Replies count(int value) {
+    room(Short.BYTES).putShort((short) value);
+    return this;
+  }
+
+  private Replies integer(int value) {
+    room(Integer.BYTES).putInt(value);
+    return this;
+  }
+
+  private Replies string(String text) {
+    byte[] bytes = text.replace('\0', '\ufffd').getBytes(UTF_8);
+    room(bytes.length).put(bytes);
+    return octet(0);
+  }
+
+  private ByteBuffer room(int bytes) {
+    if (message.remaining() < bytes) {
+      message = ByteBuffer.allocate(2 * message.capacity() + bytes).put(message.flip());
+    }
+    return message;
+  }
+}

@@ -1,0 +1,70 @@
+package barnabas.sql.postgres;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.type.Field;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Sends rows as they come, until they end or somebody has had enough. Owned by the connection's
+/// thread, but for [#cancel].
+final class Sender {
+  /// How soon a query without rows notices a cancellation, or that its client has gone.
+  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+
+  private static final String CANCELLED = "57014";
+
+  private final Wire wire;
+  private final Settings settings;
+  private volatile boolean cancelled;
+
+  Sender(Wire wire, Settings settings) {
+    this.wire = wire;
+    this.settings = settings;
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  /// A cancellation that came between two statements is meant for neither.
+  void forgetCancel() {
+    cancelled = false;
+  }
+
+  /// @return how many were sent; fewer than `rowsMax` only at the end
+  long send(Rows rows, List<Field> columns, Formats formats, long rowsMax) throws IOException {
+    long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.statementTimeoutMs());
+    long startNs = System.nanoTime();
+    long count = 0;
+    while (count < rowsMax && !rows.hasEnded()) {
+      // PostgreSQL's words, by which drivers tell the two apart.
+      if (cancelled) {
+        rows.close();
+        throw new Refusal(CANCELLED, "canceling statement due to user request");
+      } else if (timeoutNs > 0 && System.nanoTime() - startNs > timeoutNs) {
+        rows.close();
+        throw new Refusal(CANCELLED, "canceling statement due to statement timeout");
+      }
+      Result result = rows.next(Duration.ZERO);
+      if (result == null && !rows.hasEnded()) {
+        wire.flush();
+        result = rows.next(LOOK_EVERY);
+      }
+      if (result instanceof Result.Row row) {
+        wire.replies().row(columns, row.values(), formats);
+        count++;
+      } else if (result instanceof Result.Problem problem) {
+        wire.replies().warning(problem.toString());
+      } else if (!rows.hasEnded()) {
+        wire.requireClient();
+      }
+    }
+    long hidden = rows.takeHiddenProblems();
+    if (hidden > 0) {
+      wire.replies().warning(hidden + " more records had problems.");
+    }
+    return count;
+  }
+}

@@ -1,0 +1,87 @@
+package barnabas.sql.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.service.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+final class CatalogueTest {
+  private final ScriptedSql sql = new ScriptedSql();
+  private final Queries queries =
+      new Queries(sql, new Session(sql), new Settings("ann", Map.of("database", "shop")), 7);
+
+  @Test
+  void theSessionIsDescribed() {
+    assertThat(rows("SELECT version(), current_schema(), current_database(), current_user"))
+        .containsExactly("[PostgreSQL 15.0 (Barnabas 1.2), public, shop, ann]");
+    assertThat(rows("SELECT current_setting('server_version_num')::int / 100"))
+        .containsExactly("[1500]");
+  }
+
+  @Test
+  void tablesAreJoinedFilteredAndOrdered() {
+    assertThat(
+            rows(
+                """
+                SELECT quote_ident(c.relname), attname, format_type(atttypid, atttypmod), d.objoid,
+                       row_number() OVER (PARTITION BY c.oid ORDER BY attnum DESC)
+                FROM pg_class c JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid
+                LEFT JOIN pg_description d ON d.objoid = c.oid
+                WHERE c.relname LIKE 'ord_r%' OR a.attname ~ '^w' ORDER BY 1 DESC, attnum
+                """))
+        .containsExactly(
+            "[orders, id, bigint, null, 2]",
+            "[orders, worth, numeric(10,2), null, 1]",
+            "[\"Mixed\", worth, json, null, 1]");
+  }
+
+  @Test
+  void nullIsNeitherTrueNorFalse() {
+    assertThat(rows("SELECT 1 FROM pg_class WHERE relname NOT IN ('a', NULL)")).isEmpty();
+    assertThat(rows("SELECT 1 FROM pg_class WHERE NOT relacl = 'a' OR relacl IS NOT NULL"))
+        .isEmpty();
+  }
+
+  @Test
+  void whatIsNotKnownIsRefusedByName() {
+    Map.of(
+            "SELECT * FROM pg_catalog.pg_locks", "the table pg_locks",
+            "SELECT relfrozenxid FROM pg_class", "the column relfrozenxid",
+            "SELECT pg_sleep(1)", "the function pg_sleep",
+            "SELECT count(*) FROM pg_index", "the function count",
+            "SELECT relkind FROM pg_class GROUP BY 1", "\"group\"",
+            "SELECT 1 FROM pg_class WHERE (oid BETWEEN 1 AND 2)", "\"between\"")
+        .forEach((query, name) -> assertThatThrownBy(() -> rows(query)).hasMessageContaining(name));
+  }
+
+  @Test
+  void depthAndWorkAreBounded() {
+    assertThatThrownBy(() -> rows("SELECT " + "(".repeat(500) + "version()" + ")".repeat(500)))
+        .hasMessageContaining("levels");
+    assertThatThrownBy(() -> rows("SELECT 1 FROM pg_type a, pg_type b, pg_type c, pg_type d"))
+        .hasMessageContaining("too many");
+  }
+
+  @Test
+  void aStreamMayHaveColumnsWithTheNamesOfFunctions() {
+    assertThat(Command.of("SELECT user, version FROM pg_orders"))
+        .isInstanceOf(Command.Dialect.class);
+  }
+
+  private List<String> rows(String query) {
+    List<String> all = new ArrayList<>();
+    try (Rows rows = Objects.requireNonNull(queries.open(Command.of(query)))) {
+      while (rows.next(Duration.ZERO) instanceof Result.Row row) {
+        all.add(row.values().toString());
+      }
+    }
+    return all;
+  }
+}
