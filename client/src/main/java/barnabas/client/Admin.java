@@ -181,6 +181,12 @@ public final class Admin {
     new OffsetLookup(cluster, false).offsets(times, outcome);
   }
 
+  /// The same for a consumer with `read_committed`: a partition ends at its first open transaction.
+  public void listStableOffsets(
+      Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
+    new OffsetLookup(cluster, true).offsets(times, outcome);
+  }
+
   /// Deletes the oldest records of partitions.
   ///
   /// @param before the first offset to keep of each partition

@@ -12,6 +12,9 @@ public interface Stage {
 
   /// What an engine keeps for the key in hand, and has in its checkpoints.
   interface State {
+    /// That of the packet in hand, or of the one that has set the timer.
+    byte[] key();
+
     byte @Nullable [] get(byte[] slot);
 
     void put(byte[] slot, byte[] value);

@@ -1,0 +1,179 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.function.Argument;
+import barnabas.sql.function.Definition;
+import barnabas.sql.function.Functions;
+import barnabas.sql.function.Scalar;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Expression.Call;
+import barnabas.sql.syntax.Expression.Lambda;
+import barnabas.sql.syntax.Expression.Literal;
+import barnabas.sql.syntax.Expression.Name;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the types of an expression, and turns it into closures.
+///
+/// @param parameters of the lambdas around it
+record Compiler(Scope scope, Map<String, Typed> parameters) {
+
+  Compiler(Scope scope) {
+    this(scope, Map.of());
+  }
+
+  Typed compile(Expression expression) {
+    if (expression instanceof Name name
+        && name.source().isEmpty()
+        && parameters.containsKey(name.name())) {
+      return parameters.get(name.name());
+    }
+    int index = expression instanceof Literal ? -1 : scope.indexOf(expression);
+    if (index >= 0) {
+      return new Typed(scope.slots().get(index).type(), row -> row[index]);
+    }
+    return switch (expression) {
+      case Literal literal -> new Typed(literal.type(), _ -> literal.value());
+      case Name name -> throw scope.unknown(name);
+      case Expression.FieldOf field -> field(compile(field.struct()), field.field());
+      case Expression.Cast cast -> compile(cast.value()).as(cast.type());
+      case Expression.Operation operation ->
+          new Operators(this, operation.operands()).compile(operation.operator());
+      case Expression.StructOf struct -> struct(struct);
+      case Call call when call.arguments().stream().anyMatch(Lambda.class::isInstance) ->
+          new Lambdas(this, call).compile();
+      case Call call -> call(call, Definition.Kind.SCALAR);
+      case Lambda _ ->
+          throw SqlRefusal.invalid(
+              "A lambda can only be an argument of TRANSFORM, FILTER or REDUCE.");
+    };
+  }
+
+  List<Typed> compile(List<Expression> expressions) {
+    return expressions.stream().map(this::compile).toList();
+  }
+
+  /// TRUE for none.
+  Typed condition(@Nullable Expression expression, String clause) {
+    return expression == null
+        ? new Typed(Simple.BOOLEAN, _ -> true)
+        : compile(expression).require(Simple.BOOLEAN, clause);
+  }
+
+  /// The type of a table function is that of one row.
+  Typed call(Call call, Definition.Kind kind) {
+    Definition definition = Functions.find(call.function());
+    if (definition == null) {
+      throw SqlRefusal.unknown(
+          "Can't find any functions with the name '"
+              + call.function()
+              + "'. SHOW FUNCTIONS lists them; user-defined functions are not supported.");
+    } else if (definition.kind() != kind) {
+      throw SqlRefusal.invalid(
+          call.function()
+              + (definition.kind() == Definition.Kind.TABLE
+                  ? " is a table function. It can only stand behind SELECT, in a query without GROUP BY, and not in another one."
+                  : " is an aggregate. It can only stand behind SELECT or HAVING, and not in another one."));
+    }
+    List<Typed> given = compile(call.arguments());
+    Scalar scalar = Functions.scalar(call.function(), arguments(call, given));
+    List<Typed> arguments = cast(given, scalar.parameters());
+    return new Typed(
+        scalar.type(),
+        row -> {
+          @Nullable Object[] values = values(arguments, row);
+          try {
+            return scalar.body().apply(values);
+          } catch (RuntimeException e) {
+            throw SqlRefusal.invalid(call.function() + ": " + e.getMessage());
+          }
+        });
+  }
+
+  /// An expression as a value of a type. A text in quotes is read as one.
+  Typed compileAs(Expression expression, SqlType type, String what) {
+    return expression instanceof Literal(String text, var _) && Types.isOrdered(type)
+        ? compile(new Literal(Operators.read(text, type), type))
+        : compile(expression).require(type, what);
+  }
+
+  static List<Argument> arguments(Call call, List<Typed> given) {
+    return IntStream.range(0, given.size())
+        .mapToObj(
+            i ->
+                new Argument(
+                    given.get(i).type(),
+                    call.arguments().get(i) instanceof Literal literal ? literal.value() : null))
+        .toList();
+  }
+
+  static List<Typed> cast(List<Typed> values, List<SqlType> types) {
+    return IntStream.range(0, values.size()).mapToObj(i -> values.get(i).as(types.get(i))).toList();
+  }
+
+  /// The calls of one kind in some expressions.
+  static List<Call> calls(List<Expression> expressions, Definition.Kind kind) {
+    List<Call> calls = new ArrayList<>();
+    for (Expression expression : expressions) {
+      for (Expression part : expression.tree()) {
+        if (part instanceof Call call
+            && Functions.find(call.function()) instanceof Definition found
+            && found.kind() == kind) {
+          calls.add(call);
+        }
+      }
+    }
+    return calls;
+  }
+
+  static @Nullable Object[] values(List<Typed> values, @Nullable Object[] row) {
+    @Nullable Object[] result = new Object[values.size()];
+    for (int i = 0; i < result.length; i++) {
+      result[i] = values.get(i).of(row);
+    }
+    return result;
+  }
+
+  static List<Field> fields(Typed struct) {
+    if (struct.type() instanceof SqlType.Struct(List<Field> fields)) {
+      return fields;
+    }
+    throw SqlRefusal.invalid("-> needs a STRUCT, not " + struct.type() + ".");
+  }
+
+  private static Typed field(Typed struct, String name) {
+    List<Field> fields = fields(struct);
+    int index =
+        IntStream.concat(
+                IntStream.range(0, fields.size()).filter(i -> fields.get(i).name().equals(name)),
+                IntStream.range(0, fields.size())
+                    .filter(i -> fields.get(i).name().equalsIgnoreCase(name)))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    SqlRefusal.unknown(
+                        "Could not find field '" + name + "' in " + struct.type() + "."));
+    return struct.then(fields.get(index).type(), value -> ((List<?>) value).get(index));
+  }
+
+  private Typed struct(Expression.StructOf struct) {
+    if (Set.copyOf(struct.names()).size() < struct.names().size()) {
+      throw SqlRefusal.invalid("A STRUCT has two fields of the same name.");
+    }
+    List<Typed> values = compile(struct.values());
+    List<Field> fields =
+        IntStream.range(0, values.size())
+            .mapToObj(i -> new Field(struct.names().get(i), values.get(i).type()))
+            .toList();
+    return new Typed(new SqlType.Struct(fields), row -> Arrays.asList(values(values, row)));
+  }
+}

@@ -1,0 +1,112 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Result;
+import barnabas.sql.type.Packed;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A row of a stream, or a change of a table, on its way through a query.
+///
+/// @param key the values of the key's columns, and then the start and end of its window, if it has
+///   one
+/// @param values laid out as its [Scope] says; null if a table's row is gone
+/// @param timeMs ROWTIME
+@SuppressWarnings("ArrayRecordComponent")
+record Event(
+    List<@Nullable Object> key, @Nullable Object @Nullable [] values, long timeMs, Origin origin) {
+
+  /// The record that has caused an event.
+  ///
+  /// @param streamTimeMs the highest ROWTIME in its partition so far
+  /// @param readMs when it was read, by the wall clock
+  record Origin(String topic, int partition, long offset, long streamTimeMs, long readMs) {
+    /// A window that closes has no record.
+    static Origin ofClock(long timeMs) {
+      return new Origin("", -1, -1, timeMs, 0);
+    }
+  }
+
+  /// Takes events, and gives what becomes of them.
+  interface Step {
+    void accept(Event event, Packet.Output out);
+  }
+
+  /// An event as a stage gets it.
+  ///
+  /// @param right whether it is from the right side of a join, or takes a row back
+  record Sent(Event event, boolean right) {
+    static Sent of(Packet packet) {
+      @Nullable Object[] all = Packed.values(packet.payload());
+      var origin =
+          new Origin(
+              Packed.at(all, 3, String.class),
+              Packed.at(all, 4, Integer.class),
+              Packed.at(all, 5, Long.class),
+              Packed.at(all, 6, Long.class),
+              Packed.at(all, 7, Long.class));
+      return new Sent(
+          new Event(
+              Arrays.asList(Packed.at(all, 0, List.class).toArray()),
+              row(all[1]),
+              Packed.at(all, 2, Long.class),
+              origin),
+          Packed.at(all, 8, Boolean.class));
+    }
+  }
+
+  Packet to(int stage, List<@Nullable Object> by, boolean right) {
+    return new Packet(
+        stage,
+        Packed.of(by.toArray()),
+        Packed.of(
+            key,
+            list(values),
+            timeMs,
+            origin.topic,
+            origin.partition,
+            origin.offset,
+            origin.streamTimeMs,
+            origin.readMs,
+            right));
+  }
+
+  Event with(@Nullable Object @Nullable [] others) {
+    return new Event(key, others, timeMs, origin);
+  }
+
+  Event withKey(List<@Nullable Object> other) {
+    return new Event(other, values, timeMs, origin);
+  }
+
+  /// The values of an event that is known to have them, as all of a stream do.
+  @Nullable Object[] row() {
+    return requireNonNull(values);
+  }
+
+  Typed.Failures failures(Packet.Output out) {
+    return reason -> tell(Result.Problem.Kind.FAILED, reason, out);
+  }
+
+  void drop(String reason, Packet.Output out) {
+    tell(Result.Problem.Kind.DROPPED, reason, out);
+  }
+
+  /// A row as [Packed] stores it.
+  static @Nullable List<@Nullable Object> list(@Nullable Object @Nullable [] row) {
+    return row == null ? null : Arrays.asList(row);
+  }
+
+  static @Nullable Object @Nullable [] row(@Nullable Object list) {
+    return list == null ? null : ((List<?>) list).toArray();
+  }
+
+  private void tell(Result.Problem.Kind kind, String reason, Packet.Output out) {
+    out.accept(
+        Packet.done(
+            new Result.Problem(kind, origin.topic, origin.partition, origin.offset, reason)));
+  }
+}

@@ -1,0 +1,111 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Intake;
+import barnabas.sql.engine.Stage;
+import barnabas.sql.topic.TableView;
+import barnabas.sql.topic.Topics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a query, as its planners add them. Owned by one thread.
+final class Flow {
+  private final List<Input> inputs = new ArrayList<>();
+  private final List<Stage> stages = new ArrayList<>();
+  private final List<String> lines = new ArrayList<>();
+  private final List<Lookup> lookups = new ArrayList<>();
+  private @Nullable Topics topics;
+
+  /// A topic that is read, and where its rows go.
+  record Input(Records records, Event.Step next) {}
+
+  Relation read(Source source, String alias) {
+    Relation relation = Relation.of(source, alias);
+    inputs.add(new Input(new Records(source), relation.end()));
+    tell("read " + source.kind() + " " + source.name() + " from topic '" + source.topic() + "'");
+    return relation;
+  }
+
+  /// A table's newest rows. It is loaded when it is first asked.
+  Supplier<TableView> view(Source table) {
+    lookups.add(new Lookup(table));
+    return lookups.getLast();
+  }
+
+  /// @return its number
+  int add(Stage stage, String what) {
+    stages.add(stage);
+    tell(what + " [state " + stages.size() + "]");
+    return stages.size() - 1;
+  }
+
+  /// Adds a line to what EXPLAIN shows.
+  void tell(String line) {
+    lines.add(line);
+  }
+
+  List<String> lines() {
+    return lines;
+  }
+
+  List<Stage> stages() {
+    return stages;
+  }
+
+  /// Lets it reach the cluster.
+  ///
+  /// @param atClose what else ends with it
+  Dataflow on(Topics given, Runnable atClose) {
+    topics = given;
+    return new Dataflow() {
+      @Override
+      public int stageCount() {
+        return stages.size();
+      }
+
+      @Override
+      public Stage stage(int index) {
+        return stages.get(index);
+      }
+
+      @Override
+      public Intake intake(int reader, int readers, List<String> positions) {
+        return new TopicIntake(
+            given, inputs, partition -> partition.partition() % readers == reader, positions);
+      }
+
+      @Override
+      public void close() {
+        lookups.forEach(Lookup::close);
+        atClose.run();
+      }
+    };
+  }
+
+  private final class Lookup implements Supplier<TableView> {
+    private final Source table;
+    private @Nullable ViewLease lease;
+
+    Lookup(Source table) {
+      this.table = table;
+    }
+
+    @Override
+    public TableView get() {
+      if (lease == null) {
+        lease = ViewLease.of(requireNonNull(topics).cluster(), table);
+      }
+      return lease.view();
+    }
+
+    void close() {
+      if (lease != null) {
+        lease.close();
+      }
+    }
+  }
+}

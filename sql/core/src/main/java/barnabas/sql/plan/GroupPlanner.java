@@ -1,0 +1,140 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Stage;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the GROUP BY of a query that runs on.
+final class GroupPlanner {
+  private final Flow flow;
+  private final Relation input;
+  private final Select select;
+  private final Grouping grouping;
+  private final Groups groups;
+  private final Relation result;
+
+  /// The number of the stage that aggregates.
+  private int aggregation;
+
+  GroupPlanner(Flow flow, Relation input, Select select, Projection projection) {
+    this.flow = flow;
+    this.input = input;
+    this.select = select;
+    Select.Window window = select.window();
+    if (input.table() && window != null) {
+      throw SqlRefusal.invalid("WINDOW needs a stream, not a table.");
+    }
+    List<Expression> by =
+        select.groupBy().isEmpty()
+            ? List.of(new Expression.Literal(1, SqlType.Simple.INTEGER))
+            : select.groupBy().stream().map(each -> projection.resolve(each, false)).toList();
+    grouping = new Grouping(input.scope(), by, Grouping.uses(select), window != null);
+    result =
+        new Relation(
+            grouping.scope(),
+            true,
+            Planner.keys(input.scope(), by, grouping.keys()),
+            window == null
+                ? null
+                : new Source.KeyWindow(
+                    window.type(), window.type().equals("SESSION") ? 0 : window.sizeMs()),
+            false,
+            new Relation.Link());
+    groups =
+        new Groups(
+            grouping,
+            new Compiler(grouping.scope()).condition(select.having(), "HAVING"),
+            select.emit() != Select.Emit.FINAL,
+            result.end());
+  }
+
+  Relation plan() {
+    if (input.table()) {
+      grouping.requireReversible();
+      int stage =
+          flow.add(new TableStages.Previous(this::regroup), "remember each row, to take it back");
+      input.end().leadTo((event, out) -> out.accept(event.to(stage, event.key(), false)));
+      aggregation = flow.add(new Aggregation(groups), "aggregate");
+      return result;
+    }
+    Select.Window window = select.window();
+    aggregation =
+        window == null ? flow.add(new Aggregation(groups), "aggregate") : addWindows(window);
+    input
+        .end()
+        .leadTo(
+            (event, out) -> {
+              Event member = member(event, out);
+              if (member != null) {
+                out.accept(member.to(aggregation, member.key(), false));
+              }
+            });
+    return result;
+  }
+
+  private int addWindows(Select.Window window) {
+    if (window.sizeMs() == 0 || window.advanceMs() == 0 || window.advanceMs() > window.sizeMs()) {
+      throw SqlRefusal.invalid(
+          "A window must be longer than 0, and advance by more than 0 and at most its size.");
+    } else if (window.sizeMs() / window.advanceMs() > TimeWindows.OVERLAP_MAX) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT,
+          "A row may lie in at most " + TimeWindows.OVERLAP_MAX + " windows.");
+    } else if (window.retentionMs() >= 0
+        && window.retentionMs() < window.sizeMs() + Math.max(0, window.graceMs())) {
+      throw SqlRefusal.invalid(
+          "RETENTION must be at least the window's size plus its grace period.");
+    }
+    long graceMs =
+        window.graceMs() >= 0
+            ? window.graceMs()
+            : groups.changes() ? Planner.usualGraceMs(window.sizeMs()) : 0;
+    Stage stage =
+        window.type().equals("SESSION")
+            ? new Sessions(groups, window.sizeMs(), graceMs)
+            : new TimeWindows(groups, window.sizeMs(), window.advanceMs(), graceMs);
+    return flow.add(
+        stage,
+        "aggregate in %s windows of %d ms, advance %d ms, grace %d ms, emit %s"
+            .formatted(
+                window.type().toLowerCase(Locale.ROOT),
+                window.sizeMs(),
+                window.advanceMs(),
+                graceMs,
+                groups.changes() ? "changes" : "final"));
+  }
+
+  /// A row that stays in its group changes it once, so no result lacks it for a moment.
+  private void regroup(@Nullable Object @Nullable [] before, Event event, Packet.Output out) {
+    Event old = before == null ? null : member(event.with(before), _ -> {});
+    Event now = event.values() == null ? null : member(event, out);
+    boolean stays = old != null && now != null && old.key().equals(now.key());
+    if (old != null) {
+      @Nullable Object[] both = {
+        Event.list(old.values()), now != null && stays ? Event.list(now.values()) : null
+      };
+      out.accept(old.with(both).to(aggregation, old.key(), true));
+    }
+    if (now != null && !stays) {
+      out.accept(now.to(aggregation, now.key(), false));
+    }
+  }
+
+  /// A row as [Groups] takes it; null if it has no group.
+  private @Nullable Event member(Event event, Packet.Output out) {
+    List<@Nullable Object> key =
+        Arrays.asList(Typed.all(grouping.keys(), event.row(), event.failures(out)));
+    if (key.contains(null)) {
+      event.drop("GROUP BY " + result.keys().get(key.indexOf(null)).name() + " is NULL.", out);
+      return null;
+    }
+    return event.withKey(key).with(grouping.arguments(event.row(), event.failures(out)));
+  }
+}

@@ -1,0 +1,180 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.function.Aggregate;
+import barnabas.sql.function.Definition;
+import barnabas.sql.function.Functions;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// GROUP BY and the aggregates of a query. A group's row has the keys, the aggregates, ROWTIME, and
+/// with a window its start and end.
+final class Grouping {
+  private final List<Typed> keys;
+  private final List<Aggregate> aggregates = new ArrayList<>();
+  private final List<String> names = new ArrayList<>();
+  private final List<List<Typed>> arguments = new ArrayList<>();
+  private final Scope scope;
+
+  /// @param by what the rows of a group have in common
+  /// @param uses all expressions that are evaluated on groups
+  Grouping(Scope input, List<Expression> by, List<Expression> uses, boolean windowed) {
+    var compiler = new Compiler(input);
+    keys = compiler.compile(by);
+    List<Scope.Slot> slots = new ArrayList<>();
+    by.forEach(
+        each -> slots.add(Scope.Slot.computed(input.meaning(each), keys.get(slots.size()).type())));
+    for (Expression.Call call : Compiler.calls(uses, Definition.Kind.AGGREGATE)) {
+      Object meaning = input.meaning(call);
+      if (slots.stream().noneMatch(slot -> slot.meaning().equals(meaning))) {
+        List<Typed> given = compiler.compile(call.arguments());
+        Aggregate aggregate = Functions.aggregate(call.function(), Compiler.arguments(call, given));
+        aggregates.add(aggregate);
+        names.add(call.function());
+        arguments.add(Compiler.cast(given, aggregate.parameters()));
+        slots.add(Scope.Slot.computed(meaning, aggregate.type()));
+      }
+    }
+    // Only GROUP BY ROWTIME lets a query name it.
+    slots.add(Scope.Slot.computed("time", SqlType.Simple.BIGINT));
+    if (windowed) {
+      Records.WINDOW_COLUMNS.forEach(
+          each -> slots.add(Scope.Slot.column("", each.name(), each.type(), Scope.Role.WINDOW)));
+    }
+    scope = new Scope(slots, input);
+  }
+
+  /// Whether a query has groups, or is one.
+  static boolean isIn(Select select) {
+    return !select.groupBy().isEmpty()
+        || select.having() != null
+        || !Compiler.calls(uses(select), Definition.Kind.AGGREGATE).isEmpty();
+  }
+
+  static List<Expression> uses(Select select) {
+    List<Expression> uses = new ArrayList<>(Projection.expressions(select));
+    uses.addAll(Stream.ofNullable(select.having()).toList());
+    select.orderBy().forEach(order -> uses.add(order.value()));
+    return uses;
+  }
+
+  Scope scope() {
+    return scope;
+  }
+
+  List<Typed> keys() {
+    return keys;
+  }
+
+  void requireReversible() {
+    for (int i = 0; i < aggregates.size(); i++) {
+      if (!(aggregates.get(i) instanceof Aggregate.Reversible)) {
+        throw SqlRefusal.invalid(
+            "The aggregation function "
+                + names.get(i)
+                + " cannot be applied to a table source, only to a stream source.");
+      }
+    }
+  }
+
+  /// What the aggregates need of a row: a list of arguments for each.
+  @Nullable Object[] arguments(@Nullable Object[] row, Typed.Failures failures) {
+    return arguments.stream().map(each -> Arrays.asList(Typed.all(each, row, failures))).toArray();
+  }
+
+  Group empty() {
+    return new Group(new Object[aggregates.size()], 0, 0);
+  }
+
+  Group unpack(byte[] bytes) {
+    @Nullable Object[] all = Packed.values(bytes);
+    return new Group(
+        Packed.at(all, 0, List.class).toArray(),
+        Packed.at(all, 1, Long.class),
+        Packed.at(all, 2, Long.class));
+  }
+
+  /// The state of the aggregates of one group.
+  final class Group {
+    private final @Nullable Object[] states;
+    private long timeMs;
+    private long count;
+
+    private Group(@Nullable Object[] states, long timeMs, long count) {
+      this.states = states;
+      this.timeMs = timeMs;
+      this.count = count;
+    }
+
+    /// @param given as [Grouping#arguments] gives them
+    /// @param sequence rises with each row of the key
+    void add(@Nullable Object[] given, long rowTimeMs, long sequence, Typed.Failures failures) {
+      timeMs = Math.max(timeMs, rowTimeMs);
+      count++;
+      change(
+          i ->
+              aggregates.get(i).add(states[i], Packed.at(given, i, List.class).toArray(), sequence),
+          failures);
+    }
+
+    void remove(@Nullable Object[] given, long rowTimeMs, Typed.Failures failures) {
+      timeMs = Math.max(timeMs, rowTimeMs);
+      change(
+          i ->
+              ((Aggregate.Reversible) aggregates.get(i))
+                  .remove(states[i], Packed.at(given, i, List.class).toArray()),
+          failures);
+    }
+
+    void merge(Group other, Typed.Failures failures) {
+      timeMs = Math.max(timeMs, other.timeMs);
+      count += other.count;
+      change(i -> aggregates.get(i).merge(states[i], other.states[i]), failures);
+    }
+
+    /// How many rows were ever added.
+    long count() {
+      return count;
+    }
+
+    long timeMs() {
+      return timeMs;
+    }
+
+    /// @param key with the window behind it, if there is one
+    @Nullable Object[] row(List<@Nullable Object> key, Typed.Failures failures) {
+      List<@Nullable Object> row = new ArrayList<>(key.subList(0, keys.size()));
+      for (int i = 0; i < states.length; i++) {
+        Aggregate aggregate = aggregates.get(i);
+        Object state = states[i];
+        row.add(new Typed(aggregate.type(), _ -> aggregate.result(state)).orNull(states, failures));
+      }
+      row.add(timeMs);
+      row.addAll(key.subList(keys.size(), key.size()));
+      return row.toArray();
+    }
+
+    byte[] bytes() {
+      return Packed.of(Arrays.asList(states), timeMs, count);
+    }
+
+    /// An aggregate that fails on a row stays as it was.
+    private void change(IntFunction<@Nullable Object> next, Typed.Failures failures) {
+      for (int i = 0; i < states.length; i++) {
+        try {
+          states[i] = next.apply(i);
+        } catch (RuntimeException e) {
+          failures.add(names.get(i) + ": " + e.getMessage());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What the stages that aggregate have in common: HAVING, and when a group's row is given. Their
+/// events have the group as their key, and the arguments of the aggregates as their values.
+///
+/// @param changes whether each change is given, or else a window's last row
+record Groups(Grouping grouping, Typed having, boolean changes, Event.Step next) {
+  private static final Typed.Failures TOLD_BEFORE = _ -> {};
+
+  /// Whether a group's row was given, so that it needs a tombstone when it goes.
+  boolean isShown(Grouping.Group group, List<@Nullable Object> key) {
+    return changes && group.count() > 0 && having.holds(group.row(key, TOLD_BEFORE), TOLD_BEFORE);
+  }
+
+  /// @param cause has the group's key, with its window
+  void give(Grouping.Group group, boolean wasShown, Event cause, Packet.Output out) {
+    @Nullable Object[] row = group.row(cause.key(), cause.failures(out));
+    boolean shown = having.holds(row, cause.failures(out));
+    if (shown || wasShown) {
+      next.accept(new Event(cause.key(), shown ? row : null, group.timeMs(), cause.origin()), out);
+    }
+  }
+
+  Grouping.Group load(Stage.State state, byte[] slot) {
+    byte[] bytes = state.get(slot);
+    return bytes == null ? grouping.empty() : grouping.unpack(bytes);
+  }
+
+  static List<@Nullable Object> windowed(List<@Nullable Object> key, long startMs, long endMs) {
+    List<@Nullable Object> whole = new ArrayList<>(key);
+    whole.add(startMs);
+    whole.add(endMs);
+    return whole;
+  }
+
+  /// The clock by which a window closes for an event.
+  static long clockMs(Event event, Stage.State state) {
+    return Math.max(event.origin().streamTimeMs(), state.watermarkMs());
+  }
+}

@@ -1,0 +1,167 @@
+package barnabas.sql.plan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.client.ProducerRecord;
+import barnabas.sql.format.Codecs;
+import barnabas.sql.format.Format;
+import barnabas.sql.format.Json;
+import barnabas.sql.plan.Source.Column;
+import barnabas.sql.plan.Source.Place;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.Types;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the records of `INSERT INTO … VALUES`.
+public final class Inserts {
+  private static final Column ROWTIME =
+      new Column("ROWTIME", SqlType.Simple.BIGINT, Place.HEADER, null);
+
+  private final Source target;
+  private final Records records;
+
+  /// The columns that can be given, and last ROWTIME.
+  private final List<Column> columns;
+
+  public Inserts(Source target) {
+    if (target.readOnly()) {
+      throw SqlRefusal.invalid(
+          "Cannot insert values into read-only "
+              + target.kind().toLowerCase(Locale.ROOT)
+              + ": "
+              + target.name());
+    } else if (target.window() != null) {
+      throw SqlRefusal.invalid("Cannot insert values into a windowed stream or table.");
+    }
+    this.target = target;
+    records = new Records(target);
+    columns = Stream.concat(target.columns().stream(), Stream.of(ROWTIME)).toList();
+  }
+
+  /// @param names none for all but the headers, in their order
+  public ProducerRecord of(List<String> names, List<Expression> values) {
+    List<String> given =
+        names.isEmpty()
+            ? target.columns().stream()
+                .filter(each -> each.place() != Place.HEADER)
+                .map(Column::name)
+                .toList()
+            : names;
+    if (given.size() != values.size()) {
+      throw SqlRefusal.invalid(
+          "Expected a value for each column. There are "
+              + values.size()
+              + " values for "
+              + given
+              + ".");
+    }
+    @Nullable Object[] row = new Object[columns.size()];
+    Set<Integer> seen = new HashSet<>();
+    for (int i = 0; i < values.size(); i++) {
+      int index = indexOf(given.get(i));
+      if (!seen.add(index)) {
+        throw SqlRefusal.invalid("The column " + given.get(i) + " is named twice.");
+      }
+      row[index] = value(values.get(i), columns.get(index));
+    }
+    return record(row);
+  }
+
+  /// @param json an object with the columns by their names
+  public ProducerRecord of(String json) {
+    Json.fieldNames(json).forEach(this::indexOf);
+    return record(
+        Codecs.of(new Format("JSON", ',', true), columns.stream().map(Column::field).toList())
+            .read(UTF_8.encode(json)));
+  }
+
+  private ProducerRecord record(@Nullable Object[] row) {
+    List<@Nullable Object> key =
+        IntStream.range(0, row.length)
+            .filter(i -> columns.get(i).place() == Place.KEY)
+            .mapToObj(i -> row[i])
+            .toList();
+    if (target.table() && key.stream().anyMatch(Objects::isNull)) {
+      throw SqlRefusal.invalid(
+          "Value for primary key column(s) "
+              + target.fields(Place.KEY).stream().map(Field::name).toList()
+              + " is required for tables.");
+    }
+    return records.write(
+        key, row, row[row.length - 1] instanceof Long timeMs ? timeMs : System.currentTimeMillis());
+  }
+
+  private int indexOf(String name) {
+    int index =
+        IntStream.concat(
+                IntStream.range(0, columns.size()).filter(i -> columns.get(i).name().equals(name)),
+                IntStream.range(0, columns.size())
+                    .filter(i -> columns.get(i).name().equalsIgnoreCase(name)))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    SqlRefusal.unknown(
+                        "Column name "
+                            + Field.quoted(name)
+                            + " does not exist in "
+                            + target.name()
+                            + "."));
+    if (index < target.columns().size() && columns.get(index).place() == Place.HEADER) {
+      throw SqlRefusal.invalid("Cannot insert into the HEADER column " + name + ".");
+    }
+    return index;
+  }
+
+  private static @Nullable Object value(Expression expression, Column column) {
+    var compiler = new Compiler(Scope.EMPTY);
+    String what = "The column " + Field.shown(column.name());
+    Typed typed = compiler.compile(expression);
+    typed =
+        fits(typed.type(), column.type())
+            ? typed.as(column.type())
+            : compiler.compileAs(expression, column.type(), what);
+    return typed.orNull(
+        new Object[0],
+        reason -> {
+          throw SqlRefusal.invalid(what + ": " + reason);
+        });
+  }
+
+  /// A DECIMAL takes any number that it has room for, a time takes a text, and a STRUCT may lack
+  /// fields.
+  private static boolean fits(SqlType from, SqlType to) {
+    return Types.widens(from, to)
+        || switch (to) {
+          case SqlType.Decimal _ -> from.isNumber();
+          case SqlType.Simple.TIMESTAMP, SqlType.Simple.DATE, SqlType.Simple.TIME ->
+              from == SqlType.Simple.STRING;
+          case SqlType.ArrayOf array ->
+              from instanceof SqlType.ArrayOf given && fits(given.element(), array.element());
+          case SqlType.MapOf map ->
+              from instanceof SqlType.MapOf given
+                  && fits(given.key(), map.key())
+                  && fits(given.value(), map.value());
+          case SqlType.Struct struct ->
+              from instanceof SqlType.Struct given
+                  && given.fields().stream()
+                      .allMatch(
+                          field ->
+                              struct.fields().stream()
+                                  .anyMatch(
+                                      own ->
+                                          own.name().equals(field.name())
+                                              && fits(field.type(), own.type())));
+          default -> false;
+        };
+  }
+}

@@ -1,0 +1,82 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.application.Cluster;
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Job;
+import barnabas.sql.syntax.Parser;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Turns a query into a [Job], and that into a [Dataflow]. The statements of a job are a CREATE
+/// TYPE for each type, a CREATE for each source and for the sink, and the query.
+public final class Jobs {
+  private Jobs() {}
+
+  /// @param statement a SELECT, or a statement with one
+  /// @param sources one for each of [Select#sources], and then the sink if there is one
+  public static List<String> statements(
+      String statement, Map<String, SqlType> types, List<Source> sources) {
+    List<String> statements = new ArrayList<>(definitions(types));
+    sources.forEach(source -> statements.add(Sources.text(source)));
+    statements.add(statement);
+    return statements;
+  }
+
+  public static List<String> definitions(Map<String, SqlType> types) {
+    return types.entrySet().stream()
+        .map(each -> "CREATE TYPE " + Field.quoted(each.getKey()) + " AS " + each.getValue())
+        .toList();
+  }
+
+  public static Dataflow plan(Job job, Cluster cluster) {
+    Parsed parsed = parse(job);
+    Planner planner = parsed.planner();
+    var topics = new Topics(cluster);
+    return parsed.sink == null
+        ? planner.toClient(topics, topics::close)
+        : planner.toTopic(parsed.sink, topics, topics::close);
+  }
+
+  public static Parsed parse(Job job) {
+    Map<String, SqlType> types = new HashMap<>();
+    List<Source> sources = new ArrayList<>();
+    for (String text : job.statements().subList(0, job.statements().size() - 1)) {
+      Statement statement = Parser.parse(text, Map.of());
+      if (statement instanceof Statement.CreateType type) {
+        types.put(type.name(), type.type());
+      } else {
+        sources.add(Sources.declared((Statement.Create) statement));
+      }
+    }
+    Source sink = job.persistent() ? sources.removeLast() : null;
+    return new Parsed(
+        requireNonNull(queryOf(Parser.parse(job.statements().getLast(), types))), sources, sink);
+  }
+
+  /// Null if the statement has none.
+  public static @Nullable Select queryOf(Statement statement) {
+    return switch (statement) {
+      case Select select -> select;
+      case Statement.Create create -> create.query();
+      case Statement.InsertSelect insert -> insert.query();
+      default -> null;
+    };
+  }
+
+  /// The parts of a job.
+  public record Parsed(Select select, List<Source> sources, @Nullable Source sink) {
+    public Planner planner() {
+      return new Planner(select, sources, sink != null);
+    }
+  }
+}

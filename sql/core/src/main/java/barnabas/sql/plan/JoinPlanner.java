@@ -1,0 +1,281 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Expression.Name;
+import barnabas.sql.syntax.Expression.Operation;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.topic.TableView;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Plans one JOIN.
+final class JoinPlanner {
+  private static final String SYNTHETIC_KEY = "ROWKEY";
+
+  private final Flow flow;
+  private final Relation left;
+  private final Select.Join join;
+  private final Source source;
+  private final Scope rightScope;
+  private final Expression leftOn;
+  private final Expression rightOn;
+  private final Typed leftKey;
+  private final Typed rightKey;
+  private final Relation.Link end = new Relation.Link();
+  private final Joined joined;
+
+  /// @param source the right side
+  JoinPlanner(Flow flow, Relation left, Select.Join join, Source source) {
+    this.flow = flow;
+    this.left = left;
+    this.join = join;
+    this.source = source;
+    String alias = join.right().alias();
+    if (left.scope().slots().stream().anyMatch(slot -> slot.source().equals(alias))) {
+      throw SqlRefusal.invalid(
+          "The name " + alias + " stands twice in the join. Give one an alias.");
+    } else if (left.window() != null || source.window() != null) {
+      throw SqlRefusal.unsupported("A join of a windowed stream or table");
+    }
+    rightScope = Scope.of(source, alias);
+    if (!(join.on() instanceof Operation(Expression.Operator operator, List<Expression> sides))
+        || operator != Expression.Operator.EQUAL) {
+      throw SqlRefusal.invalid(
+          "ON needs one equality, as in a.id = b.id. Further conditions belong behind WHERE.");
+    }
+    int rightSide = isRight(sides.get(0)) ? 0 : 1;
+    leftOn = sides.get(1 - rightSide);
+    rightOn = sides.get(rightSide);
+    if (isRight(leftOn) || !isRight(rightOn)) {
+      throw SqlRefusal.invalid(
+          "One side of ON must refer to " + alias + ", and the other to what stands before it.");
+    }
+    Typed one = new Compiler(left.scope()).compile(leftOn);
+    Typed other = new Compiler(rightScope).compile(rightOn);
+    SqlType type = Types.common(one.type(), other.type());
+    if (type == null || (source.table() && !type.equals(other.type()))) {
+      throw SqlRefusal.invalid(
+          "Invalid join condition: types don't match. Got "
+              + one.type()
+              + " = "
+              + other.type()
+              + ". Use CAST.");
+    }
+    leftKey = one.as(type);
+    rightKey = other.as(type);
+    joined =
+        new Joined(
+            left.scope().slots().size(),
+            rightScope.slots().size(),
+            join.keepsLeft(),
+            join.keepsRight(),
+            end);
+  }
+
+  Relation plan() {
+    Select.Within within = join.within();
+    if (!source.table() && left.table()) {
+      throw SqlRefusal.invalid(
+          "Invalid join order: table-stream joins are not supported; only stream-table joins. Put the stream first.");
+    } else if (source.table() == (within != null)) {
+      throw SqlRefusal.invalid(
+          within == null
+              ? "A join of two streams needs WITHIN, as in WITHIN 1 HOUR."
+              : "Only a join of two streams has WITHIN.");
+    } else if (within != null) {
+      return ofStreams(within);
+    }
+    List<Field> primary = source.fields(Source.Place.KEY);
+    if (primary.size() != 1
+        || !rightScope
+            .meaning(rightOn)
+            .equals(new Name(join.right().alias(), primary.getFirst().name()))) {
+      throw SqlRefusal.invalid(
+          "Invalid join condition: the table "
+              + source.name()
+              + " can only be joined on a primary key of one column.");
+    } else if (left.table() && leftIsKey()) {
+      return ofTables();
+    } else if (join.keepsRight()) {
+      throw SqlRefusal.invalid(
+          "RIGHT and FULL joins need two streams, or two tables that are joined on their primary keys.");
+    }
+    return left.table() ? byForeignKey() : withView();
+  }
+
+  private Relation ofStreams(Select.Within within) {
+    Relation right = flow.read(source, join.right().alias());
+    boolean eager = within.graceMs() < 0;
+    long graceMs =
+        eager ? Planner.usualGraceMs(within.beforeMs() + within.afterMs()) : within.graceMs();
+    int stage =
+        flow.add(
+            new StreamJoin(joined, within.beforeMs(), within.afterMs(), graceMs, eager),
+            "%s join, from %d ms before to %d ms after, grace %d ms"
+                .formatted(kind(), within.beforeMs(), within.afterMs(), graceMs));
+    left.end()
+        .leadTo(
+            keyed(leftKey, false, (event, out) -> out.accept(event.to(stage, event.key(), false))));
+    right
+        .end()
+        .leadTo(
+            keyed(rightKey, true, (event, out) -> out.accept(event.to(stage, event.key(), true))));
+    return result(false, false);
+  }
+
+  private Relation withView() {
+    Supplier<TableView> views = flow.view(source);
+    flow.tell(kind() + " join with the newest rows of TABLE " + source.name() + ", in memory");
+    left.end()
+        .leadTo(
+            keyed(
+                leftKey,
+                false,
+                (event, out) -> {
+                  TableView view = views.get();
+                  view.awaitCurrent(event.origin().readMs());
+                  byte[] partner = view.get(Records.viewKey(event.key()));
+                  view.requireAlive();
+                  Event result =
+                      joined.with(event, false, partner == null ? null : Packed.values(partner), 0);
+                  if (result.values() != null) {
+                    end.accept(result, out);
+                  }
+                }));
+    return result(false, false);
+  }
+
+  private Relation ofTables() {
+    if (!left.keys().getFirst().type().equals(rightKey.type())) {
+      throw SqlRefusal.invalid("Invalid join condition: the primary keys have different types.");
+    }
+    Relation right = flow.read(source, join.right().alias());
+    int stage = flow.add(new TableStages.KeyJoin(joined), kind() + " join by primary key");
+    left.end().leadTo((event, out) -> out.accept(event.to(stage, event.key(), false)));
+    right.end().leadTo((event, out) -> out.accept(event.to(stage, event.key(), true)));
+    return result(true, true);
+  }
+
+  /// The result keeps the left key. A row whose foreign key is NULL meets no right row there.
+  private Relation byForeignKey() {
+    Relation right = flow.read(source, join.right().alias());
+    int first = flow.stages().size();
+    flow.add(
+        new TableStages.Previous(
+            (before, event, out) -> {
+              List<@Nullable Object> now =
+                  event.values() == null
+                      ? null
+                      : Collections.singletonList(leftKey.orNull(event.row(), event.failures(out)));
+              List<@Nullable Object> old =
+                  before == null
+                      ? null
+                      : Collections.singletonList(leftKey.orNull(before, _ -> {}));
+              if (now != null) {
+                out.accept(event.to(first + 1, now, false));
+              }
+              if (old != null && !old.equals(now)) {
+                out.accept(event.with(null).to(first + 1, old, false));
+              }
+            }),
+        "remember each row's foreign key");
+    Event.Step toCheck =
+        (event, out) ->
+            out.accept(event.to(first + 2, event.key().subList(0, left.keys().size()), false));
+    flow.add(
+        new TableStages.ForeignKeyJoin(
+            new Joined(joined.leftWidth(), joined.rightWidth(), join.keepsLeft(), false, toCheck)),
+        kind() + " join by foreign key");
+    flow.add(new TableStages.ForeignKeyCheck(end), "keep each row's newest result");
+    left.end().leadTo((event, out) -> out.accept(event.to(first, event.key(), false)));
+    right.end().leadTo((event, out) -> out.accept(event.to(first + 1, event.key(), true)));
+    return new Relation(
+        both().plus(List.of(Scope.Slot.computed(end, rightKey.type()))),
+        true,
+        left.keys(),
+        null,
+        false,
+        end);
+  }
+
+  private Event.Step keyed(Typed key, boolean right, Event.Step next) {
+    return (event, out) -> {
+      Object value = key.orNull(event.row(), event.failures(out));
+      Event keyed = event.withKey(Collections.singletonList(value));
+      if (value == null) {
+        joined.giveWithoutKey(keyed, right, out);
+      } else {
+        next.accept(keyed, out);
+      }
+    };
+  }
+
+  /// The columns in ON name the key. If neither always has it, the key is a new column ROWKEY.
+  private Relation result(boolean table, boolean noisy) {
+    List<Object> meanings =
+        new ArrayList<>(
+            leftIsKey()
+                ? left.keys().getFirst().meanings()
+                : List.of(left.scope().meaning(leftOn)));
+    meanings.add(join.keepsRight() ? 0 : meanings.size(), rightScope.meaning(rightOn));
+    meanings.removeIf(
+        meaning -> !(meaning instanceof Name) || (join.keepsLeft() && join.keepsRight()));
+    Scope.Slot slot = Scope.Slot.computed(end, rightKey.type());
+    if (meanings.isEmpty()) {
+      String name = SYNTHETIC_KEY;
+      for (int i = 1; hasColumn(name); i++) {
+        name = SYNTHETIC_KEY + "_" + i;
+      }
+      slot = Scope.Slot.column("", name, rightKey.type(), Scope.Role.KEY);
+      meanings.add(slot.meaning());
+    }
+    var first = (Name) meanings.getFirst();
+    var key =
+        new Relation.Key(
+            (first.source().isEmpty() ? "" : first.source() + ".") + first.name(),
+            rightKey.type(),
+            meanings);
+    return new Relation(both().plus(List.of(slot)), table, List.of(key), null, noisy, end);
+  }
+
+  private boolean hasColumn(String name) {
+    return both().slots().stream().anyMatch(slot -> slot.name().equals(name));
+  }
+
+  private boolean leftIsKey() {
+    return left.keys().size() == 1
+        && left.keys().getFirst().meanings().contains(left.scope().meaning(leftOn));
+  }
+
+  private Scope both() {
+    return left.scope().plus(rightScope.slots());
+  }
+
+  private boolean isRight(Expression side) {
+    for (Expression part : side.tree()) {
+      if (part instanceof Name name) {
+        Scope.Slot slot = both().find(name);
+        if (slot == null) {
+          throw both().unknown(name);
+        } else if (rightScope.slots().contains(slot)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private String kind() {
+    return join.keepsLeft()
+        ? join.keepsRight() ? "full" : "left"
+        : join.keepsRight() ? "right" : "inner";
+  }
+}

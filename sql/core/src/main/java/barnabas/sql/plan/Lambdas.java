@@ -1,0 +1,150 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.function.Definition;
+import barnabas.sql.function.Functions;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.ArrayOf;
+import barnabas.sql.type.SqlType.MapOf;
+import barnabas.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Compiles a call of TRANSFORM, FILTER or REDUCE. Used by one thread at a time.
+final class Lambdas {
+  private final Compiler compiler;
+  private final Expression.Call call;
+  private final Typed collection;
+
+  /// Of an element, or of a key and a value.
+  private final List<SqlType> types;
+
+  /// What the lambda is called with: the state of REDUCE, and then one value for each of [#types].
+  private final @Nullable Object[] current = new Object[3];
+
+  Lambdas(Compiler compiler, Expression.Call call) {
+    this.compiler = compiler;
+    this.call = call;
+    collection = compiler.compile(call.arguments().getFirst());
+    types =
+        switch (collection.type()) {
+          case ArrayOf array -> List.of(array.element());
+          case MapOf map -> List.of(map.key(), map.value());
+          default -> throw misuse();
+        };
+  }
+
+  Typed compile() {
+    int count = call.arguments().size();
+    return switch (call.function()) {
+      case String name when name.equals("FILTER") && count == 2 ->
+          filter(body(1, null).require(SqlType.Simple.BOOLEAN, name));
+      case String name when name.equals("TRANSFORM") && count == 1 + types.size() -> transform();
+      case String name when name.equals("REDUCE") && count == 3 ->
+          reduce(compiler.compile(call.arguments().get(1)));
+      default -> throw misuse();
+    };
+  }
+
+  private Typed filter(Typed test) {
+    return collect(collection.type(), test, _ -> current[1], _ -> current[2]);
+  }
+
+  private Typed transform() {
+    Typed first = body(1, null);
+    Typed second = types.size() == 1 ? first : body(2, null);
+    SqlType type =
+        types.size() == 1 ? new ArrayOf(first.type()) : new MapOf(first.type(), second.type());
+    return collect(type, compiler.condition(null, ""), first::of, second::of);
+  }
+
+  private Typed collect(SqlType type, Typed test, Typed.Evaluator first, Typed.Evaluator second) {
+    return new Typed(
+        type,
+        row -> {
+          List<@Nullable Object> list = new ArrayList<>();
+          Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+          Object all = collection.of(row);
+          forEach(
+              all,
+              () -> {
+                if (Boolean.TRUE.equals(test.of(row))) {
+                  var _ =
+                      all instanceof List
+                          ? list.add(first.of(row))
+                          : map.put(first.of(row), second.of(row));
+                }
+              });
+          return all == null ? null : all instanceof List ? list : map;
+        });
+  }
+
+  /// The state widens to what the lambda gives, so that a sum of DOUBLEs may begin with 0.
+  private Typed reduce(Typed initial) {
+    SqlType type =
+        Objects.requireNonNullElse(
+            Types.common(initial.type(), body(2, initial.type()).type()), initial.type());
+    Typed step = body(2, type).as(type);
+    Typed start = initial.as(type);
+    return new Typed(
+        type,
+        row -> {
+          current[0] = start.of(row);
+          if (current[0] != null) {
+            forEach(collection.of(row), () -> current[0] = step.of(row));
+          }
+          return current[0];
+        });
+  }
+
+  private void forEach(@Nullable Object all, Runnable action) {
+    if (all instanceof List<?> list) {
+      list.forEach(
+          element -> {
+            current[1] = element;
+            action.run();
+          });
+    } else if (all instanceof Map<?, ?> map) {
+      map.forEach(
+          (key, value) -> {
+            current[1] = key;
+            current[2] = value;
+            action.run();
+          });
+    }
+  }
+
+  /// @param state the type of a first parameter, for REDUCE
+  private Typed body(int argument, @Nullable SqlType state) {
+    int first = state == null ? 1 : 0;
+    if (!(call.arguments().get(argument) instanceof Expression.Lambda lambda)
+        || first + lambda.parameters().size() != 1 + types.size()) {
+      throw misuse();
+    }
+    Map<String, Typed> parameters = new HashMap<>(compiler.parameters());
+    for (int i = 0; i < lambda.parameters().size(); i++) {
+      int index = first + i;
+      parameters.put(
+          lambda.parameters().get(i),
+          new Typed(
+              index == 0 ? requireNonNull(state) : types.get(index - 1), _ -> current[index]));
+    }
+    return new Compiler(compiler.scope(), parameters).compile(lambda.body());
+  }
+
+  private SqlRefusal misuse() {
+    Definition known = Functions.find(call.function());
+    return SqlRefusal.invalid(
+        call.function()
+            + " does not take these arguments."
+            + (known == null ? "" : " It has " + String.join("; ", known.signatures()) + "."));
+  }
+}

@@ -1,0 +1,263 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Expression.Literal;
+import barnabas.sql.syntax.Expression.Operator;
+import barnabas.sql.type.Casts;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.Types;
+import barnabas.sql.type.Values;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Compiles one operation. As in ksqlDB, a comparison with NULL is false, and not NULL.
+record Operators(Compiler compiler, List<Expression> operands) {
+
+  Typed compile(Operator operator) {
+    return switch (operator) {
+      case OR, AND -> logic(operator);
+      case NOT ->
+          operand(0).require(Simple.BOOLEAN, "NOT").then(Simple.BOOLEAN, value -> !(Boolean) value);
+      case EQUAL -> comparison(false, order -> order == 0);
+      case UNEQUAL -> comparison(false, order -> order != 0);
+      case LESS -> comparison(true, order -> order < 0);
+      case AT_MOST -> comparison(true, order -> order <= 0);
+      case GREATER -> comparison(true, order -> order > 0);
+      case AT_LEAST -> comparison(true, order -> order >= 0);
+      case IS_NULL -> isNull(operand(0));
+      case IS_DISTINCT -> isDistinct(comparable());
+      case IN -> in(comparable());
+      case LIKE -> like();
+      case PLUS, MINUS, TIMES, DIVIDE, MODULO -> Arithmetic.of(operator, operand(0), operand(1));
+      case NEGATE -> Arithmetic.negated(operand(0));
+      case CONCAT ->
+          Arithmetic.of(Operator.PLUS, operand(0).as(Simple.STRING), operand(1).as(Simple.STRING));
+      case SUBSCRIPT -> subscript(operand(0));
+      case CASE -> cases();
+      case ARRAY -> array(alike(operands, "An ARRAY"));
+      case MAP -> map(alike(everyOther(0), "A MAP"), alike(everyOther(1), "A MAP"));
+      case EPOCH ->
+          operand(0).type() == Simple.BIGINT
+              ? operand(0).then(Simple.DOUBLE, ms -> (Long) ms / 1000.0)
+              : operand(0)
+                  .as(Simple.TIMESTAMP)
+                  .then(Simple.DOUBLE, time -> ((Instant) time).toEpochMilli() / 1000.0);
+    };
+  }
+
+  /// A text in quotes beside a value of a type. Beside a BIGINT such as ROWTIME, a time is its
+  /// milliseconds.
+  static Object read(String text, SqlType type) {
+    return type == Simple.BIGINT && text.indexOf('-') > 0
+        ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
+        : Casts.parse(text, type);
+  }
+
+  private Typed operand(int index) {
+    return compiler.compile(operands.get(index));
+  }
+
+  private Typed logic(Operator operator) {
+    List<Typed> parts =
+        operands.stream().map(each -> compiler.condition(each, operator.name())).toList();
+    Boolean decisive = operator == Operator.OR;
+    return new Typed(
+        Simple.BOOLEAN,
+        row -> {
+          boolean unknown = false;
+          for (Typed part : parts) {
+            Object value = part.of(row);
+            if (decisive.equals(value)) {
+              return decisive;
+            }
+            unknown |= value == null;
+          }
+          return unknown ? null : !decisive;
+        });
+  }
+
+  private Typed comparison(boolean ordering, IntPredicate test) {
+    List<Typed> both = comparable();
+    Typed left = both.get(0);
+    Typed right = both.get(1);
+    if (ordering && !Types.isOrdered(left.type())) {
+      throw SqlRefusal.invalid("Values of " + left.type() + " have no order.");
+    }
+    return new Typed(
+        Simple.BOOLEAN,
+        row -> {
+          Object one = left.of(row);
+          Object other = right.of(row);
+          return one != null && other != null && test.test(order(one, other));
+        });
+  }
+
+  private static int order(Object one, Object other) {
+    return one instanceof Comparable<?> ? Values.compare(one, other) : one.equals(other) ? 0 : 1;
+  }
+
+  private static Typed isNull(Typed value) {
+    return new Typed(Simple.BOOLEAN, row -> value.of(row) == null);
+  }
+
+  private static Typed isDistinct(List<Typed> both) {
+    return new Typed(
+        Simple.BOOLEAN, row -> !Objects.equals(both.get(0).of(row), both.get(1).of(row)));
+  }
+
+  private static Typed in(List<Typed> all) {
+    List<Typed> candidates = all.subList(1, all.size());
+    return new Typed(
+        Simple.BOOLEAN,
+        row -> {
+          Object value = all.getFirst().of(row);
+          return value != null
+              && candidates.stream()
+                  .anyMatch(
+                      each -> each.of(row) instanceof Object other && order(value, other) == 0);
+        });
+  }
+
+  /// All operands in one type. Texts in quotes take the type of the others.
+  private List<Typed> comparable() {
+    List<Typed> all = new ArrayList<>(compiler.compile(operands));
+    SqlType type =
+        all.stream()
+            .map(Typed::type)
+            .filter(each -> each != Simple.STRING && each != Simple.NULL)
+            .findFirst()
+            .orElse(Simple.STRING);
+    boolean timestamps = all.stream().anyMatch(each -> each.type() == Simple.TIMESTAMP);
+    for (int i = 0; i < all.size(); i++) {
+      Typed one = all.get(i);
+      if (operands.get(i) instanceof Literal(String _, var _)) {
+        one = compiler.compileAs(operands.get(i), type, "The comparison");
+      }
+      boolean time = type == Simple.TIMESTAMP || type == Simple.DATE || type == Simple.TIME;
+      if (timestamps && one.type() == Simple.BIGINT) {
+        one = one.then(Simple.TIMESTAMP, ms -> Instant.ofEpochMilli((Long) ms));
+      } else if (time && (one.type() == Simple.STRING || one.type() == Simple.DATE)) {
+        one = one.as(timestamps ? Simple.TIMESTAMP : type);
+      }
+      all.set(i, one);
+    }
+    return inCommonType(all, "A comparison");
+  }
+
+  private List<Typed> alike(List<Expression> expressions, String what) {
+    return inCommonType(compiler.compile(expressions), what);
+  }
+
+  private static List<Typed> inCommonType(List<Typed> values, String what) {
+    SqlType type = Simple.NULL;
+    for (Typed value : values) {
+      SqlType common = Types.common(type, value.type());
+      if (common == null) {
+        throw SqlRefusal.invalid(
+            what + " can't have both " + type + " and " + value.type() + ". Use CAST.");
+      }
+      type = common;
+    }
+    return Compiler.cast(values, Collections.nCopies(values.size(), type));
+  }
+
+  private static SqlType typeOf(List<Typed> alike) {
+    return alike.isEmpty() ? Simple.NULL : alike.getFirst().type();
+  }
+
+  private List<Expression> everyOther(int first) {
+    return IntStream.range(0, operands.size() / 2)
+        .mapToObj(i -> operands.get(2 * i + first))
+        .toList();
+  }
+
+  private Typed like() {
+    Typed text = operand(0).require(Simple.STRING, "LIKE");
+    Typed pattern = operand(1).require(Simple.STRING, "LIKE");
+    String escape =
+        operands.size() > 2 && operands.get(2) instanceof Literal(String given, var _) ? given : "";
+    if (escape.length() > 1) {
+      throw SqlRefusal.invalid("ESCAPE needs one character.");
+    }
+    var like = new Like(escape);
+    return new Typed(
+        Simple.BOOLEAN,
+        row ->
+            text.of(row) instanceof String one
+                && pattern.of(row) instanceof String other
+                && like.matches(one, other));
+  }
+
+  /// An array counts from 1, and from its end with negative numbers.
+  private Typed subscript(Typed base) {
+    if (base.type() instanceof SqlType.MapOf map) {
+      Typed key = compiler.compileAs(operands.get(1), map.key(), "The key of this MAP");
+      return new Typed(
+          map.value(),
+          row ->
+              base.of(row) instanceof Map<?, ?> values && key.of(row) instanceof Object at
+                  ? values.get(at)
+                  : null);
+    } else if (base.type() instanceof SqlType.ArrayOf array) {
+      Typed index = operand(1).require(Simple.BIGINT, "The index of an ARRAY");
+      return new Typed(
+          array.element(),
+          row -> {
+            if (base.of(row) instanceof List<?> values && index.of(row) instanceof Long at) {
+              long fromZero = at < 0 ? values.size() + at : at - 1;
+              return fromZero >= 0 && fromZero < values.size() ? values.get((int) fromZero) : null;
+            }
+            return null;
+          });
+    }
+    throw SqlRefusal.invalid("[] needs an ARRAY or a MAP, not " + base.type() + ".");
+  }
+
+  private Typed cases() {
+    List<Typed> conditions =
+        everyOther(0).stream().map(each -> compiler.condition(each, "WHEN")).toList();
+    List<Typed> results =
+        alike(
+            Stream.concat(everyOther(1).stream(), Stream.of(operands.getLast())).toList(),
+            "A CASE");
+    return new Typed(
+        typeOf(results),
+        row -> {
+          int index = 0;
+          while (index < conditions.size() && !Boolean.TRUE.equals(conditions.get(index).of(row))) {
+            index++;
+          }
+          return results.get(index).of(row);
+        });
+  }
+
+  private static Typed array(List<Typed> elements) {
+    return new Typed(
+        new SqlType.ArrayOf(typeOf(elements)),
+        row -> Arrays.asList(Compiler.values(elements, row)));
+  }
+
+  private static Typed map(List<Typed> keys, List<Typed> values) {
+    return new Typed(
+        new SqlType.MapOf(typeOf(keys), typeOf(values)),
+        row -> {
+          Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+          for (int i = 0; i < keys.size(); i++) {
+            map.put(keys.get(i).of(row), values.get(i).of(row));
+          }
+          return map;
+        });
+  }
+}

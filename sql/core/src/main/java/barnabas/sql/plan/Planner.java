@@ -1,0 +1,360 @@
+package barnabas.sql.plan;
+
+import barnabas.client.ProducerRecord;
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Result;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Plans a query that runs on: joins, WHERE, GROUP BY or PARTITION BY, and SELECT, in this order.
+/// Planning touches no network.
+public final class Planner {
+  private static final long DAY_MS = 86_400_000;
+
+  private final Flow flow = new Flow();
+  private final List<Source> sources;
+  private final List<Field> columns;
+  private final List<Typed> values;
+
+  /// For each column of the key, which of [#columns] it is, or -1.
+  private final List<Integer> keyColumns = new ArrayList<>();
+
+  private Relation relation;
+
+  /// @param sources one for each of [Select#sources]
+  /// @param persistent whether its rows go to a topic
+  public Planner(Select select, List<Source> sources, boolean persistent) {
+    this.sources = sources;
+    requireContinuous(select, persistent);
+    relation = flow.read(sources.getFirst(), select.sources().getFirst().alias());
+    for (int i = 1; i < sources.size(); i++) {
+      relation = new JoinPlanner(flow, relation, select.joins().get(i - 1), sources.get(i)).plan();
+    }
+    if (sources.stream().anyMatch(source -> Texts.isOf(source.keyFormat())) && persistent) {
+      throw SqlRefusal.invalid(
+          "A persistent query needs streams or tables, not topics. CREATE one first.");
+    }
+    var projection = new Projection(select, relation.scope(), !persistent);
+    if (select.where() != null) {
+      filter(new Compiler(relation.scope()).condition(select.where(), "WHERE"));
+    }
+    if (Grouping.isIn(select)) {
+      relation = new GroupPlanner(flow, relation, select, projection).plan();
+    } else {
+      partition(select.partitionBy());
+      explode(new Explosion(relation.scope(), projection.expressions()));
+    }
+    if (relation.noisy()) {
+      Relation quiet = relation.behind(relation.scope(), false);
+      int stage =
+          flow.add(
+              new TableStages.Presence(quiet.end()),
+              "leave out tombstones of rows that were never given");
+      relation.end().leadTo((event, out) -> out.accept(event.to(stage, event.key(), false)));
+      relation = quiet;
+    }
+    values = new Compiler(relation.scope()).compile(projection.expressions());
+    columns = projection.columns(values);
+    List<Object> meanings =
+        projection.expressions().stream().map(relation.scope()::meaning).toList();
+    for (Relation.Key key : relation.keys()) {
+      keyColumns.add(
+          key.meanings().stream()
+              .map(meanings::indexOf)
+              .filter(index -> index >= 0)
+              .findFirst()
+              .orElse(-1));
+    }
+    List<Field> bounds = relation.window() == null ? List.of() : Records.WINDOW_COLUMNS;
+    bounds.forEach(
+        each ->
+            keyColumns.add(
+                meanings.indexOf(relation.scope().meaning(new Expression.Name("", each.name())))));
+  }
+
+  public List<Field> columns() {
+    return columns;
+  }
+
+  /// The names of the columns that are the key.
+  public List<String> keys() {
+    return keyColumns.stream()
+        .limit(relation.keys().size())
+        .filter(index -> index >= 0)
+        .map(index -> columns.get(index).name())
+        .toList();
+  }
+
+  public boolean isTable() {
+    return relation.table();
+  }
+
+  /// Whether it needs an engine even as a push query.
+  public boolean hasState() {
+    return !flow.stages().isEmpty();
+  }
+
+  /// Its steps, a line each.
+  public String explanation() {
+    return String.join("\n", flow.lines());
+  }
+
+  /// Its rows go to a client.
+  public Dataflow toClient(Topics topics, Runnable atClose) {
+    relation
+        .end()
+        .leadTo(
+            (event, out) -> {
+              @Nullable Object[] row =
+                  event.values() == null
+                      ? new Object[values.size()]
+                      : Typed.all(values, event.row(), event.failures(out));
+              for (int i = 0; event.values() == null && i < keyColumns.size(); i++) {
+                if (keyColumns.get(i) >= 0) {
+                  row[keyColumns.get(i)] = event.key().get(i);
+                }
+              }
+              out.accept(Packet.done(new Result.Row(Arrays.asList(row), event.values() == null)));
+            });
+    return flow.on(topics, atClose);
+  }
+
+  /// Its rows go to a topic.
+  ///
+  /// @param sink has the columns of [#sinkColumns]
+  Dataflow toTopic(Source sink, Topics topics, Runnable atClose) {
+    var records = new Records(sink);
+    List<Typed> laidOut = layOut(sink);
+    relation
+        .end()
+        .leadTo(
+            (event, out) -> {
+              @Nullable Object[] row =
+                  event.values() == null
+                      ? null
+                      : Typed.all(laidOut, event.row(), event.failures(out));
+              ProducerRecord record;
+              try {
+                record = records.write(event.key(), row, event.timeMs());
+              } catch (SqlRefusal e) {
+                event.drop("The row can't be written: " + e.getMessage(), out);
+                return;
+              }
+              out.accept(Packet.done(new Result.Write(record, false)));
+            });
+    return flow.on(topics, atClose);
+  }
+
+  /// The columns of the stream or table that it gives, keys first.
+  List<Source.Column> sinkColumns(String name) {
+    List<Source.Column> sink = new ArrayList<>();
+    for (Relation.Key key : relation.keys()) {
+      int index = keyColumns.get(sink.size());
+      if (index < 0) {
+        throw SqlRefusal.invalid(
+            "The query used to build "
+                + Field.quoted(name)
+                + " must include the key column "
+                + key.name()
+                + " in its projection (eg, SELECT "
+                + key.name()
+                + "...).");
+      }
+      sink.add(new Source.Column(columns.get(index).name(), key.type(), Source.Place.KEY, null));
+    }
+    valueColumns()
+        .forEach(
+            index ->
+                sink.add(
+                    new Source.Column(
+                        columns.get(index).name(),
+                        columns.get(index).type(),
+                        Source.Place.VALUE,
+                        null)));
+    return sink;
+  }
+
+  /// @throws SqlRefusal unless its rows can go to a stream or table that exists
+  public void requireFits(Source sink) {
+    List<Field> own = sinkColumns(sink.name()).stream().map(Source.Column::field).toList();
+    List<Field> keys = sink.fields(Source.Place.KEY);
+    List<Field> wanted =
+        Stream.concat(keys.stream(), sink.fields(Source.Place.VALUE).stream()).toList();
+    boolean fits =
+        own.size() == wanted.size()
+            && keys.size() == relation.keys().size()
+            && Objects.equals(sink.window(), relation.window())
+            && sink.table() == isTable();
+    for (int i = 0; fits && i < own.size(); i++) {
+      fits =
+          own.get(i).name().equals(wanted.get(i).name())
+              && (i < keys.size()
+                  ? own.get(i).equals(wanted.get(i))
+                  : Types.widens(own.get(i).type(), wanted.get(i).type()));
+    }
+    if (!fits) {
+      throw SqlRefusal.invalid(
+          "Incompatible schema between results and sink. The query gives %s with the key %s, and %s has %s with the key %s."
+              .formatted(
+                  own, keys(), sink.name(), wanted, keys.stream().map(Field::name).toList()));
+    }
+  }
+
+  Source.@Nullable KeyWindow window() {
+    return relation.window();
+  }
+
+  /// Equal for queries whose stages store the same.
+  List<Object> stateSignature() {
+    List<Object> signature = new ArrayList<>(flow.stages().stream().map(Object::getClass).toList());
+    if (relation.scope().ungrouped() != null) {
+      signature.addAll(relation.scope().slots());
+    }
+    return signature;
+  }
+
+  Source first() {
+    return sources.getFirst();
+  }
+
+  /// Without GRACE PERIOD, ksqlDB keeps a window open until a day after its start.
+  static long usualGraceMs(long sizeMs) {
+    return Math.max(0, DAY_MS - sizeMs);
+  }
+
+  static List<Relation.Key> keys(Scope scope, List<Expression> expressions, List<Typed> compiled) {
+    return IntStream.range(0, expressions.size())
+        .mapToObj(
+            i ->
+                new Relation.Key(
+                    expressions.get(i) instanceof Expression.Name name
+                        ? name.name()
+                        : "expression " + (i + 1),
+                    compiled.get(i).type(),
+                    List.of(scope.meaning(expressions.get(i)))))
+        .toList();
+  }
+
+  private List<Integer> valueColumns() {
+    List<Integer> keys = keyColumns.subList(0, relation.keys().size());
+    return IntStream.range(0, columns.size())
+        .boxed()
+        .filter(index -> !keys.contains(index))
+        .toList();
+  }
+
+  /// One evaluator for each column of the sink.
+  private List<Typed> layOut(Source sink) {
+    Iterator<Integer> keys = keyColumns.iterator();
+    Iterator<Integer> others = valueColumns().iterator();
+    return sink.columns().stream()
+        .map(
+            column ->
+                values
+                    .get((column.place() == Source.Place.KEY ? keys : others).next())
+                    .as(column.type()))
+        .toList();
+  }
+
+  private void filter(Typed condition) {
+    Relation next = relation.behind(relation.scope(), relation.table());
+    relation
+        .end()
+        .leadTo(
+            (event, out) -> {
+              if (event.values() != null && condition.holds(event.row(), event.failures(out))) {
+                next.end().accept(event, out);
+              } else if (next.table()) {
+                next.end().accept(event.with(null), out);
+              }
+            });
+    flow.tell("filter");
+    relation = next;
+  }
+
+  private void partition(List<Expression> by) {
+    if (by.isEmpty()) {
+      return;
+    } else if (relation.table()) {
+      throw SqlRefusal.invalid(
+          "PARTITION BY needs a stream. A table gets another key by GROUP BY.");
+    }
+    List<Expression> kept =
+        by.size() == 1
+                && by.getFirst() instanceof Expression.Literal literal
+                && literal.value() == null
+            ? List.of()
+            : by;
+    List<Typed> key = new Compiler(relation.scope()).compile(kept);
+    var next =
+        new Relation(
+            relation.scope(),
+            false,
+            keys(relation.scope(), kept, key),
+            null,
+            false,
+            new Relation.Link());
+    relation
+        .end()
+        .leadTo(
+            (event, out) ->
+                next.end()
+                    .accept(
+                        event.withKey(
+                            Arrays.asList(Typed.all(key, event.row(), event.failures(out)))),
+                        out));
+    flow.tell("change the key");
+    relation = next;
+  }
+
+  private void explode(Explosion explosion) {
+    if (explosion.isEmpty()) {
+      return;
+    } else if (relation.table()) {
+      throw SqlRefusal.invalid("A table function needs a stream, not a table.");
+    }
+    Relation next = relation.behind(explosion.scope(), false);
+    relation
+        .end()
+        .leadTo(
+            (event, out) ->
+                explosion
+                    .rows(event.row(), event.failures(out))
+                    .forEach(row -> next.end().accept(event.with(row), out)));
+    flow.tell("make several rows of one");
+    relation = next;
+  }
+
+  private static void requireContinuous(Select select, boolean persistent) {
+    if (select.from() == null) {
+      throw SqlRefusal.invalid("A query that runs on needs FROM.");
+    } else if (select.distinct() || !select.orderBy().isEmpty()) {
+      throw SqlRefusal.unsupported(
+          (select.distinct() ? "DISTINCT" : "ORDER BY") + " in a query that runs on");
+    } else if (persistent && select.limit() >= 0) {
+      throw SqlRefusal.invalid("A persistent query can't have LIMIT.");
+    } else if (select.window() != null && !Grouping.isIn(select)) {
+      throw SqlRefusal.invalid("WINDOW needs GROUP BY.");
+    } else if (select.emit() == Select.Emit.FINAL && select.window() == null) {
+      throw SqlRefusal.invalid("EMIT FINAL needs WINDOW.");
+    } else if (Grouping.isIn(select) && !select.partitionBy().isEmpty()) {
+      throw SqlRefusal.invalid("A query has GROUP BY or PARTITION BY, not both.");
+    } else if (persistent && Grouping.isIn(select) && select.groupBy().isEmpty()) {
+      throw SqlRefusal.invalid(
+          "A table needs a key: add GROUP BY. For one row of all, select and group by a constant.");
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package barnabas.sql.plan;
+
+import barnabas.client.TopicPartition;
+
+/// How far a query has read a partition. Its text is what checkpoints and the catalogue store.
+///
+/// @param offset the next one to read
+/// @param streamTimeMs the highest ROWTIME so far; `Long.MIN_VALUE` at first
+public record Position(TopicPartition partition, String topicId, long offset, long streamTimeMs) {
+
+  static Position parse(String text) {
+    String[] words = text.split(" ", -1);
+    return new Position(
+        new TopicPartition(words[0], Integer.parseInt(words[1])),
+        words[2],
+        Long.parseLong(words[3]),
+        Long.parseLong(words[4]));
+  }
+
+  @Override
+  public String toString() {
+    return partition.topic()
+        + " "
+        + partition.partition()
+        + " "
+        + topicId
+        + " "
+        + offset
+        + " "
+        + streamTimeMs;
+  }
+}

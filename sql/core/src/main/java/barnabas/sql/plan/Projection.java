@@ -1,0 +1,155 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.function.Definition;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Expression.Name;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What stands behind SELECT: the columns of a result, with the names that ksqlDB gives them.
+final class Projection {
+  private final Scope scope;
+  private final List<Expression> expressions = new ArrayList<>();
+  private final List<String> names = new ArrayList<>();
+  private int generated;
+
+  /// Expands the stars.
+  ///
+  /// @param scope before any GROUP BY
+  /// @param windows whether `*` takes the bounds of a window
+  Projection(Select select, Scope scope, boolean windows) {
+    this.scope = scope;
+    for (Select.Item item : select.items()) {
+      switch (item) {
+        case Select.Single single ->
+            add(single.value(), single.alias() == null ? name(single.value()) : single.alias());
+        case Select.All all -> addAll(all.source(), windows);
+        case Select.AllFields(Expression struct) ->
+            Compiler.fields(new Compiler(scope).compile(struct))
+                .forEach(
+                    field ->
+                        add(new Expression.FieldOf(struct, field.name()), unused(field.name())));
+      }
+    }
+  }
+
+  /// Those that are written out.
+  static List<Expression> expressions(Select select) {
+    return select.items().stream()
+        .flatMap(
+            item ->
+                item instanceof Select.Single single ? Stream.of(single.value()) : Stream.empty())
+        .toList();
+  }
+
+  List<Expression> expressions() {
+    return expressions;
+  }
+
+  List<Field> columns(List<Typed> compiled) {
+    return IntStream.range(0, names.size())
+        .mapToObj(
+            i ->
+                new Field(
+                    names.get(i),
+                    compiled.get(i).type() == SqlType.Simple.NULL
+                        ? SqlType.Simple.STRING
+                        : compiled.get(i).type()))
+        .toList();
+  }
+
+  /// What GROUP BY or ORDER BY means: a number and an alias stand for a column of the result.
+  ///
+  /// @param aliasFirst whether an alias counts before a column of the same name
+  Expression resolve(Expression expression, boolean aliasFirst) {
+    if (expression instanceof Expression.Literal(Integer position, var _)) {
+      // ksqlDB's users write GROUP BY 1 for one group of all rows.
+      boolean aggregate =
+          position < 1
+              || position > names.size()
+              || !Compiler.calls(List.of(expressions.get(position - 1)), Definition.Kind.AGGREGATE)
+                  .isEmpty();
+      return position < 1 || position > names.size() || (aggregate && !aliasFirst)
+          ? expression
+          : expressions.get(position - 1);
+    } else if (expression instanceof Name name
+        && name.source().isEmpty()
+        && (aliasFirst || scope.find(name) == null)) {
+      return IntStream.range(0, names.size())
+          .filter(i -> names.get(i).equalsIgnoreCase(name.name()))
+          .mapToObj(expressions::get)
+          .findFirst()
+          .orElse(expression);
+    }
+    return expression;
+  }
+
+  private void addAll(String source, boolean windows) {
+    List<Scope.Slot> slots =
+        scope.slots().stream()
+            .filter(
+                slot ->
+                    slot.role() != Scope.Role.HIDDEN
+                        && (windows || slot.role() != Scope.Role.WINDOW))
+            .filter(slot -> source.isEmpty() || slot.source().equalsIgnoreCase(source))
+            .toList();
+    if (slots.isEmpty()) {
+      throw SqlRefusal.unknown(
+          source.isEmpty()
+              ? "SELECT * needs FROM."
+              : "'" + source + "' is not a source of this query.");
+    }
+    List<String> sources = slots.stream().map(Scope.Slot::source).distinct().toList();
+    slots.stream()
+        .sorted(
+            Comparator.<Scope.Slot>comparingInt(
+                    slot -> slot.source().isEmpty() ? -1 : sources.indexOf(slot.source()))
+                .thenComparing(Scope.Slot::role))
+        .forEach(
+            slot ->
+                add(
+                    new Name(slot.source(), slot.name()),
+                    scope.isJoin() ? qualified(slot) : slot.name()));
+  }
+
+  private void add(Expression expression, String name) {
+    expressions.add(expression);
+    names.add(name);
+  }
+
+  private String name(Expression expression) {
+    if (expression instanceof Name name) {
+      Scope.Slot slot = scope.find(name);
+      if (slot == null) {
+        return name.name();
+      }
+      boolean shared =
+          !name.source().isEmpty()
+              && scope.slots().stream().filter(each -> each.name().equals(slot.name())).count() > 1;
+      return shared ? qualified(slot) : slot.name();
+    } else if (expression instanceof Expression.FieldOf field) {
+      return unused(field.field());
+    }
+    String name = "KSQL_COL_" + generated++;
+    return scope.find(new Name("", name)) == null ? name : name(expression);
+  }
+
+  private String unused(String name) {
+    String result = name;
+    for (int i = 1; names.contains(result); i++) {
+      result = name + "_" + i;
+    }
+    return result;
+  }
+
+  private static String qualified(Scope.Slot slot) {
+    return slot.source().isEmpty() ? slot.name() : slot.source() + "_" + slot.name();
+  }
+}

@@ -1,0 +1,299 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.engine.Result;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.topic.TableView;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.Types;
+import barnabas.sql.type.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A query that ends by itself, on a table's view or on a part of a log. It needs no engine. Owned
+/// by one thread.
+public final class PullQuery {
+  /// Groups, distinct rows and rows to be sorted are held in memory.
+  private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  /// What a value takes in memory beyond its [Packed] bytes, about.
+  private static final int VALUE_OVERHEAD_BYTES = 48;
+
+  private static final int STEP_ROWS_MAX = 1_000;
+
+  private final Select select;
+  private final @Nullable Source source;
+  private final Scope input;
+  private final Typed where;
+  private final @Nullable Grouping grouping;
+  private final Typed having;
+  private final Explosion explosion;
+  private final List<Field> columns;
+
+  /// The columns, and then what ORDER BY sorts by.
+  private final List<Typed> values;
+
+  private final Set<String> keys = new LinkedHashSet<>();
+  private final Map<List<@Nullable Object>, Grouping.Group> groups = new LinkedHashMap<>();
+  private final Set<List<@Nullable Object>> seen = new HashSet<>();
+  private final List<@Nullable Object[]> unsorted = new ArrayList<>();
+  private final List<Result> ready = new ArrayList<>();
+  private long heldBytes;
+  private long left;
+
+  /// @param source null without FROM
+  public PullQuery(Select select, @Nullable Source source) {
+    this.select = select;
+    this.source = source;
+    if (!select.joins().isEmpty() || select.window() != null || !select.partitionBy().isEmpty()) {
+      throw SqlRefusal.invalid(
+          "Pull queries don't support JOIN, WINDOW or PARTITION BY. Add EMIT CHANGES if you intended to issue a push query.");
+    }
+    input = source == null ? Scope.EMPTY : Scope.of(source, select.sources().getFirst().alias());
+    where = new Compiler(input).condition(select.where(), "WHERE");
+    var projection = new Projection(select, input, true);
+    grouping =
+        Grouping.isIn(select)
+            ? new Grouping(
+                input,
+                select.groupBy().stream().map(each -> projection.resolve(each, false)).toList(),
+                Grouping.uses(select),
+                false)
+            : null;
+    explosion =
+        grouping == null
+            ? new Explosion(input, projection.expressions())
+            : new Explosion(grouping.scope(), List.of());
+    var compiler = new Compiler(explosion.scope());
+    having = compiler.condition(select.having(), "HAVING");
+    values = new ArrayList<>(compiler.compile(projection.expressions()));
+    columns = projection.columns(values);
+    for (Select.Order order : select.orderBy()) {
+      values.add(compiler.compile(projection.resolve(order.value(), true)));
+      if (!Types.isOrdered(values.getLast().type())) {
+        throw SqlRefusal.invalid("Values of " + values.getLast().type() + " have no order.");
+      }
+    }
+    for (int i = 0; i < columns.size(); i++) {
+      if (projection.expressions().get(i) instanceof Expression.Name name
+          && input.find(name) instanceof Scope.Slot slot
+          && slot.role() != Scope.Role.VALUE
+          && slot.role() != Scope.Role.HIDDEN) {
+        keys.add(columns.get(i).name());
+      }
+    }
+    left = select.limit() < 0 ? Long.MAX_VALUE : select.limit();
+  }
+
+  public List<Field> columns() {
+    return columns;
+  }
+
+  public Set<String> keys() {
+    return keys;
+  }
+
+  public String explanation() {
+    if (source == null) {
+      return "compute one row";
+    }
+    boolean byKey = new Bounds(input, select.where()).keys(source.fields(Source.Place.KEY)) != null;
+    return source.table()
+        ? (byKey ? "look keys up in" : "scan") + " the view of TABLE " + source.name()
+        : "read topic '" + source.topic() + "' up to its present end";
+  }
+
+  /// Begins to read.
+  ///
+  /// @param views gives the loaded view of a table
+  public Scan scan(Topics topics, Function<Source, TableView> views) {
+    if (source == null) {
+      return rows -> {
+        rows.add(new Object[0]);
+        return false;
+      };
+    }
+    var bounds = new Bounds(input, select.where());
+    return source.table()
+        ? scan(views.apply(source), bounds.keys(source.fields(Source.Place.KEY)))
+        : new LogScan(topics, source, bounds);
+  }
+
+  /// Reads some more.
+  ///
+  /// @param results takes rows and problems
+  /// @return whether there may be more
+  public boolean step(Scan scan, List<Result> results) {
+    boolean more =
+        left > 0
+            && scan.step(
+                new Scan.Rows() {
+                  @Override
+                  public boolean add(@Nullable Object[] row) {
+                    take(row);
+                    return left > 0;
+                  }
+
+                  @Override
+                  public void add(Result.Problem problem) {
+                    ready.add(problem);
+                  }
+                });
+    if (!more) {
+      finish();
+    }
+    results.addAll(ready);
+    ready.clear();
+    return more;
+  }
+
+  /// A scan of all rows also tells of the records that the view has skipped.
+  private static Scan scan(TableView view, @Nullable List<List<@Nullable Object>> wanted) {
+    Iterator<byte[]> prefixes =
+        (wanted == null ? Stream.of(new byte[0]) : wanted.stream().map(Records::viewKey))
+            .iterator();
+    return new Scan() {
+      private Iterator<byte[]> current = Collections.emptyIterator();
+
+      @Override
+      public boolean step(Rows rows) {
+        for (int count = 0; count < STEP_ROWS_MAX; count++) {
+          if (current.hasNext()) {
+            if (!rows.add(Packed.values(current.next()))) {
+              return false;
+            }
+          } else if (prefixes.hasNext()) {
+            current = view.scan(prefixes.next());
+          } else {
+            view.requireAlive();
+            if (wanted == null) {
+              view.tally().latest().forEach(rows::add);
+            }
+            return false;
+          }
+        }
+        return true;
+      }
+    };
+  }
+
+  private void take(@Nullable Object[] row) {
+    Typed.Failures failures = reason -> ready.add(failure(row, reason));
+    if (!where.holds(row, failures)) {
+      return;
+    } else if (grouping == null) {
+      explosion.rows(row, failures).forEach(each -> project(each, failures));
+      return;
+    }
+    List<@Nullable Object> key = Arrays.asList(Typed.all(grouping.keys(), row, failures));
+    Grouping.Group group = groups.get(key);
+    if (group == null) {
+      hold(Arrays.copyOf(key.toArray(), grouping.scope().slots().size()), 1);
+      group = grouping.empty();
+      groups.put(key, group);
+    }
+    group.add(grouping.arguments(row, failures), 0, group.count(), failures);
+  }
+
+  private void project(@Nullable Object[] row, Typed.Failures failures) {
+    @Nullable Object[] result = Typed.all(values, row, failures);
+    if (select.distinct()) {
+      if (!seen.add(Arrays.asList(result).subList(0, columns.size()))) {
+        return;
+      }
+      hold(result, 1);
+    }
+    if (select.orderBy().isEmpty()) {
+      give(result);
+      return;
+    }
+    hold(result, 1);
+    unsorted.add(result);
+    // With a LIMIT, only so many need to be kept.
+    if (left < unsorted.size() / 2 && unsorted.size() > STEP_ROWS_MAX) {
+      unsorted.sort(this::compare);
+      while (unsorted.size() > left) {
+        hold(unsorted.removeLast(), -1);
+      }
+    }
+  }
+
+  private void finish() {
+    Typed.Failures failures =
+        reason -> ready.add(new Result.Problem(Result.Problem.Kind.FAILED, "", -1, -1, reason));
+    if (grouping != null && groups.isEmpty() && select.groupBy().isEmpty()) {
+      groups.put(List.of(), grouping.empty());
+    }
+    groups.forEach(
+        (key, group) -> {
+          @Nullable Object[] row = group.row(key, failures);
+          if (having.holds(row, failures)) {
+            project(row, failures);
+          }
+        });
+    unsorted.sort(this::compare);
+    unsorted.forEach(this::give);
+  }
+
+  private void give(@Nullable Object[] row) {
+    if (left > 0) {
+      left--;
+      ready.add(new Result.Row(Arrays.asList(row).subList(0, columns.size()), false));
+    }
+  }
+
+  private int compare(@Nullable Object[] one, @Nullable Object[] other) {
+    for (int i = 0; i < select.orderBy().size(); i++) {
+      Select.Order order = select.orderBy().get(i);
+      Object a = one[columns.size() + i];
+      Object b = other[columns.size() + i];
+      int result =
+          a == null || b == null
+              ? Boolean.compare(a != null, b != null) * (order.nullsFirst() ? 1 : -1)
+              : order.descending() ? Values.compare(b, a) : Values.compare(a, b);
+      if (result != 0) {
+        return result;
+      }
+    }
+    return 0;
+  }
+
+  /// @param sign 1 to hold a row, -1 to let it go
+  private void hold(@Nullable Object[] row, int sign) {
+    heldBytes += sign * (Packed.of(row).length + (row.length + 1L) * VALUE_OVERHEAD_BYTES);
+    if (heldBytes > HELD_BYTES_MAX) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT,
+          "GROUP BY, DISTINCT and ORDER BY of a pull query may hold "
+              + (HELD_BYTES_MAX >> 20)
+              + " MiB. Add WHERE or LIMIT, or use CREATE TABLE AS.");
+    }
+  }
+
+  private Result.Problem failure(@Nullable Object[] row, String reason) {
+    if (source == null) {
+      throw SqlRefusal.invalid(reason);
+    }
+    int pseudo = source.columns().size();
+    return new Result.Problem(
+        Result.Problem.Kind.FAILED,
+        source.topic(),
+        Packed.at(row, pseudo + 1, Integer.class),
+        Packed.at(row, pseudo + 2, Long.class),
+        reason);
+  }
+}

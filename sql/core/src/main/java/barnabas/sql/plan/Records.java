@@ -1,0 +1,272 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.application.Cluster;
+import barnabas.application.Received;
+import barnabas.client.ProducerRecord;
+import barnabas.record.Header;
+import barnabas.sql.engine.Result;
+import barnabas.sql.format.Codec;
+import barnabas.sql.format.Codecs;
+import barnabas.sql.format.Format;
+import barnabas.sql.format.TimePatterns;
+import barnabas.sql.plan.Source.Place;
+import barnabas.sql.topic.Merge;
+import barnabas.sql.topic.TableView;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType.Simple;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the records of a stream or table into rows, and back. Any thread may use it.
+///
+/// A row has the columns, then [#PSEUDO_COLUMNS], and with a window [#WINDOW_COLUMNS]. A window
+/// lies behind the key's bytes as Kafka Streams puts it: its start, or for a session its end and
+/// start.
+final class Records {
+  static final List<Field> PSEUDO_COLUMNS =
+      List.of(
+          new Field("ROWTIME", Simple.BIGINT),
+          new Field("ROWPARTITION", Simple.INTEGER),
+          new Field("ROWOFFSET", Simple.BIGINT));
+  static final List<Field> WINDOW_COLUMNS =
+      List.of(new Field("WINDOWSTART", Simple.BIGINT), new Field("WINDOWEND", Simple.BIGINT));
+
+  /// Times stay below this, so that sums with windows can't overflow.
+  private static final long TIME_MS_MAX = Long.MAX_VALUE / 4;
+
+  private final Source source;
+  private final Codec keys;
+  private final Codec values;
+  private final int[] keyIndexes;
+  private final int[] valueIndexes;
+  private final int timeIndex;
+
+  /// A record that was looked at.
+  ///
+  /// @param row null for a record without a value, or with a problem
+  @SuppressWarnings("ArrayRecordComponent")
+  record Read(
+      Received record,
+      List<@Nullable Object> key,
+      @Nullable Object @Nullable [] row,
+      long timeMs,
+      Result.@Nullable Problem problem)
+      implements Merge.Timed {}
+
+  /// @throws SqlRefusal if a format can't hold its columns
+  Records(Source source) {
+    this.source = source;
+    keys = codec(source.keyFormat(), source.fields(Place.KEY));
+    values = codec(source.valueFormat(), source.fields(Place.VALUE));
+    keyIndexes = indexes(column -> column.place() == Place.KEY);
+    valueIndexes = indexes(column -> column.place() == Place.VALUE);
+    Source.TimestampColumn timestamp = source.timestamp();
+    timeIndex =
+        timestamp == null ? -1 : indexes(column -> column.name().equals(timestamp.name()))[0];
+  }
+
+  /// Follows the table in memory. Keys and values are [Packed].
+  TableView view(Cluster cluster) {
+    return TableView.open(
+        cluster,
+        source.topic(),
+        record -> {
+          Read read = read(record);
+          return read.problem != null
+              ? new TableView.Skip(record.timestampMs(), read.problem)
+              : new TableView.Put(
+                  record, viewKey(read.key), read.row == null ? null : Packed.of(read.row));
+        },
+        source.window() != null);
+  }
+
+  /// A key without its window gives the prefix of the keys of all its windows.
+  static byte[] viewKey(List<@Nullable Object> key) {
+    var bytes = new ByteArrayOutputStream();
+    key.forEach(each -> bytes.writeBytes(Packed.of(new Object[] {each})));
+    return bytes.toByteArray();
+  }
+
+  Source source() {
+    return source;
+  }
+
+  Read read(Received record) {
+    List<@Nullable Object> key = List.of();
+    try {
+      key = key(record.key());
+      if (source.table() && key.subList(0, keyIndexes.length).stream().allMatch(Objects::isNull)) {
+        return skipped(record, Result.Problem.Kind.DROPPED, "A table's record needs a key.");
+      } else if (record.value() == null && (source.table() || !Texts.isOf(source.keyFormat()))) {
+        return new Read(record, key, null, record.timestampMs(), null);
+      }
+      @Nullable Object[] row = row(record, key);
+      return new Read(record, key, row, Packed.at(row, source.columns().size(), Long.class), null);
+    } catch (SqlRefusal e) {
+      return skipped(record, Result.Problem.Kind.UNREADABLE, e.getMessage());
+    }
+  }
+
+  /// @param key as an [Event] has it
+  /// @param row one value for each column; null for a tombstone
+  /// @throws SqlRefusal if a value can't be written
+  ProducerRecord write(List<@Nullable Object> key, @Nullable Object @Nullable [] row, long timeMs) {
+    ByteBuffer value =
+        row == null
+            ? null
+            : values.write(Arrays.stream(valueIndexes).mapToObj(i -> row[i]).toArray());
+    return new ProducerRecord(
+        source.topic(),
+        ProducerRecord.ANY,
+        row == null ? timeMs : time(row, timeMs),
+        keyBytes(key),
+        value,
+        List.of());
+  }
+
+  @Nullable ByteBuffer keyBytes(List<@Nullable Object> key) {
+    List<@Nullable Object> columns = key.subList(0, keyIndexes.length);
+    ByteBuffer bytes =
+        columns.stream().allMatch(Objects::isNull) ? null : keys.write(columns.toArray());
+    Source.KeyWindow window = source.window();
+    if (bytes == null || window == null) {
+      return bytes;
+    }
+    ByteBuffer whole = ByteBuffer.allocate(bytes.remaining() + 2 * Long.BYTES).put(bytes);
+    if (window.isSession()) {
+      whole.putLong((Long) requireNonNull(key.getLast()));
+    }
+    return whole.putLong((Long) requireNonNull(key.get(keyIndexes.length))).flip();
+  }
+
+  private List<@Nullable Object> key(@Nullable ByteBuffer bytes) {
+    Source.KeyWindow window = source.window();
+    if (bytes == null || keyIndexes.length == 0) {
+      return Arrays.asList(new Object[keyIndexes.length + (window == null ? 0 : 2)]);
+    } else if (window == null) {
+      return Arrays.asList(read("key", keys, bytes));
+    }
+    int length = bytes.remaining() - (window.isSession() ? 2 : 1) * Long.BYTES;
+    if (length < 0) {
+      throw SqlRefusal.invalid("The key is too short to have a window.");
+    }
+    List<@Nullable Object> key =
+        new ArrayList<>(Arrays.asList(read("key", keys, bytes.slice(bytes.position(), length))));
+    long startMs = bytes.getLong(bytes.limit() - Long.BYTES);
+    key.add(startMs);
+    key.add(
+        window.isSession() ? bytes.getLong(bytes.position() + length) : startMs + window.sizeMs());
+    return key;
+  }
+
+  private @Nullable Object[] row(Received record, List<@Nullable Object> key) {
+    int count = source.columns().size();
+    @Nullable Object[] row =
+        new Object[count + PSEUDO_COLUMNS.size() + key.size() - keyIndexes.length];
+    for (int i = 0; i < key.size(); i++) {
+      row[i < keyIndexes.length ? keyIndexes[i] : row.length - key.size() + i] = key.get(i);
+    }
+    if (record.value() != null) {
+      @Nullable Object[] read = read("value", values, record.value());
+      for (int i = 0; i < read.length; i++) {
+        row[valueIndexes[i]] = read[i];
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      if (source.columns().get(i).place() == Place.HEADER) {
+        row[i] = header(record.headers(), source.columns().get(i).header());
+      }
+    }
+    row[count] = time(row, record.timestampMs());
+    row[count + 1] = record.partition().partition();
+    row[count + 2] = record.offset();
+    return row;
+  }
+
+  private long time(@Nullable Object[] row, long otherwiseMs) {
+    Source.TimestampColumn column = source.timestamp();
+    long timeMs =
+        column == null
+            ? otherwiseMs
+            : switch (row[timeIndex]) {
+              case Long ms -> ms;
+              case Instant instant -> instant.toEpochMilli();
+              case String text -> parseTime(text, requireNonNull(column.format()));
+              case null, default ->
+                  throw SqlRefusal.invalid("The timestamp column " + column.name() + " is NULL.");
+            };
+    if (timeMs < 0 || timeMs > TIME_MS_MAX) {
+      throw SqlRefusal.invalid("The timestamp " + timeMs + " is out of range.");
+    }
+    return timeMs;
+  }
+
+  private static long parseTime(String text, String format) {
+    try {
+      return TimePatterns.parse(text, format, ZoneOffset.UTC).toEpochMilli();
+    } catch (DateTimeException | ArithmeticException e) {
+      throw SqlRefusal.invalid(
+          "The timestamp does not have the format " + format + ": " + e.getMessage());
+    }
+  }
+
+  /// Of several with one key, the last counts.
+  private static @Nullable Object header(List<Header> headers, @Nullable String key) {
+    if (key == null) {
+      return headers.stream().map(each -> Arrays.asList(each.key(), each.value())).toList();
+    }
+    return headers.reversed().stream()
+        .filter(each -> each.key().equals(key))
+        .findFirst()
+        .map(Header::value)
+        .orElse(null);
+  }
+
+  private static @Nullable Object[] read(String part, Codec codec, ByteBuffer bytes) {
+    try {
+      return codec.read(bytes);
+    } catch (SqlRefusal e) {
+      throw SqlRefusal.invalid(part + ": " + e.getMessage());
+    }
+  }
+
+  private static Read skipped(Received record, Result.Problem.Kind kind, String reason) {
+    return new Read(
+        record,
+        List.of(),
+        null,
+        record.timestampMs(),
+        new Result.Problem(
+            kind,
+            record.partition().topic(),
+            record.partition().partition(),
+            record.offset(),
+            reason));
+  }
+
+  private int[] indexes(Predicate<Source.Column> test) {
+    return IntStream.range(0, source.columns().size())
+        .filter(i -> test.test(source.columns().get(i)))
+        .toArray();
+  }
+
+  private static Codec codec(Format format, List<Field> columns) {
+    return Texts.isOf(format) && columns.size() == 1 && columns.getFirst().type() == Simple.STRING
+        ? new Texts()
+        : Codecs.of(format, columns);
+  }
+}

@@ -1,0 +1,61 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Packet;
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A stream or table in the middle of a query, and the open end of the steps that give it.
+///
+/// @param noisy whether it may have tombstones of rows that it never had
+record Relation(
+    Scope scope,
+    boolean table,
+    List<Key> keys,
+    Source.@Nullable KeyWindow window,
+    boolean noisy,
+    Link end) {
+
+  /// A column of the key.
+  ///
+  /// @param name for messages
+  /// @param meanings of the expressions that select it
+  record Key(String name, SqlType type, List<Object> meanings) {}
+
+  /// Passes events on to a step that is planned later.
+  static final class Link implements Event.Step {
+    private Event.@Nullable Step next;
+
+    void leadTo(Event.Step step) {
+      assert next == null;
+      next = step;
+    }
+
+    @Override
+    public void accept(Event event, Packet.Output out) {
+      requireNonNull(next).accept(event, out);
+    }
+  }
+
+  static Relation of(Source source, String alias) {
+    List<Key> keys =
+        source.fields(Source.Place.KEY).stream()
+            .map(
+                field ->
+                    new Key(
+                        field.name(),
+                        field.type(),
+                        List.of(new Expression.Name(alias, field.name()))))
+            .toList();
+    return new Relation(
+        Scope.of(source, alias), source.table(), keys, source.window(), false, new Link());
+  }
+
+  /// The same rows behind a further step.
+  Relation behind(Scope next, boolean nowNoisy) {
+    return new Relation(next, table, keys, window, nowNoisy, new Link());
+  }
+}

@@ -1,0 +1,23 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.engine.Result;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that a pull query reads. Owned by one thread.
+public interface Scan extends AutoCloseable {
+  /// Takes what a scan finds.
+  interface Rows {
+    /// @return whether it wants more
+    boolean add(@Nullable Object[] row);
+
+    void add(Result.Problem problem);
+  }
+
+  /// Gives some rows, or waits a moment for them.
+  ///
+  /// @return whether there may be more
+  boolean step(Rows rows);
+
+  @Override
+  default void close() {}
+}

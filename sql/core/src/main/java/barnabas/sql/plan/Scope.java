@@ -1,0 +1,152 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Expression.Name;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What an expression can refer to, and where in a row that is.
+///
+/// @param slots one for each value of a row
+/// @param ungrouped behind a GROUP BY, the scope before it, whose columns only [Slot#meaning]s
+///   reach
+record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
+  static final Scope EMPTY = new Scope(List.of(), null);
+
+  /// Which columns `*` takes.
+  enum Role {
+    KEY,
+    WINDOW,
+    VALUE,
+    HIDDEN
+  }
+
+  /// @param meaning what expressions with this value have as their [Scope#meaning]
+  record Slot(String source, String name, SqlType type, Role role, Object meaning) {
+    static Slot column(String source, String name, SqlType type, Role role) {
+      return new Slot(source, name, type, role, new Name(source, name));
+    }
+
+    static Slot computed(Object meaning, SqlType type) {
+      return new Slot("", "", type, Role.HIDDEN, meaning);
+    }
+  }
+
+  /// The layout of the rows that [Records] reads.
+  static Scope of(Source source, String alias) {
+    List<Slot> slots = new ArrayList<>();
+    for (Source.Column column : source.columns()) {
+      slots.add(
+          Slot.column(
+              alias,
+              column.name(),
+              column.type(),
+              column.place() == Source.Place.KEY ? Role.KEY : Role.VALUE));
+    }
+    Records.PSEUDO_COLUMNS.forEach(
+        each -> slots.add(Slot.column(alias, each.name(), each.type(), Role.HIDDEN)));
+    if (source.window() != null) {
+      Records.WINDOW_COLUMNS.forEach(
+          each -> slots.add(Slot.column(alias, each.name(), each.type(), Role.WINDOW)));
+    }
+    return new Scope(slots, null);
+  }
+
+  Scope plus(List<Slot> more) {
+    return new Scope(Stream.concat(slots.stream(), more.stream()).toList(), ungrouped);
+  }
+
+  /// Equal for expressions that differ only in how they spell their columns.
+  Object meaning(Expression expression) {
+    if (expression instanceof Name name) {
+      Slot slot = find(name);
+      return slot != null ? slot.meaning : ungrouped != null ? ungrouped.meaning(name) : name;
+    }
+    Object own =
+        switch (expression) {
+          case Expression.FieldOf field -> field.field();
+          case Expression.Call call -> call.function();
+          case Expression.Operation operation -> operation.operator();
+          case Expression.Cast cast -> cast.type();
+          case Expression.StructOf struct -> struct.names();
+          case Expression.Lambda lambda -> lambda.parameters();
+          case Expression.Literal _, Name _ -> expression;
+        };
+    return List.of(
+        expression.getClass(), own, expression.parts().stream().map(this::meaning).toList());
+  }
+
+  /// Where a row has the value of a whole expression; -1 if it must be computed.
+  int indexOf(Expression expression) {
+    if (!(expression instanceof Name)
+        && slots.stream().allMatch(slot -> slot.meaning instanceof Name)) {
+      return -1;
+    }
+    Object meaning = meaning(expression);
+    return IntStream.range(0, slots.size())
+        .filter(i -> slots.get(i).meaning.equals(meaning))
+        .findFirst()
+        .orElse(-1);
+  }
+
+  /// A name in other letter case counts if no column has it exactly.
+  @Nullable Slot find(Name name) {
+    Slot exact = find(name, String::equals);
+    return exact != null ? exact : find(name, String::equalsIgnoreCase);
+  }
+
+  SqlRefusal unknown(Name name) {
+    String shown = (name.source().isEmpty() ? "" : name.source() + ".") + name.name();
+    if (ungrouped != null) {
+      return ungrouped.find(name) == null
+          ? ungrouped.unknown(name)
+          : SqlRefusal.invalid(
+              "Non-aggregate expression not part of GROUP BY: "
+                  + shown
+                  + ". Add it there, or use an aggregate such as LATEST_BY_OFFSET.");
+    }
+    List<String> names =
+        slots.stream()
+            .filter(slot -> slot.role != Role.HIDDEN)
+            .map(
+                slot ->
+                    (isJoin() || !name.source().isEmpty() ? slot.source + "." : "")
+                        + Field.shown(slot.name))
+            .limit(30)
+            .toList();
+    return SqlRefusal.unknown(
+        "Column '"
+            + shown
+            + "' cannot be resolved."
+            + (names.isEmpty() ? "" : " There are " + String.join(", ", names) + "."));
+  }
+
+  boolean isJoin() {
+    return slots.stream().map(Slot::source).filter(source -> !source.isEmpty()).distinct().count()
+        > 1;
+  }
+
+  /// ROWTIME and the like are those of the first source.
+  private @Nullable Slot find(Name name, java.util.function.BiPredicate<String, String> same) {
+    Slot found = null;
+    for (Slot slot : slots) {
+      if (same.test(slot.name, name.name())
+          && (name.source().isEmpty() || same.test(slot.source, name.source()))) {
+        if (found == null) {
+          found = slot;
+        } else if (slot.role != Role.HIDDEN && !found.source.isEmpty()) {
+          throw SqlRefusal.invalid(
+              "Column '%s' is ambiguous. Could be %s.%s or %s.%s."
+                  .formatted(name.name(), found.source, found.name, slot.source, slot.name));
+        }
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,384 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.format.Codecs;
+import barnabas.sql.format.Format;
+import barnabas.sql.format.Json;
+import barnabas.sql.plan.Source.Column;
+import barnabas.sql.plan.Source.Place;
+import barnabas.sql.syntax.Durations;
+import barnabas.sql.syntax.Parser;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.type.Casts;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Simple;
+import java.nio.ByteBuffer;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a [Source] of a CREATE statement, and a statement of a source.
+public final class Sources {
+  private static final Set<String> PROPERTIES =
+      Set.of(
+          "KAFKA_TOPIC",
+          "FORMAT",
+          "KEY_FORMAT",
+          "VALUE_FORMAT",
+          "KEY_DELIMITER",
+          "VALUE_DELIMITER",
+          "WRAP_SINGLE_VALUE",
+          "PARTITIONS",
+          "REPLICAS",
+          "RETENTION_MS",
+          "CLEANUP_POLICY",
+          "TIMESTAMP",
+          "TIMESTAMP_FORMAT",
+          "WINDOW_TYPE",
+          "WINDOW_SIZE",
+          "DEAD_LETTER_TOPIC");
+  private static final Format KAFKA = new Format("KAFKA", ',', false);
+  private static final SqlType HEADERS =
+      new SqlType.ArrayOf(
+          new SqlType.Struct(
+              List.of(new Field("KEY", Simple.STRING), new Field("VALUE", Simple.BYTES))));
+
+  private final Statement.Create create;
+  private final Map<String, String> properties;
+
+  private Sources(Statement.Create create) {
+    this.create = create;
+    this.properties = create.properties();
+    for (String key : properties.keySet()) {
+      if (key.contains("SCHEMA")) {
+        throw SqlRefusal.unsupported("The property " + key + ", which needs a schema registry,");
+      } else if (key.equals("KEY")) {
+        throw SqlRefusal.invalid(
+            "The property KEY is of KSQL 5. Write KEY or PRIMARY KEY behind the column's type.");
+      } else if (!PROPERTIES.contains(key)) {
+        throw SqlRefusal.invalid(
+            "Invalid config variable in the WITH clause: "
+                + key
+                + ". There are "
+                + new TreeSet<>(PROPERTIES)
+                + ".");
+      }
+    }
+    if (properties.containsKey("FORMAT")
+        && (properties.containsKey("KEY_FORMAT") || properties.containsKey("VALUE_FORMAT"))) {
+      throw SqlRefusal.invalid(
+          "FORMAT stands for both KEY_FORMAT and VALUE_FORMAT. Give either it or them.");
+    }
+  }
+
+  /// Of a statement with columns.
+  public static Source declared(Statement.Create create) {
+    return new Sources(create).declared();
+  }
+
+  /// Of a statement with a query. What it leaves open is as in the query's first source.
+  public static Source derived(Statement.Create create, Planner query) {
+    return new Sources(create).derived(query);
+  }
+
+  /// A statement that declares the same source, and names no type of CREATE TYPE.
+  public static String text(Source source) {
+    var columns = new StringJoiner(", ", " (", ")");
+    for (Column column : source.columns()) {
+      columns.add(
+          column.field()
+              + switch (column.place()) {
+                case KEY -> source.table() ? " PRIMARY KEY" : " KEY";
+                case VALUE -> "";
+                case HEADER ->
+                    column.header() == null
+                        ? " HEADERS"
+                        : " HEADER(" + quoted(column.header()) + ")";
+              });
+    }
+    var with = new StringJoiner(", ", " WITH (", ")");
+    BiConsumer<String, @Nullable Object> add =
+        (key, value) -> {
+          if (value != null) {
+            with.add(key + "=" + quoted(value.toString()));
+          }
+        };
+    add.accept("KAFKA_TOPIC", source.topic());
+    add.accept("KEY_FORMAT", source.keyFormat().name());
+    add.accept(
+        "KEY_DELIMITER",
+        source.keyFormat().delimiter() == ',' ? null : source.keyFormat().delimiter());
+    add.accept("VALUE_FORMAT", source.valueFormat().name());
+    add.accept(
+        "VALUE_DELIMITER",
+        source.valueFormat().delimiter() == ',' ? null : source.valueFormat().delimiter());
+    add.accept("WRAP_SINGLE_VALUE", source.valueFormat().wrapped() ? null : false);
+    if (source.window() instanceof Source.KeyWindow window) {
+      add.accept("WINDOW_TYPE", window.type());
+      add.accept("WINDOW_SIZE", window.isSession() ? null : Durations.text(window.sizeMs()));
+    }
+    if (source.timestamp() instanceof Source.TimestampColumn timestamp) {
+      add.accept("TIMESTAMP", Field.quoted(timestamp.name()));
+      add.accept("TIMESTAMP_FORMAT", timestamp.format());
+    }
+    add.accept("DEAD_LETTER_TOPIC", source.deadLetters());
+    return "CREATE "
+        + (source.readOnly() ? "SOURCE " : "")
+        + source.kind()
+        + " "
+        + Field.quoted(source.name())
+        + columns
+        + with;
+  }
+
+  /// The source of such a [#text].
+  public static Source parse(String text) {
+    return declared((Statement.Create) Parser.parse(text, Map.of()));
+  }
+
+  /// A topic that nobody has declared: its key as text, and the fields of its JSON or else its
+  /// value as text.
+  public static Source ofTopic(String topic, List<ByteBuffer> samples) {
+    List<Column> columns =
+        new ArrayList<>(List.of(new Column("ROWKEY", Simple.STRING, Place.KEY, null)));
+    Json.infer(samples).stream()
+        .filter(field -> !isReserved(field.name()) && !field.name().equals("ROWKEY"))
+        .forEach(field -> columns.add(new Column(field.name(), field.type(), Place.VALUE, null)));
+    boolean json = columns.size() > 1;
+    if (!json) {
+      columns.add(new Column("ROWVALUE", Simple.STRING, Place.VALUE, null));
+    }
+    return new Source(
+        topic,
+        false,
+        columns,
+        topic,
+        Texts.FORMAT,
+        json ? new Format("JSON", ',', true) : Texts.FORMAT,
+        null,
+        null,
+        true,
+        null);
+  }
+
+  private Source declared() {
+    String topic = properties.get("KAFKA_TOPIC");
+    if (topic == null
+        || !(properties.containsKey("VALUE_FORMAT") || properties.containsKey("FORMAT"))) {
+      throw SqlRefusal.invalid(
+          "Missing required property "
+              + (topic == null ? "KAFKA_TOPIC" : "VALUE_FORMAT")
+              + " in the WITH clause.");
+    }
+    List<Column> columns = create.columns().stream().map(this::column).toList();
+    Format value = format("VALUE", KAFKA, true);
+    if (columns.isEmpty()) {
+      // A format that needs a registry has the better explanation.
+      Codecs.of(value, List.of(new Field("VALUE", Simple.STRING)));
+      throw SqlRefusal.invalid("The statement does not define any columns.");
+    } else if (create.table() && keyCount(columns) == 0) {
+      throw SqlRefusal.invalid("Tables require a PRIMARY KEY. Please define the PRIMARY KEY.");
+    }
+    return source(columns, topic, format("KEY", KAFKA, keyCount(columns) > 1), value, window());
+  }
+
+  private Source derived(Planner query) {
+    if (query.isTable() != create.table()) {
+      String kind = query.isTable() ? "TABLE" : "STREAM";
+      throw SqlRefusal.invalid(
+          "Invalid result type. Your SELECT query produces a "
+              + kind
+              + ". Please use CREATE "
+              + kind
+              + " AS SELECT statement instead.");
+    } else if (properties.containsKey("WINDOW_TYPE") || properties.containsKey("WINDOW_SIZE")) {
+      throw SqlRefusal.invalid("The query decides the window, not the WITH clause.");
+    }
+    List<Column> columns = query.sinkColumns(create.name());
+    List<SqlType> keys =
+        columns.stream().filter(each -> each.place() == Place.KEY).map(Column::type).toList();
+    Format inherited = query.first().keyFormat();
+    if (inherited.name().equals("KAFKA") || (inherited.name().equals("NONE") && !keys.isEmpty())) {
+      boolean plain =
+          keys.size() <= 1
+              && List.of(Simple.INTEGER, Simple.BIGINT, Simple.DOUBLE, Simple.STRING, Simple.BYTES)
+                  .containsAll(keys);
+      inherited = plain ? KAFKA : new Format("JSON", ',', false);
+    }
+    return source(
+        columns,
+        properties.getOrDefault("KAFKA_TOPIC", create.name()),
+        format("KEY", inherited, keys.size() > 1),
+        format("VALUE", query.first().valueFormat(), true),
+        query.window());
+  }
+
+  private Source source(
+      List<Column> columns,
+      String topic,
+      Format key,
+      Format value,
+      Source.@Nullable KeyWindow window) {
+    Set<String> names = new HashSet<>();
+    for (Column column : columns) {
+      if (isReserved(column.name())) {
+        throw SqlRefusal.invalid(
+            "Reserved column name: " + column.name() + ". Please remove or alias the column.");
+      } else if (!names.add(column.name())) {
+        throw SqlRefusal.invalid(
+            "Duplicate column name: "
+                + Field.shown(column.name())
+                + ". Please remove or alias one.");
+      } else if (column.type().toString().matches("(?s).*[< ]NULL[>,].*")
+          || column.type() == Simple.NULL) {
+        throw SqlRefusal.invalid("The type of " + column.name() + " is not known. Use CAST.");
+      }
+    }
+    String deadLetters = properties.get("DEAD_LETTER_TOPIC");
+    if (columns.stream().noneMatch(column -> column.place() == Place.VALUE)) {
+      throw SqlRefusal.invalid("There must be a column besides the key. AS_VALUE(key) copies it.");
+    } else if (window != null && keyCount(columns) == 0) {
+      throw SqlRefusal.invalid("A window needs a key column.");
+    } else if (topic.equals(deadLetters)) {
+      throw SqlRefusal.invalid("DEAD_LETTER_TOPIC must be another topic than KAFKA_TOPIC.");
+    }
+    if (!flag("WRAP_SINGLE_VALUE")) {
+      value = new Format(value.name(), value.delimiter(), false);
+    }
+    var source =
+        new Source(
+            create.name(),
+            create.table(),
+            columns,
+            topic,
+            key,
+            value,
+            window,
+            timestamp(columns),
+            create.readOnly(),
+            deadLetters);
+    var _ = new Records(source);
+    return source;
+  }
+
+  private Column column(Statement.ColumnDefinition column) {
+    String wrongKey = create.table() ? "KEY" : "PRIMARY KEY";
+    if (column.role().equals(wrongKey)) {
+      throw SqlRefusal.invalid(
+          "Column "
+              + column.name()
+              + " is a '"
+              + wrongKey
+              + "' column: tables have PRIMARY KEY columns, and streams KEY columns.");
+    }
+    boolean header = column.role().startsWith("HEADER");
+    SqlType wanted = column.header() == null ? HEADERS : Simple.BYTES;
+    if (header && !column.type().equals(wanted)) {
+      throw SqlRefusal.invalid(
+          "The "
+              + column.role()
+              + " column "
+              + column.name()
+              + " must have the type "
+              + wanted
+              + ".");
+    }
+    return new Column(
+        column.name(),
+        column.type(),
+        header ? Place.HEADER : column.role().isEmpty() ? Place.VALUE : Place.KEY,
+        column.header());
+  }
+
+  /// @param part KEY or VALUE
+  private Format format(String part, Format otherwise, boolean wrapped) {
+    String name =
+        properties
+            .getOrDefault(part + "_FORMAT", properties.getOrDefault("FORMAT", otherwise.name()))
+            .strip()
+            .toUpperCase(Locale.ROOT);
+    String delimiter =
+        properties.getOrDefault(
+            part + "_DELIMITER",
+            name.equals(otherwise.name()) ? String.valueOf(otherwise.delimiter()) : ",");
+    delimiter =
+        delimiter.equalsIgnoreCase("TAB")
+            ? "\t"
+            : delimiter.equalsIgnoreCase("SPACE") ? " " : delimiter;
+    if (delimiter.length() != 1) {
+      throw SqlRefusal.invalid(part + "_DELIMITER needs one character, TAB or SPACE.");
+    }
+    return new Format(name, delimiter.charAt(0), wrapped);
+  }
+
+  private Source.@Nullable KeyWindow window() {
+    String type = properties.getOrDefault("WINDOW_TYPE", "").toUpperCase(Locale.ROOT);
+    String size = properties.get("WINDOW_SIZE");
+    if (size == null ? !type.matches("|SESSION") : !type.matches("TUMBLING|HOPPING")) {
+      throw SqlRefusal.invalid(
+          "WINDOW_TYPE is SESSION without a WINDOW_SIZE, or TUMBLING or HOPPING with one.");
+    }
+    return type.isEmpty()
+        ? null
+        : new Source.KeyWindow(type, size == null ? 0 : Durations.parse(size));
+  }
+
+  private Source.@Nullable TimestampColumn timestamp(List<Column> columns) {
+    String given = properties.get("TIMESTAMP");
+    if (given == null) {
+      return null;
+    }
+    String name =
+        given.matches("(?s)`.+`")
+            ? given.substring(1, given.length() - 1).replace("``", "`")
+            : given.toUpperCase(Locale.ROOT);
+    Column column =
+        Stream.concat(
+                columns.stream().filter(each -> each.name().equals(name)),
+                columns.stream().filter(each -> each.name().equalsIgnoreCase(name)))
+            .findFirst()
+            .orElseThrow(
+                () -> SqlRefusal.unknown("The TIMESTAMP column " + given + " does not exist."));
+    String format = properties.get("TIMESTAMP_FORMAT");
+    if (format == null
+        ? column.type() != Simple.BIGINT && column.type() != Simple.TIMESTAMP
+        : column.type() != Simple.STRING) {
+      throw SqlRefusal.invalid(
+          "The TIMESTAMP column must be a BIGINT, a TIMESTAMP, or a STRING with a TIMESTAMP_FORMAT.");
+    }
+    try {
+      var _ = DateTimeFormatter.ofPattern(Objects.requireNonNullElse(format, ""));
+    } catch (IllegalArgumentException e) {
+      throw SqlRefusal.invalid("TIMESTAMP_FORMAT: " + e.getMessage());
+    }
+    return new Source.TimestampColumn(column.name(), format);
+  }
+
+  private boolean flag(String key) {
+    return (Boolean) Casts.parse(properties.getOrDefault(key, "true"), Simple.BOOLEAN);
+  }
+
+  private static long keyCount(List<Column> columns) {
+    return columns.stream().filter(column -> column.place() == Place.KEY).count();
+  }
+
+  private static boolean isReserved(String name) {
+    return Stream.concat(Records.PSEUDO_COLUMNS.stream(), Records.WINDOW_COLUMNS.stream())
+        .anyMatch(each -> each.name().equals(name));
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+}

@@ -1,0 +1,156 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Stage;
+import barnabas.sql.type.Packed;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The stages that keep the rows of tables. A stored row is a list of its time and its values.
+final class TableStages {
+  private static final byte[] ONLY = Packed.of();
+
+  private TableStages() {}
+
+  /// Hears of a change with the row that it replaces.
+  interface Change {
+    void accept(@Nullable Object @Nullable [] before, Event event, Packet.Output out);
+  }
+
+  /// Remembers each key's row. Slot: the empty list, with the row.
+  record Previous(Change next) implements Stage {
+    @Override
+    public void process(Packet packet, State state, Packet.Output out) {
+      Event event = Event.Sent.of(packet).event();
+      Stored before = Stored.load(state, ONLY);
+      Stored.store(state, ONLY, event);
+      next.accept(before.values, event, out);
+    }
+  }
+
+  /// Leaves out the tombstones of rows that were never given. Slot: the empty list, if one was.
+  record Presence(Event.Step next) implements Stage {
+    @Override
+    public void process(Packet packet, State state, Packet.Output out) {
+      Event event = Event.Sent.of(packet).event();
+      if (event.values() != null) {
+        state.put(ONLY, ONLY);
+        next.accept(event, out);
+      } else if (state.get(ONLY) != null) {
+        state.remove(ONLY);
+        next.accept(event, out);
+      }
+    }
+  }
+
+  /// Joins two tables by their keys. Slots: a side, with its row.
+  record KeyJoin(Joined joined) implements Stage {
+    @Override
+    public void process(Packet packet, State state, Packet.Output out) {
+      Event.Sent sent = Event.Sent.of(packet);
+      Stored.store(state, Packed.of(sent.right()), sent.event());
+      Stored partner = Stored.load(state, Packed.of(!sent.right()));
+      joined
+          .next()
+          .accept(joined.with(sent.event(), sent.right(), partner.values, partner.timeMs), out);
+    }
+  }
+
+  /// Joins left rows with the right row that their foreign key names, which is this stage's key.
+  /// Slots: the empty list, with the right row; and each left key, with its row.
+  ///
+  /// It gives a tombstone for a left row that has moved to another foreign key. [ForeignKeyCheck]
+  /// needs the foreign key, so that stands behind the key of each event.
+  record ForeignKeyJoin(Joined joined) implements Stage {
+    @Override
+    public void process(Packet packet, State state, Packet.Output out) {
+      Event.Sent sent = Event.Sent.of(packet);
+      Event event = sent.event();
+      Object foreignKey = Packed.values(packet.key())[0];
+      if (!sent.right()) {
+        Stored.store(state, Packed.of(event.key().toArray()), event);
+        Stored partner = Stored.load(state, ONLY);
+        give(joined.with(event, false, partner.values, partner.timeMs), foreignKey, out);
+        return;
+      }
+      Stored.store(state, ONLY, event);
+      for (Map.Entry<byte[], byte[]> entry : state.entries()) {
+        if (!Arrays.equals(entry.getKey(), ONLY)) {
+          Stored left = Stored.of(entry.getValue());
+          var own =
+              new Event(
+                  Arrays.asList(Packed.values(entry.getKey())),
+                  left.values,
+                  left.timeMs,
+                  event.origin());
+          give(joined.with(own, false, event.values(), event.timeMs()), foreignKey, out);
+        }
+      }
+    }
+
+    private void give(Event event, @Nullable Object foreignKey, Packet.Output out) {
+      List<@Nullable Object> key = new ArrayList<>(event.key());
+      key.add(foreignKey);
+      joined.next().accept(event.withKey(key), out);
+    }
+  }
+
+  /// Results for a row's old and new foreign key may overtake each other. It keeps all that are not
+  /// yet taken back, and gives the last. Slot: the empty list, with the rows by foreign key.
+  record ForeignKeyCheck(Event.Step next) implements Stage {
+    @Override
+    public void process(Packet packet, State state, Packet.Output out) {
+      Event event = Event.Sent.of(packet).event();
+      Map<@Nullable Object, @Nullable Object> rows = new LinkedHashMap<>();
+      byte[] bytes = state.get(ONLY);
+      if (bytes != null) {
+        rows.putAll((Map<?, ?>) Packed.at(Packed.values(bytes), 0, Map.class));
+      }
+      Object before = last(rows);
+      rows.remove(event.key().getLast());
+      if (event.values() != null) {
+        rows.put(event.key().getLast(), Event.list(event.values()));
+      }
+      if (rows.isEmpty()) {
+        state.remove(ONLY);
+      } else {
+        state.put(ONLY, Packed.of(rows));
+      }
+      if (!Objects.equals(before, last(rows))) {
+        next.accept(
+            event.withKey(Arrays.asList(Packed.values(packet.key()))).with(Event.row(last(rows))),
+            out);
+      }
+    }
+
+    private static @Nullable Object last(Map<@Nullable Object, @Nullable Object> rows) {
+      return rows.isEmpty() ? null : new ArrayList<>(rows.values()).getLast();
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Stored(long timeMs, @Nullable Object @Nullable [] values) {
+    static Stored load(Stage.State state, byte[] slot) {
+      byte[] bytes = state.get(slot);
+      return bytes == null ? new Stored(0, null) : of(bytes);
+    }
+
+    static Stored of(byte[] bytes) {
+      @Nullable Object[] all = Packed.values(bytes);
+      return new Stored(Packed.at(all, 0, Long.class), Event.row(all[1]));
+    }
+
+    static void store(Stage.State state, byte[] slot, Event event) {
+      if (event.values() == null) {
+        state.remove(slot);
+      } else {
+        state.put(slot, Packed.of(event.timeMs(), Event.list(event.values())));
+      }
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Stage;
+import barnabas.sql.type.Packed;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// GROUP BY in tumbling or hopping windows, which begin at multiples of their advance. Slots: a
+/// window's start, with its group.
+record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs) implements Stage {
+  /// How many windows one row may lie in.
+  static final int OVERLAP_MAX = 10_000;
+
+  @Override
+  public void process(Packet packet, State state, Packet.Output out) {
+    Event event = Event.Sent.of(packet).event();
+    long firstMs = Math.max(0, event.timeMs() - sizeMs + advanceMs) / advanceMs * advanceMs;
+    long clockMs = Groups.clockMs(event, state);
+    if (firstMs + sizeMs + graceMs <= clockMs) {
+      event.drop(
+          "Its window had closed: ROWTIME is %s, and the stream was at %s."
+              .formatted(Instant.ofEpochMilli(event.timeMs()), Instant.ofEpochMilli(clockMs)),
+          out);
+    }
+    for (long startMs = firstMs; startMs <= event.timeMs(); startMs += advanceMs) {
+      if (startMs + sizeMs + graceMs > clockMs) {
+        add(event, startMs, state, out);
+      }
+    }
+  }
+
+  @Override
+  public void wake(long timeMs, State state, Packet.Output out) {
+    long startMs = timeMs - graceMs - sizeMs;
+    byte[] slot = Packed.of(startMs);
+    if (!groups.changes()) {
+      List<@Nullable Object> key =
+          Groups.windowed(Arrays.asList(Packed.values(state.key())), startMs, startMs + sizeMs);
+      groups.give(
+          groups.load(state, slot),
+          false,
+          new Event(key, null, timeMs, Event.Origin.ofClock(timeMs)),
+          out);
+    }
+    state.remove(slot);
+  }
+
+  private void add(Event event, long startMs, State state, Packet.Output out) {
+    byte[] slot = Packed.of(startMs);
+    List<@Nullable Object> key = Groups.windowed(event.key(), startMs, startMs + sizeMs);
+    Grouping.Group group = groups.load(state, slot);
+    if (group.count() == 0) {
+      state.wakeAt(startMs + sizeMs + graceMs);
+    }
+    boolean wasShown = groups.isShown(group, key);
+    group.add(event.row(), event.timeMs(), group.count(), event.failures(out));
+    state.put(slot, group.bytes());
+    if (groups.changes()) {
+      groups.give(group, wasShown, event.withKey(key), out);
+    }
+  }
+}

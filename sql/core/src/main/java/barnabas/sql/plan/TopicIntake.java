@@ -1,0 +1,234 @@
+package barnabas.sql.plan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.application.Received;
+import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
+import barnabas.record.Header;
+import barnabas.sql.engine.Intake;
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Result.Problem;
+import barnabas.sql.topic.Follower;
+import barnabas.sql.topic.Merge;
+import barnabas.sql.topic.Topics;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the inputs of a query, and keeps its clock. Owned by one thread.
+///
+/// The watermark is the oldest stream time among the partitions that have a backlog or have just
+/// had records, or the newest of all if there are none. It lags one survey behind, because a
+/// producer's batches reach the partitions one after another.
+final class TopicIntake implements Intake {
+  private static final int STEP_RECORDS_MAX = 256;
+
+  private final List<Flow.Input> inputs;
+  private final Follower<Reads> follower;
+  private final Map<TopicPartition, Clock> clocks = new HashMap<>();
+  private final List<Problem> atStart = new ArrayList<>();
+  private long candidateMs = Long.MIN_VALUE;
+  private long watermarkMs = Long.MIN_VALUE;
+  private boolean idle;
+
+  /// One record as each input of its topic reads it; null for the others.
+  private record Reads(List<Records.@Nullable Read> reads, long timeMs) implements Merge.Timed {}
+
+  TopicIntake(
+      Topics topics,
+      List<Flow.Input> inputs,
+      Predicate<TopicPartition> mine,
+      List<String> positions) {
+    this.inputs = inputs;
+    Map<TopicPartition, Position> known = new HashMap<>();
+    positions.stream().map(Position::parse).forEach(each -> known.put(each.partition(), each));
+    follower =
+        new Follower<>(
+            topics,
+            inputs.stream().map(input -> input.records().source().topic()).distinct().toList(),
+            mine,
+            (topic, partition) -> {
+              Position position = known.get(partition);
+              if (position == null || !position.topicId().equals(topic.id())) {
+                return null;
+              }
+              clock(partition).timeMs = position.streamTimeMs();
+              return position.offset();
+            },
+            this::read);
+    follower
+        .missed()
+        .forEach(
+            (partition, count) ->
+                atStart.add(
+                    new Problem(
+                        Problem.Kind.DROPPED,
+                        partition.topic(),
+                        partition.partition(),
+                        follower.merge().position(partition) - count,
+                        count + " offsets from here on were deleted before the query read them.")));
+  }
+
+  @Override
+  public boolean advance(Packet.Output out) {
+    atStart.forEach(problem -> out.accept(Packet.done(problem)));
+    atStart.clear();
+    if (follower.keepUp()) {
+      tick();
+    }
+    for (int count = 0; count < STEP_RECORDS_MAX; count++) {
+      Reads next = follower.merge().next();
+      if (next == null) {
+        return count > 0;
+      }
+      idle = false;
+      for (int i = 0; i < inputs.size(); i++) {
+        if (next.reads.get(i) instanceof Records.Read read) {
+          pass(inputs.get(i), read, out);
+        }
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<?> available() {
+    return follower.merge().available();
+  }
+
+  @Override
+  public long watermarkMs() {
+    return watermarkMs;
+  }
+
+  @Override
+  public boolean isIdle() {
+    return idle;
+  }
+
+  @Override
+  public List<String> positions() {
+    return offsets().entrySet().stream()
+        .map(
+            each ->
+                new Position(
+                        each.getKey(),
+                        follower.topic(each.getKey()).id(),
+                        each.getValue(),
+                        clock(each.getKey()).timeMs)
+                    .toString())
+        .toList();
+  }
+
+  @Override
+  public Map<TopicPartition, Long> offsets() {
+    Map<TopicPartition, Long> offsets = new TreeMap<>();
+    follower
+        .ends()
+        .keySet()
+        .forEach(partition -> offsets.put(partition, follower.merge().position(partition)));
+    return offsets;
+  }
+
+  @Override
+  public void close() {
+    follower.close();
+  }
+
+  private Reads read(Received record) {
+    List<Records.@Nullable Read> reads = new ArrayList<>(inputs.size());
+    long timeMs = Long.MAX_VALUE;
+    for (Flow.Input input : inputs) {
+      Records.Read read =
+          input.records().source().topic().equals(record.partition().topic())
+              ? input.records().read(record)
+              : null;
+      reads.add(read);
+      // A record without a row must not hold its partition back: its timestamp may be of another
+      // clock.
+      timeMs =
+          read == null
+              ? timeMs
+              : Math.min(
+                  timeMs,
+                  read.row() == null && input.records().source().timestamp() != null
+                      ? 0
+                      : read.timeMs());
+    }
+    return new Reads(reads, timeMs);
+  }
+
+  private void pass(Flow.Input input, Records.Read read, Packet.Output out) {
+    Source source = input.records().source();
+    Received record = read.record();
+    if (read.problem() instanceof Problem problem) {
+      out.accept(Packet.done(problem));
+      if (source.deadLetters() instanceof String topic) {
+        out.accept(Packet.done(new Result.Write(deadLetter(topic, record, problem), true)));
+      }
+    } else if (read.row() != null || source.table()) {
+      Clock clock = clock(record.partition());
+      clock.timeMs = read.row() == null ? clock.timeMs : Math.max(clock.timeMs, read.timeMs());
+      clock.moved = true;
+      var origin =
+          new Event.Origin(
+              source.topic(),
+              record.partition().partition(),
+              record.offset(),
+              clock.timeMs,
+              follower.merge().polledMs());
+      input.next().accept(new Event(read.key(), read.row(), read.timeMs(), origin), out);
+    }
+  }
+
+  /// The record as it was, with the headers that Kafka Connect gives its dead letters. Its
+  /// timestamp is of now, lest retention delete it at once.
+  private static ProducerRecord deadLetter(String topic, Received record, Problem problem) {
+    List<Header> headers = new ArrayList<>(record.headers());
+    BiConsumer<String, Object> add =
+        (key, value) ->
+            headers.add(new Header("__sql.errors." + key, UTF_8.encode(value.toString())));
+    add.accept("topic", problem.topic());
+    add.accept("partition", problem.partition());
+    add.accept("offset", problem.offset());
+    add.accept("timestamp", record.timestampMs());
+    add.accept("reason", problem.reason());
+    return new ProducerRecord(
+        topic, ProducerRecord.ANY, ProducerRecord.NOW, record.key(), record.value(), headers);
+  }
+
+  private void tick() {
+    long oldestMs = Long.MAX_VALUE;
+    long newestMs = Long.MIN_VALUE;
+    for (Map.Entry<TopicPartition, Long> end : follower.ends().entrySet()) {
+      Clock clock = clock(end.getKey());
+      if (clock.moved || follower.merge().position(end.getKey()) < end.getValue()) {
+        oldestMs = Math.min(oldestMs, clock.timeMs);
+      }
+      newestMs = Math.max(newestMs, clock.timeMs);
+      clock.moved = false;
+    }
+    long nowMs = Math.min(oldestMs, newestMs);
+    idle = oldestMs == Long.MAX_VALUE && nowMs == candidateMs;
+    watermarkMs = Math.max(watermarkMs, Math.min(candidateMs, nowMs));
+    candidateMs = nowMs;
+  }
+
+  private Clock clock(TopicPartition partition) {
+    return clocks.computeIfAbsent(partition, _ -> new Clock());
+  }
+
+  /// The stream time of a partition.
+  private static final class Clock {
+    private long timeMs = Long.MIN_VALUE;
+    private boolean moved;
+  }
+}

@@ -1,0 +1,61 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.syntax.Select;
+import barnabas.sql.type.SqlRefusal;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// What CREATE OR REPLACE may change.
+public final class Upgrades {
+  private Upgrades() {}
+
+  /// @throws SqlRefusal unless the new source only has further columns at its end
+  public static void requireCompatible(Source before, Source after) {
+    int count = before.columns().size();
+    boolean columns =
+        after.columns().size() >= count
+            && after.columns().subList(0, count).equals(before.columns())
+            && after.fields(Source.Place.KEY).equals(before.fields(Source.Place.KEY));
+    if (before.table() != after.table() || !columns) {
+      throw SqlRefusal.invalid(
+          "Cannot upgrade "
+              + before.name()
+              + ": only new value columns at the end are possible. DROP it first.");
+    } else if (!before.topic().equals(after.topic())
+        || !before.keyFormat().equals(after.keyFormat())
+        || !before.valueFormat().equals(after.valueFormat())
+        || !Objects.equals(before.window(), after.window())) {
+      throw SqlRefusal.invalid(
+          "Cannot upgrade "
+              + before.name()
+              + ": its topic, formats and window must stay. DROP it first.");
+    }
+  }
+
+  /// @throws SqlRefusal unless the new query can go on from the old one's checkpoint
+  public static void requireCompatible(Jobs.Parsed before, Jobs.Parsed after) {
+    if (!state(before).equals(state(after))) {
+      throw SqlRefusal.invalid(
+          "Cannot upgrade the query: its sources, joins, window, GROUP BY and aggregates must stay as they are. DROP it first.");
+    }
+  }
+
+  /// All that decides what a checkpoint holds. Joins and tables keep whole rows.
+  private static List<Object> state(Jobs.Parsed job) {
+    Select select = job.select();
+    Planner planner = job.planner();
+    boolean keepsRows =
+        planner.hasState()
+            && (!select.joins().isEmpty()
+                || (job.sources().getFirst().table() && Grouping.isIn(select)));
+    return List.of(
+        job.sources().stream()
+            .map(source -> keepsRows ? List.of(source.topic(), source.columns()) : source.topic())
+            .toList(),
+        select.joins(),
+        planner.stateSignature(),
+        Optional.ofNullable(select.window()),
+        select.emit() == Select.Emit.FINAL);
+  }
+}

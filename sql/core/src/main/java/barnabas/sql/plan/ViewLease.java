@@ -1,0 +1,59 @@
+package barnabas.sql.plan;
+
+import barnabas.application.Cluster;
+import barnabas.sql.topic.TableView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The use of a table's view. All queries of a process share one view for each table, which ends
+/// with its last lease.
+public final class ViewLease implements AutoCloseable {
+  /// Guarded by this class.
+  private static final Map<List<Object>, Shared> VIEWS = new HashMap<>();
+
+  private final List<Object> key;
+  private final Shared shared;
+  private boolean closed;
+
+  private ViewLease(List<Object> key, Shared shared) {
+    this.key = key;
+    this.shared = shared;
+  }
+
+  /// Begins to load a view, unless there is one that has not failed.
+  public static synchronized ViewLease of(Cluster cluster, Source table) {
+    List<Object> key = List.of(cluster, table);
+    Shared shared = VIEWS.get(key);
+    if (shared == null || shared.view.hasEnded()) {
+      shared = new Shared(new Records(table).view(cluster));
+      VIEWS.put(key, shared);
+    }
+    shared.leases++;
+    return new ViewLease(key, shared);
+  }
+
+  public TableView view() {
+    return shared.view;
+  }
+
+  @Override
+  public void close() {
+    synchronized (ViewLease.class) {
+      if (!closed && --shared.leases == 0) {
+        shared.view.close();
+        VIEWS.remove(key, shared);
+      }
+      closed = true;
+    }
+  }
+
+  private static final class Shared {
+    private final TableView view;
+    private int leases;
+
+    Shared(TableView view) {
+      this.view = view;
+    }
+  }
+}

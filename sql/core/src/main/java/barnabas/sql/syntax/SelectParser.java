@@ -1,0 +1,175 @@
+package barnabas.sql.syntax;
+
+import barnabas.sql.syntax.Select.Emit;
+import barnabas.sql.type.SqlRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a query.
+record SelectParser(Tokens tokens, ExpressionParser expressions) {
+  private static final int JOINS_MAX = 16;
+
+  Select select() {
+    tokens.expect("SELECT");
+    boolean distinct = tokens.accept("DISTINCT");
+    List<Select.Item> items = tokens.list(this::item);
+    Select.From from = tokens.accept("FROM") ? from() : null;
+    List<Select.Join> joins = from == null ? List.of() : joins();
+    Select.Window window = tokens.accept("WINDOW") ? window() : null;
+    Expression where = tokens.accept("WHERE") ? expressions.expression() : null;
+    List<Expression> groupBy = tokens.accept("GROUP", "BY") ? keys() : List.of();
+    List<Expression> partitionBy = tokens.accept("PARTITION", "BY") ? keys() : List.of();
+    Expression having = tokens.accept("HAVING") ? expressions.expression() : null;
+    List<Select.Order> orderBy =
+        tokens.accept("ORDER", "BY") ? tokens.list(this::order) : List.of();
+    Emit emit =
+        tokens.accept("EMIT") ? Emit.valueOf(tokens.expectAny("CHANGES", "FINAL")) : Emit.NONE;
+    int limit = tokens.accept("LIMIT") ? tokens.count() : -1;
+    return new Select(
+        distinct,
+        items,
+        from,
+        joins,
+        window,
+        where,
+        groupBy,
+        partitionBy,
+        having,
+        emit,
+        orderBy,
+        limit);
+  }
+
+  private Select.Item item() {
+    if (tokens.accept("*")) {
+      return new Select.All("");
+    } else if (tokens.peek(1).is(".") && tokens.peek(2).is("*")) {
+      var all = new Select.All(tokens.name());
+      tokens.expect(".", "*");
+      return all;
+    }
+    Expression value = expressions.expression();
+    return tokens.accept("->", "*")
+        ? new Select.AllFields(value)
+        : new Select.Single(value, alias());
+  }
+
+  private @Nullable String alias() {
+    return tokens.accept("AS") || tokens.seesName() ? tokens.name() : null;
+  }
+
+  private Select.From from() {
+    if (tokens.sees("(")) {
+      throw SqlRefusal.unsupported("A subquery");
+    } else if (tokens.peek(0).text().equalsIgnoreCase("public") && tokens.peek(1).is(".")) {
+      // The only schema that PostgreSQL's clients are told of.
+      tokens.take();
+      tokens.take();
+    }
+    Token.Kind kind = tokens.peek(0).kind();
+    String topic = tokens.topic();
+    String name = kind == Token.Kind.WORD ? topic.toUpperCase(Locale.ROOT) : topic;
+    if (tokens.sees("(")) {
+      throw SqlRefusal.unsupported("The function " + name + " behind FROM");
+    }
+    var from = new Select.From(name, topic, Objects.requireNonNullElse(alias(), name));
+    if (tokens.sees(",")) {
+      throw SqlRefusal.unsupported("A join without JOIN and ON");
+    }
+    return from;
+  }
+
+  private List<Select.Join> joins() {
+    List<Select.Join> joins = new ArrayList<>();
+    while (true) {
+      String side = tokens.acceptAny("INNER", "LEFT", "RIGHT", "FULL");
+      if (side == null && !tokens.sees("JOIN")) {
+        return joins;
+      } else if (joins.size() == JOINS_MAX) {
+        throw new SqlRefusal(SqlRefusal.Kind.LIMIT, "A query has at most " + JOINS_MAX + " joins.");
+      }
+      tokens.accept("OUTER");
+      tokens.expect("JOIN");
+      Select.From right = from();
+      Select.Within within = tokens.accept("WITHIN") ? within() : null;
+      tokens.expect("ON");
+      boolean full = "FULL".equals(side);
+      joins.add(
+          new Select.Join(
+              right,
+              full || "LEFT".equals(side),
+              full || "RIGHT".equals(side),
+              within,
+              expressions.expression()));
+    }
+  }
+
+  private Select.Within within() {
+    boolean pair = tokens.accept("(");
+    long beforeMs = Durations.read(tokens);
+    long afterMs = beforeMs;
+    if (pair) {
+      tokens.expect(",");
+      afterMs = Durations.read(tokens);
+      tokens.expect(")");
+    }
+    return new Select.Within(
+        beforeMs, afterMs, tokens.accept("GRACE", "PERIOD") ? Durations.read(tokens) : -1);
+  }
+
+  private Select.Window window() {
+    if (!tokens.peek(1).is("(")) {
+      // A window may have a name, which nothing refers to.
+      tokens.name();
+    }
+    String type = tokens.expectAny("TUMBLING", "HOPPING", "SESSION");
+    tokens.expect("(");
+    if (!type.equals("SESSION")) {
+      tokens.expect("SIZE");
+    }
+    long sizeMs = Durations.read(tokens);
+    long advanceMs = sizeMs;
+    if (type.equals("HOPPING")) {
+      tokens.expect(",", "ADVANCE", "BY");
+      advanceMs = Durations.read(tokens);
+    }
+    long retentionMs = -1;
+    long graceMs = -1;
+    while (tokens.accept(",")) {
+      if (tokens.expectAny("RETENTION", "GRACE").equals("RETENTION")) {
+        retentionMs = Durations.read(tokens);
+      } else {
+        tokens.expect("PERIOD");
+        graceMs = Durations.read(tokens);
+      }
+    }
+    tokens.expect(")");
+    return new Select.Window(type, sizeMs, advanceMs, retentionMs, graceMs);
+  }
+
+  /// The list may stand in parentheses.
+  private List<Expression> keys() {
+    int open = 0;
+    for (int i = 0; tokens.peek(i).kind() != Token.Kind.END && (i == 0 || open > 0); i++) {
+      Token token = tokens.peek(i);
+      open += token.is("(") || token.is("[") ? 1 : token.is(")") || token.is("]") ? -1 : 0;
+      if (open == 1 && token.is(",")) {
+        tokens.expect("(");
+        return tokens.listUntil(")", expressions::expression);
+      }
+    }
+    return tokens.list(expressions::expression);
+  }
+
+  private Select.Order order() {
+    Expression value = expressions.expression();
+    boolean descending = "DESC".equals(tokens.acceptAny("ASC", "DESC"));
+    return new Select.Order(
+        value,
+        descending,
+        tokens.accept("NULLS") ? tokens.expectAny("FIRST", "LAST").equals("FIRST") : descending);
+  }
+}

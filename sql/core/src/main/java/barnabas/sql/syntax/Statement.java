@@ -1,0 +1,110 @@
+package barnabas.sql.syntax;
+
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// One statement. The keys of properties are in upper case.
+public sealed interface Statement
+    permits Select,
+        Statement.Create,
+        Statement.InsertSelect,
+        Statement.InsertValues,
+        Statement.Drop,
+        Statement.Alter,
+        Statement.CreateType,
+        Statement.DropType,
+        Statement.Control,
+        Statement.Show,
+        Statement.Describe,
+        Statement.DescribeFunction,
+        Statement.Explain,
+        Statement.ExplainQuery,
+        Statement.Print,
+        Statement.Assign,
+        Statement.AssertTopic {
+
+  /// CREATE STREAM or TABLE, with columns or with a query.
+  record Create(
+      boolean table,
+      boolean readOnly,
+      Existing existing,
+      String name,
+      List<ColumnDefinition> columns,
+      Map<String, String> properties,
+      @Nullable Select query)
+      implements Statement {}
+
+  /// What CREATE does if the name is taken.
+  enum Existing {
+    REFUSE,
+    REPLACE,
+    KEEP
+  }
+
+  /// @param role empty, KEY, PRIMARY KEY, HEADERS or HEADER
+  /// @param header the key behind HEADER
+  record ColumnDefinition(String name, SqlType type, String role, @Nullable String header) {}
+
+  record InsertSelect(String target, Map<String, String> properties, Select query)
+      implements Statement {}
+
+  /// @param columns none for all
+  record InsertValues(String target, List<String> columns, List<List<Expression>> rows)
+      implements Statement {}
+
+  record Drop(boolean table, String name, boolean ifExists, boolean deleteTopic)
+      implements Statement {}
+
+  record Alter(boolean table, String name, List<Field> added) implements Statement {}
+
+  record CreateType(String name, SqlType type, boolean ifNotExists) implements Statement {}
+
+  record DropType(String name, boolean ifExists) implements Statement {}
+
+  /// @param query null for all
+  record Control(Verb verb, @Nullable String query) implements Statement {}
+
+  /// What can be done to a query.
+  enum Verb {
+    TERMINATE,
+    PAUSE,
+    RESUME
+  }
+
+  /// @param described whether it began with DESCRIBE
+  record Show(Listing what, boolean extended, boolean described) implements Statement {}
+
+  /// What SHOW lists.
+  enum Listing {
+    STREAMS,
+    TABLES,
+    TOPICS,
+    ALL_TOPICS,
+    QUERIES,
+    FUNCTIONS,
+    PROPERTIES,
+    TYPES,
+    VARIABLES
+  }
+
+  record Describe(String name, boolean extended) implements Statement {}
+
+  record DescribeFunction(String name) implements Statement {}
+
+  record Explain(Statement statement) implements Statement {}
+
+  record ExplainQuery(String id) implements Statement {}
+
+  /// @param interval every how manieth record is shown
+  /// @param limit -1 without one
+  record Print(String topic, boolean fromBeginning, int interval, int limit) implements Statement {}
+
+  /// SET and UNSET, or DEFINE and UNDEFINE.
+  record Assign(boolean variable, String name, @Nullable String value) implements Statement {}
+
+  record AssertTopic(String topic, boolean exists, Map<String, String> properties, long timeoutMs)
+      implements Statement {}
+}

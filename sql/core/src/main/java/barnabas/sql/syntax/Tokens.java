@@ -1,0 +1,240 @@
+package barnabas.sql.syntax;
+
+import barnabas.sql.syntax.Token.Kind;
+import barnabas.sql.type.SqlRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The tokens of one statement, and how far the parsers have read them.
+final class Tokens {
+  /// Everything that walks a statement does so by recursion.
+  private static final int DEPTH_MAX = 200;
+
+  /// Words that are names only in quotes.
+  private static final Set<String> RESERVED =
+      Set.of(
+          "SELECT",
+          "FROM",
+          "WHERE",
+          "GROUP",
+          "HAVING",
+          "WINDOW",
+          "PARTITION",
+          "EMIT",
+          "LIMIT",
+          "ORDER",
+          "JOIN",
+          "LEFT",
+          "RIGHT",
+          "FULL",
+          "INNER",
+          "OUTER",
+          "CROSS",
+          "ON",
+          "WITHIN",
+          "AS",
+          "AND",
+          "OR",
+          "NOT",
+          "WHEN",
+          "THEN",
+          "ELSE",
+          "END",
+          "UNION",
+          "INTERSECT",
+          "EXCEPT",
+          "WITH",
+          "USING");
+
+  /// Words of other dialects, and what they stand for.
+  private static final Map<String, String> FOREIGN =
+      Map.of(
+          "UNION",
+          "UNION",
+          "INTERSECT",
+          "INTERSECT",
+          "EXCEPT",
+          "EXCEPT",
+          "OVER",
+          "A window function with OVER",
+          "CROSS",
+          "CROSS JOIN",
+          "USING",
+          "JOIN with USING",
+          "MATCH_RECOGNIZE",
+          "MATCH_RECOGNIZE",
+          "OFFSET",
+          "OFFSET",
+          "UPDATE",
+          "UPDATE",
+          "DELETE",
+          "DELETE");
+
+  private final String text;
+  private final List<Token> tokens;
+  private int at;
+  private int depth;
+
+  Tokens(String text) {
+    this.text = text;
+    this.tokens = Lexer.tokens(text);
+  }
+
+  Token peek(int ahead) {
+    return tokens.get(Math.min(at + ahead, tokens.size() - 1));
+  }
+
+  Token take() {
+    Token token = peek(0);
+    at++;
+    return token;
+  }
+
+  /// Whether these words or signs come next.
+  boolean sees(String... words) {
+    for (int i = 0; i < words.length; i++) {
+      if (!peek(i).is(words[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Takes them if they come next.
+  boolean accept(String... words) {
+    boolean there = sees(words);
+    at += there ? words.length : 0;
+    return there;
+  }
+
+  void expect(String... words) {
+    for (String word : words) {
+      if (!accept(word)) {
+        throw expected(
+            word.length() > 2 || Character.isLetter(word.charAt(0)) ? word : "'" + word + "'");
+      }
+    }
+  }
+
+  /// Takes one of these if it comes next.
+  @Nullable String acceptAny(String... words) {
+    for (String word : words) {
+      if (accept(word)) {
+        return word;
+      }
+    }
+    return null;
+  }
+
+  String expectAny(String... words) {
+    String word = acceptAny(words);
+    if (word == null) {
+      throw expected(String.join(" or ", words));
+    }
+    return word;
+  }
+
+  boolean seesName() {
+    Token next = peek(0);
+    return next.kind() == Kind.QUOTED
+        || (next.kind() == Kind.WORD && !RESERVED.contains(next.text()));
+  }
+
+  /// A name where no keyword could stand.
+  String name() {
+    Token next = peek(0);
+    if ((next.kind() != Kind.QUOTED && next.kind() != Kind.WORD) || next.text().isEmpty()) {
+      throw expected("a name");
+    }
+    return take().text();
+  }
+
+  /// A topic's name as it was typed: it may have dots and dashes, and its letters keep their case.
+  String topic() {
+    Token first = peek(0);
+    if (first.kind() == Kind.STRING || first.kind() == Kind.QUOTED) {
+      return take().text();
+    } else if (first.kind() != Kind.WORD && first.kind() != Kind.NUMBER) {
+      throw expected("a name");
+    }
+    int end = take().end();
+    while (peek(0).start() == end
+        && (peek(0).kind() == Kind.WORD
+            || peek(0).kind() == Kind.NUMBER
+            || sees("-")
+            || sees("."))) {
+      end = take().end();
+    }
+    return text.substring(first.start(), end);
+  }
+
+  String string() {
+    if (peek(0).kind() != Kind.STRING) {
+      throw expected("a text in 'single quotes'");
+    }
+    return take().text();
+  }
+
+  int count() {
+    if (peek(0).kind() != Kind.NUMBER
+        || !peek(0).text().matches("\\d{1,10}")
+        || Long.parseLong(peek(0).text()) > Integer.MAX_VALUE) {
+      throw expected("a whole number up to " + Integer.MAX_VALUE);
+    }
+    return Integer.parseInt(take().text());
+  }
+
+  /// Things with commas between them.
+  <T> List<T> list(Supplier<T> element) {
+    List<T> list = new ArrayList<>();
+    do {
+      list.add(element.get());
+    } while (accept(","));
+    return List.copyOf(list);
+  }
+
+  /// The same, or none, up to a closing sign.
+  <T> List<T> listUntil(String closing, Supplier<T> element) {
+    List<T> list = sees(closing) ? List.of() : list(element);
+    expect(closing);
+    return list;
+  }
+
+  /// Parses something that lies a level deeper in the tree.
+  <T> T nested(Supplier<T> part) {
+    int before = depth;
+    deepen();
+    T parsed = part.get();
+    depth = before;
+    return parsed;
+  }
+
+  /// Counts a level until the innermost [#nested] ends.
+  void deepen() {
+    if (++depth > DEPTH_MAX) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT, "The statement is nested deeper than " + DEPTH_MAX + " levels.");
+    }
+  }
+
+  SqlRefusal expected(String what) {
+    Token next = peek(0);
+    if (next.kind() == Kind.WORD && FOREIGN.containsKey(next.text())) {
+      return SqlRefusal.unsupported(FOREIGN.get(next.text()));
+    }
+    String found =
+        next.kind() == Kind.END
+            ? "the end"
+            : text.substring(next.start(), Math.min(next.end(), next.start() + 40));
+    String hint =
+        "‘’“”".contains(found)
+            ? " Use straight quotes."
+            : next.is("$") ? " A variable needs DEFINE." : "";
+    return Lexer.fault(
+        text, next.start(), "expected " + what + ", but found " + found + "." + hint);
+  }
+}

@@ -1,0 +1,178 @@
+package barnabas.sql.topic;
+
+import barnabas.application.Admin;
+import barnabas.application.Cluster;
+import barnabas.application.Refused;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.ErrorCode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster's topics and their offsets. Any thread may use it.
+public final class Topics implements AutoCloseable {
+  private final Cluster cluster;
+  private final Admin admin;
+
+  /// @param id tells it from an earlier topic of the same name
+  /// @param replicas how many each partition has
+  public record Topic(String name, String id, List<Integer> replicas) {
+    public List<TopicPartition> partitions() {
+      return IntStream.range(0, replicas.size())
+          .mapToObj(each -> new TopicPartition(name, each))
+          .toList();
+    }
+  }
+
+  public Topics(Cluster cluster) {
+    this.cluster = cluster;
+    this.admin = cluster.admin();
+  }
+
+  /// Waits for the cluster's answer.
+  ///
+  /// @throws SqlRefusal with its refusal
+  public static <T> T await(CompletableFuture<T> answer) {
+    try {
+      return answer.join();
+    } catch (CompletionException e) {
+      throw refusal(e);
+    }
+  }
+
+  public static SqlRefusal refusal(Throwable failure) {
+    return switch (failure) {
+      case CompletionException e when e.getCause() != null -> refusal(e.getCause());
+      case SqlRefusal refusal -> refusal;
+      case Refused refused when refused.code().name().endsWith("AUTHORIZATION_FAILED") ->
+          new SqlRefusal(
+              SqlRefusal.Kind.FORBIDDEN,
+              "The SQL server's own user lacks a right: " + refused.getMessage());
+      case Refused refused when !refused.code().retriable() ->
+          SqlRefusal.invalid("The broker refuses: " + refused.getMessage());
+      default ->
+          new SqlRefusal(
+              SqlRefusal.Kind.UNAVAILABLE, "The cluster did not answer: " + failure.getMessage());
+    };
+  }
+
+  /// Those of these that exist, by name.
+  ///
+  /// @param names null for all
+  public CompletableFuture<SortedMap<String, Topic>> describe(@Nullable List<String> names) {
+    return topology(names)
+        .thenApply(
+            topology -> {
+              SortedMap<String, Topic> found = new TreeMap<>();
+              for (Topology.Topic topic : topology.topics().values()) {
+                if (topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+                  throw new SqlRefusal(
+                      SqlRefusal.Kind.FORBIDDEN,
+                      "The SQL server's own user may not describe the topic " + topic.name() + ".");
+                } else if (!topic.partitions().isEmpty()) {
+                  found.put(
+                      topic.name(),
+                      new Topic(
+                          topic.name(),
+                          topic.id().toString(),
+                          topic.partitions().stream()
+                              .map(each -> each.replicas().size())
+                              .toList()));
+                }
+              }
+              return found;
+            });
+  }
+
+  public @Nullable Topic find(String name) {
+    return await(describe(List.of(name))).get(name);
+  }
+
+  public Topic require(String name) {
+    Topic topic = find(name);
+    if (topic == null) {
+      throw missing(name);
+    }
+    return topic;
+  }
+
+  public static SqlRefusal missing(String name) {
+    return SqlRefusal.unknown("The topic '" + name + "' does not exist.");
+  }
+
+  public String clusterId() {
+    return String.valueOf(await(topology(List.of())).clusterId());
+  }
+
+  public int brokerCount() {
+    return await(topology(List.of())).brokers().size();
+  }
+
+  /// Where partitions end: before their first open transaction.
+  public CompletableFuture<SortedMap<TopicPartition, Long>> ends(
+      Collection<TopicPartition> partitions) {
+    return offsets(partitions, barnabas.client.Admin.LATEST);
+  }
+
+  public SortedMap<TopicPartition, Long> starts(Collection<TopicPartition> partitions) {
+    return await(offsets(partitions, barnabas.client.Admin.EARLIEST));
+  }
+
+  /// The first offsets of a time or later, from the time index; -1 where there is none.
+  public SortedMap<TopicPartition, Long> at(Collection<TopicPartition> partitions, long timeMs) {
+    return await(offsets(partitions, Math.max(0, timeMs)));
+  }
+
+  /// Does nothing if it exists.
+  ///
+  /// @param partitions -1 for the cluster's default, as with `replicas`
+  public void create(String name, int partitions, int replicas, Map<String, String> configs) {
+    try {
+      admin
+          .<CreateTopicsResponse.CreatableTopicResult>ask(
+              (one, reply) -> one.createTopic(name, partitions, (short) replicas, configs, reply))
+          .join();
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof Refused refused
+          && refused.code() == ErrorCode.TOPIC_ALREADY_EXISTS)) {
+        throw refusal(e);
+      }
+    }
+  }
+
+  public void delete(String name) {
+    await(admin.deleteTopic(name));
+  }
+
+  public Cluster cluster() {
+    return cluster;
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+  }
+
+  private CompletableFuture<Topology> topology(@Nullable List<String> names) {
+    return admin.ask((one, reply) -> one.describe(names, reply));
+  }
+
+  private CompletableFuture<SortedMap<TopicPartition, Long>> offsets(
+      Collection<TopicPartition> partitions, long time) {
+    if (partitions.isEmpty()) {
+      return CompletableFuture.completedFuture(new TreeMap<>());
+    }
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    partitions.forEach(each -> times.put(each, time));
+    return admin.ask((one, reply) -> one.listStableOffsets(times, reply));
+  }
+}

@@ -1,0 +1,372 @@
+package barnabas.sql.service;
+
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Tally;
+import barnabas.sql.plan.Jobs;
+import barnabas.sql.plan.Planner;
+import barnabas.sql.plan.Source;
+import barnabas.sql.plan.Sources;
+import barnabas.sql.plan.Upgrades;
+import barnabas.sql.service.Caller.Right;
+import barnabas.sql.service.Catalog.QueryEntry;
+import barnabas.sql.service.Catalog.SourceEntry;
+import barnabas.sql.service.Catalog.TypeEntry;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.syntax.Statement.Existing;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One statement that changes the catalogue. It is checked whole before anything is stored. The
+/// caller lets one run at a time.
+///
+/// @param text the statement, with its variables replaced
+record Changes(Catalog catalog, Topics topics, Session session, String text) {
+
+  Answer.Done create(Statement.Create create) {
+    SourceEntry before = catalog.source(create.name());
+    String command = command(create.table() ? "table" : "stream", create.name(), "create");
+    if (before != null && create.existing() != Existing.REPLACE) {
+      String message =
+          "Cannot add %s '%s': A %s with the same name already exists."
+              .formatted(
+                  create.table() ? "table" : "stream",
+                  create.name(),
+                  before.source().kind().toLowerCase(Locale.ROOT));
+      if (create.existing() == Existing.KEEP) {
+        return new Answer.Done(command, message, null, catalog.sequence());
+      }
+      throw SqlRefusal.invalid(message);
+    } else if (before != null) {
+      requireOwner(before.owner(), before.source());
+    }
+    return create.query() instanceof Select select
+        ? createWithQuery(create, select, before, command)
+        : declare(create, before, command);
+  }
+
+  Answer.Done insert(Statement.InsertSelect insert) {
+    Source sink = catalog.require(insert.target()).source();
+    if (sink.table() || sink.readOnly()) {
+      throw SqlRefusal.invalid(
+          "INSERT INTO with a query needs a stream that is not read-only, and "
+              + sink.name()
+              + " is none.");
+    } else if (!Set.of("QUERY_ID").containsAll(insert.properties().keySet())) {
+      throw SqlRefusal.invalid("INSERT INTO has only the property QUERY_ID.");
+    }
+    String id =
+        insert
+            .properties()
+            .getOrDefault("QUERY_ID", "INSERTQUERY_" + catalog.sequence())
+            .toUpperCase(Locale.ROOT);
+    if (!id.matches("[A-Z0-9_]{1,100}")
+        || catalog.query(id) != null
+        || (insert.properties().containsKey("QUERY_ID")
+            && id.matches("(CSAS|CTAS|INSERTQUERY)_.*"))) {
+      throw SqlRefusal.invalid(
+          "The QUERY_ID " + id + " is taken, or has more than letters, digits and _.");
+    }
+    List<Source> sources = readable(insert.query());
+    new Planner(insert.query(), sources, true).requireFits(sink);
+    return store(
+        command("stream", sink.name(), "create"),
+        "Created query with ID " + id,
+        id,
+        List.of(query(id, sources, sink, null)),
+        List.of());
+  }
+
+  Answer.Done alter(Statement.Alter alter) {
+    SourceEntry before = ofKind(catalog.require(alter.name()), alter.table());
+    Source old = before.source();
+    requireOwner(before.owner(), old);
+    if (creator(old.name()) != null) {
+      throw SqlRefusal.invalid(
+          "ALTER is not supported for what a query has created. Use CREATE OR REPLACE.");
+    }
+    List<Source.Column> columns = new ArrayList<>(old.columns());
+    alter
+        .added()
+        .forEach(
+            field ->
+                columns.add(
+                    new Source.Column(field.name(), field.type(), Source.Place.VALUE, null)));
+    String definition =
+        Sources.text(
+            new Source(
+                old.name(),
+                old.table(),
+                columns,
+                old.topic(),
+                old.keyFormat(),
+                old.valueFormat(),
+                old.window(),
+                old.timestamp(),
+                old.readOnly(),
+                old.deadLetters()));
+    return store(
+        command(old.kind(), old.name(), "alter"),
+        word(old) + " " + old.name() + " altered.",
+        null,
+        List.of(new SourceEntry(Sources.parse(definition), definition, before.owner())),
+        List.of());
+  }
+
+  /// @param stop ends the queries that the catalogue no longer has
+  Answer.Done drop(Statement.Drop drop, Runnable stop) {
+    String command = command(drop.table() ? "table" : "stream", drop.name(), "drop");
+    if (drop.ifExists() && catalog.sourceLike(drop.name()) == null) {
+      return new Answer.Done(
+          command,
+          "Source " + Field.quoted(drop.name()) + " does not exist.",
+          null,
+          catalog.sequence());
+    }
+    SourceEntry entry = ofKind(catalog.require(drop.name()), drop.table());
+    Source source = entry.source();
+    requireOwner(entry.owner(), source);
+    QueryEntry creator = creator(source.name());
+    List<String> users =
+        catalog.all(QueryEntry.class).stream()
+            .filter(
+                each ->
+                    !each.equals(creator)
+                        && (each.reads(source.name()) || each.sink().name().equals(source.name())))
+            .map(each -> each.job().id())
+            .toList();
+    if (!users.isEmpty()) {
+      throw SqlRefusal.invalid(
+          "Cannot drop "
+              + source.name()
+              + ". These queries use it: "
+              + users
+              + ". TERMINATE them first.");
+    } else if (drop.deleteTopic()) {
+      requireDeletable(source);
+    }
+    Answer.Done done =
+        store(
+            command,
+            "Source %s (topic: %s) was dropped."
+                .formatted(Field.quoted(source.name()), source.topic()),
+            null,
+            List.of(),
+            creator == null ? List.of(entry) : List.of(entry, creator));
+    stop.run();
+    if (drop.deleteTopic() && topics.find(source.topic()) != null) {
+      topics.delete(source.topic());
+    }
+    return done;
+  }
+
+  Answer.Done createType(Statement.CreateType create) {
+    String command = command("type", create.name(), "create");
+    if (!catalog.types().containsKey(create.name())) {
+      return store(
+          command,
+          "Registered custom type with name '" + create.name() + "' and SQL type " + create.type(),
+          null,
+          List.of(new TypeEntry(create.name(), create.type())),
+          List.of());
+    }
+    String message =
+        "Cannot register custom type '" + create.name() + "' since it is already registered.";
+    if (!create.ifNotExists()) {
+      throw SqlRefusal.invalid(message);
+    }
+    return new Answer.Done(command, message, null, catalog.sequence());
+  }
+
+  Answer.Done dropType(Statement.DropType drop) {
+    String command = command("type", drop.name(), "drop");
+    if (catalog.types().get(drop.name()) instanceof SqlType type) {
+      return store(
+          command,
+          "Dropped type '" + drop.name() + "'",
+          null,
+          List.of(),
+          List.of(new TypeEntry(drop.name(), type)));
+    } else if (!drop.ifExists()) {
+      throw SqlRefusal.unknown("Type " + drop.name() + " does not exist.");
+    }
+    return new Answer.Done(
+        command, "Type '" + drop.name() + "' does not exist", null, catalog.sequence());
+  }
+
+  Answer.Done control(Statement.Control control) {
+    String id = control.query();
+    List<QueryEntry> queries =
+        id == null ? catalog.all(QueryEntry.class) : Stream.ofNullable(catalog.query(id)).toList();
+    if (id != null && queries.isEmpty()) {
+      throw SqlRefusal.unknown("Unknown queryId: " + id + ". SHOW QUERIES lists them.");
+    }
+    queries.forEach(each -> requireOwner(each.owner(), each.sink()));
+    String command =
+        control.verb().name().toLowerCase(Locale.ROOT)
+            + "/"
+            + (id == null ? "ALL" : id)
+            + "/execute";
+    if (control.verb() == Statement.Verb.TERMINATE) {
+      return store(command, "Query terminated.", null, List.of(), queries);
+    }
+    boolean paused = control.verb() == Statement.Verb.PAUSE;
+    return store(
+        command,
+        paused ? "Query paused." : "Query resumed.",
+        null,
+        queries.stream()
+            .map(each -> new QueryEntry(each.job(), each.parsed(), paused, each.owner()))
+            .toList(),
+        List.of());
+  }
+
+  private Answer.Done declare(
+      Statement.Create create, @Nullable SourceEntry before, String command) {
+    Source source = Sources.declared(create);
+    session.caller().require(Right.READ, source.topic());
+    if (before != null) {
+      Upgrades.requireCompatible(before.source(), source);
+    }
+    new SourceTopics(topics, session.caller()).prepare(source, create.properties(), null, -1);
+    return store(
+        command, word(source) + " created", null, List.of(entry(source, before)), List.of());
+  }
+
+  private Answer.Done createWithQuery(
+      Statement.Create create, Select select, @Nullable SourceEntry before, String command) {
+    List<Source> sources = readable(select);
+    Source sink = Sources.derived(create, new Planner(select, sources, true));
+    QueryEntry replaced = creator(create.name());
+    String name = sink.name().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9_]", "_");
+    String id =
+        replaced != null
+            ? replaced.job().id()
+            : (sink.table() ? "CTAS_" : "CSAS_")
+                + name.substring(0, Math.min(100, name.length()))
+                + "_"
+                + catalog.sequence();
+    QueryEntry query = query(id, sources, sink, replaced);
+    if (before != null) {
+      Upgrades.requireCompatible(before.source(), sink);
+    }
+    if (replaced != null) {
+      Upgrades.requireCompatible(replaced.parsed(), query.parsed());
+    }
+    new SourceTopics(topics, session.caller())
+        .prepare(
+            sink,
+            create.properties(),
+            topics.require(sources.getFirst().topic()),
+            select.window() == null ? -1 : select.window().retentionMs());
+    return store(
+        command, "Created query with ID " + id, id, List.of(entry(sink, before), query), List.of());
+  }
+
+  private QueryEntry query(
+      String id, List<Source> sources, Source sink, @Nullable QueryEntry replaced) {
+    SourceTopics.requireWritable(session.caller(), Right.WRITE, sink.topic());
+    if (sources.stream().anyMatch(source -> source.topic().equals(sink.topic()))) {
+      throw SqlRefusal.invalid(
+          "The query would read the topic '"
+              + sink.topic()
+              + "' that it writes, without end. Give it another KAFKA_TOPIC.");
+    }
+    List<String> statements =
+        Jobs.statements(
+            text, catalog.types(), Stream.concat(sources.stream(), Stream.of(sink)).toList());
+    Catalog.createCompacted(topics, Tally.TOPIC);
+    Job job =
+        replaced != null
+            ? new Job(id, statements, true, replaced.job().starts())
+            : new Job(id, statements, true, Settings.starts(topics, sources, session, true));
+    return new QueryEntry(
+        job,
+        Jobs.parse(job),
+        false,
+        replaced != null ? replaced.owner() : session.caller().principal());
+  }
+
+  private List<Source> readable(Select select) {
+    List<Source> sources =
+        select.sources().stream().map(from -> catalog.require(from.name()).source()).toList();
+    sources.forEach(source -> session.caller().require(Right.READ, source.topic()));
+    return sources;
+  }
+
+  private void requireDeletable(Source source) {
+    SourceTopics.requireWritable(session.caller(), Right.DELETE, source.topic());
+    for (SourceEntry other : catalog.all(SourceEntry.class)) {
+      if (other.source().topic().equals(source.topic()) && !other.source().equals(source)) {
+        throw SqlRefusal.invalid(
+            "Refusing to delete the topic '"
+                + source.topic()
+                + "': "
+                + other.source().name()
+                + " uses it too.");
+      }
+    }
+    if (source.readOnly()) {
+      throw SqlRefusal.invalid(
+          "Cannot delete the topic of the read-only source " + source.name() + ".");
+    }
+  }
+
+  /// Whoever may write a topic may also change what others have defined on it.
+  private void requireOwner(String owner, Source source) {
+    if (!owner.equals(session.caller().principal())) {
+      session.caller().require(Right.WRITE, source.topic());
+    }
+  }
+
+  private @Nullable QueryEntry creator(String name) {
+    return catalog.all(QueryEntry.class).stream()
+        .filter(each -> each.hasCreatedSink() && each.sink().name().equals(name))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private SourceEntry entry(Source source, @Nullable SourceEntry before) {
+    return new SourceEntry(
+        source, text, before != null ? before.owner() : session.caller().principal());
+  }
+
+  private Answer.Done store(
+      String command,
+      String message,
+      @Nullable String queryId,
+      List<? extends Catalog.Entry> put,
+      List<? extends Catalog.Entry> removed) {
+    catalog.change(put, removed);
+    session.caller().changed(command + (queryId == null ? "" : " " + queryId));
+    return new Answer.Done(command, message, queryId, catalog.sequence());
+  }
+
+  private static SourceEntry ofKind(SourceEntry entry, boolean table) {
+    if (entry.source().table() != table) {
+      throw SqlRefusal.invalid(
+          "Incompatible data source type: "
+              + entry.source().name()
+              + " is a "
+              + entry.source().kind()
+              + ".");
+    }
+    return entry;
+  }
+
+  private static String command(String kind, String name, String action) {
+    return kind.toLowerCase(Locale.ROOT) + "/" + Field.quoted(name) + "/" + action;
+  }
+
+  private static String word(Source source) {
+    return source.table() ? "Table" : "Stream";
+  }
+}

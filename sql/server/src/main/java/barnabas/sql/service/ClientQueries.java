@@ -1,0 +1,316 @@
+package barnabas.sql.service;
+
+import barnabas.application.Received;
+import barnabas.client.TopicPartition;
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Engine;
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Tally;
+import barnabas.sql.plan.Jobs;
+import barnabas.sql.plan.Planner;
+import barnabas.sql.plan.PullQuery;
+import barnabas.sql.plan.Source;
+import barnabas.sql.plan.Sources;
+import barnabas.sql.service.Caller.Right;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.topic.Merge;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Starts the queries whose rows go to a client, and knows the open ones. Any thread may use it.
+final class ClientQueries {
+  /// Queries that read a topic at a time. Each may hold a fetch.
+  private static final int READERS_MAX =
+      (int) Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16, 4_096);
+
+  /// Records at each end of a topic that show its columns.
+  private static final int SAMPLES = 500;
+
+  private static final int SAMPLE_BYTES_MAX = 2 << 20;
+  private static final int SAMPLED_PARTITIONS_MAX = 8;
+
+  private final Topics topics;
+  private final Catalog catalog;
+  private final Engine engine;
+  private final Views views;
+  private final Semaphore readers = new Semaphore(READERS_MAX);
+  private final Map<String, Open> open = new ConcurrentHashMap<>();
+  private final AtomicLong numbers = new AtomicLong(System.currentTimeMillis());
+
+  /// A push query.
+  private record Open(Answer.QueryFacts facts, String owner, Cursor cursor) {}
+
+  ClientQueries(Topics topics, Catalog catalog, Engine engine, Views views) {
+    this.topics = topics;
+    this.catalog = catalog;
+    this.engine = engine;
+    this.views = views;
+  }
+
+  Answer.Rows pull(Select select, Session session) {
+    Source source = select.from() == null ? null : source(select.from(), session.caller());
+    var query = new PullQuery(select, source);
+    Supplier<Feed> feed = () -> new Feed.Pull(query, query.scan(topics, views::of));
+    Cursor cursor =
+        source == null || source.table()
+            ? new FeedCursor(feed.get(), -1, () -> {})
+            : reading(feed, -1, () -> {});
+    return new Answer.Rows(
+        "query_" + numbers.incrementAndGet(),
+        Sql.Effect.PULL,
+        query.columns(),
+        query.keys(),
+        cursor);
+  }
+
+  Answer.Rows push(Select select, String text, Session session) {
+    List<Source> sources = sources(select, session.caller());
+    var planner = new Planner(select, sources, false);
+    List<String> starts = Settings.starts(topics, sources, session, false);
+    String id = "transient_" + numbers.incrementAndGet();
+    Cursor cursor =
+        reading(
+            () -> {
+              if (!planner.hasState()) {
+                Dataflow dataflow = planner.toClient(topics, () -> {});
+                return new Feed.Local(dataflow, dataflow.intake(0, 1, starts));
+              }
+              var feed = new EngineFeed(engine, id);
+              engine.start(
+                  new Job(id, Jobs.statements(text, catalog.types(), sources), false, starts),
+                  feed);
+              return feed;
+            },
+            select.limit(),
+            () -> open.remove(id));
+    open.put(
+        id,
+        new Open(
+            facts(id, text, "RUNNING", sources, null, planner),
+            session.caller().principal(),
+            cursor));
+    return new Answer.Rows(
+        id, Sql.Effect.PUSH, planner.columns(), Set.copyOf(planner.keys()), cursor);
+  }
+
+  Answer.Rows print(Statement.Print print, Caller caller) {
+    Catalog.SourceEntry named = catalog.sourceLike(print.topic());
+    Topics.Topic topic = topic(print.topic(), caller);
+    if (topic == null) {
+      throw SqlRefusal.unknown(
+          Topics.missing(print.topic()).getMessage()
+              + (named == null
+                  ? ""
+                  : " The topic of "
+                      + named.source().name()
+                      + " is '"
+                      + named.source().topic()
+                      + "'."));
+    }
+    return new Answer.Rows(
+        "print_" + numbers.incrementAndGet(),
+        Sql.Effect.PRINT,
+        PrintFeed.COLUMNS,
+        Set.of(),
+        reading(() -> new PrintFeed(topics, topic, print), print.limit(), () -> {}));
+  }
+
+  /// Plans a statement with a query, and runs nothing.
+  Answer.QueryFacts explain(Statement statement, String text, Caller caller) {
+    Select select = Jobs.queryOf(statement);
+    if (select == null) {
+      throw SqlRefusal.invalid("EXPLAIN needs a query, or the id of one.");
+    }
+    List<Source> sources = sources(select, caller);
+    if (statement instanceof Select && select.emit() == Select.Emit.NONE) {
+      var query = new PullQuery(select, sources.isEmpty() ? null : sources.getFirst());
+      return new Answer.QueryFacts(
+          "", text, "", "", names(sources), null, query.columns(), query.explanation(), Tally.NONE);
+    }
+    var planner = new Planner(select, sources, !(statement instanceof Select));
+    Source sink =
+        switch (statement) {
+          case Statement.Create create -> Sources.derived(create, planner);
+          case Statement.InsertSelect insert -> catalog.require(insert.target()).source();
+          default -> null;
+        };
+    if (sink != null) {
+      planner.requireFits(sink);
+    }
+    return facts("", text, "", sources, sink, planner);
+  }
+
+  /// The caller's own push queries.
+  List<Answer.QueryFacts> of(Caller caller) {
+    return open.values().stream()
+        .filter(each -> each.owner.equals(caller.principal()))
+        .map(
+            each -> {
+              Answer.QueryFacts it = each.facts;
+              return new Answer.QueryFacts(
+                  it.id(),
+                  it.statement(),
+                  it.state(),
+                  "",
+                  it.sources(),
+                  null,
+                  it.columns(),
+                  it.plan(),
+                  each.cursor.tally());
+            })
+        .sorted(Comparator.comparing(Answer.QueryFacts::id))
+        .toList();
+  }
+
+  int pushCount() {
+    return open.size();
+  }
+
+  boolean close(String id, Caller caller) {
+    Open query = open.get(id.toLowerCase(Locale.ROOT));
+    if (query == null || !query.owner.equals(caller.principal())) {
+      return false;
+    }
+    query.cursor.close();
+    return true;
+  }
+
+  private Cursor reading(Supplier<Feed> feed, long limit, Runnable atClose) {
+    if (!readers.tryAcquire()) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT,
+          READERS_MAX
+              + " queries read topics for clients already. More need a larger heap in sql.jvm.options.");
+    }
+    try {
+      return new FeedCursor(
+          feed.get(),
+          limit,
+          () -> {
+            readers.release();
+            atClose.run();
+          });
+    } catch (RuntimeException e) {
+      readers.release();
+      throw e;
+    }
+  }
+
+  private List<Source> sources(Select select, Caller caller) {
+    return select.sources().stream().map(from -> source(from, caller)).toList();
+  }
+
+  /// A stream or table, or else a topic of that name.
+  private Source source(Select.From from, Caller caller) {
+    Catalog.SourceEntry entry = catalog.sourceLike(from.name());
+    if (entry != null) {
+      caller.require(Right.READ, entry.source().topic());
+      return entry.source();
+    }
+    Topics.Topic topic = topic(from.topic(), caller);
+    if (topic == null) {
+      throw SqlRefusal.unknown(
+          Field.shown(from.name()) + " does not exist, as a stream, a table or a topic.");
+    }
+    return Sources.ofTopic(topic.name(), samples(topic));
+  }
+
+  private Topics.@Nullable Topic topic(String name, Caller caller) {
+    Topics.Topic topic = name.matches("[\\w.-]{1,249}") ? topics.find(name) : null;
+    if (topic == null) {
+      topic =
+          Topics.await(topics.describe(null)).values().stream()
+              .filter(
+                  each ->
+                      each.name().equalsIgnoreCase(name) && caller.may(Right.DESCRIBE, each.name()))
+              .findFirst()
+              .orElse(null);
+    }
+    caller.require(Right.READ, topic == null ? name : topic.name());
+    return topic;
+  }
+
+  /// Values from both ends of some partitions.
+  private List<ByteBuffer> samples(Topics.Topic topic) {
+    Map<TopicPartition, Long> starts = topics.starts(topic.partitions());
+    Map<TopicPartition, Long> ends = Topics.await(topics.ends(topic.partitions()));
+    List<TopicPartition> filled =
+        topic.partitions().stream()
+            .filter(each -> !Objects.equals(starts.get(each), ends.get(each)))
+            .limit(SAMPLED_PARTITIONS_MAX)
+            .toList();
+    starts.keySet().retainAll(filled);
+    ends.keySet().retainAll(filled);
+    List<ByteBuffer> samples = new ArrayList<>();
+    if (sample(starts, ends, samples)) {
+      starts.replaceAll(
+          (partition, start) ->
+              Math.max(start, ends.getOrDefault(partition, 0L) - SAMPLES / filled.size()));
+      sample(starts, ends, samples);
+    }
+    return samples;
+  }
+
+  /// @return whether it has left some out
+  private boolean sample(
+      Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, List<ByteBuffer> samples) {
+    long bytes = 0;
+    try (var merge = new Merge<>(topics, starts, ends, true, Merge.Plain::new)) {
+      for (int count = 0;
+          count < SAMPLES
+              && bytes < SAMPLE_BYTES_MAX
+              && merge.await() instanceof Merge.Plain(Received record);
+          count++) {
+        if (record.value() instanceof ByteBuffer value) {
+          samples.add(value);
+          bytes += value.remaining();
+        }
+      }
+      return !merge.isAtEnd();
+    }
+  }
+
+  private static Answer.QueryFacts facts(
+      String id,
+      String text,
+      String state,
+      List<Source> sources,
+      @Nullable Source sink,
+      Planner planner) {
+    String end =
+        sink != null
+            ? "write to topic '" + sink.topic() + "', exactly once"
+            : planner.hasState()
+                ? "send to the client, from Flink"
+                : "send to the client, without Flink";
+    return new Answer.QueryFacts(
+        id,
+        text,
+        state,
+        "",
+        names(sources),
+        sink,
+        planner.columns(),
+        planner.explanation() + "\n" + end,
+        Tally.NONE);
+  }
+
+  private static List<String> names(List<Source> sources) {
+    return sources.stream().map(Source::name).toList();
+  }
+}

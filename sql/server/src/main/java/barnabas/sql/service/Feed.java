@@ -1,0 +1,62 @@
+package barnabas.sql.service;
+
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Intake;
+import barnabas.sql.engine.Result;
+import barnabas.sql.plan.PullQuery;
+import barnabas.sql.plan.Scan;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Where a [Cursor] gets its results. One thread uses it at a time.
+interface Feed extends AutoCloseable {
+
+  /// Adds what it has. It waits only for what must come soon.
+  ///
+  /// @return whether there may be more
+  boolean step(List<Result> results);
+
+  /// Completes when [#step] is worth calling again.
+  CompletableFuture<?> available();
+
+  @Override
+  void close();
+
+  /// A query that ends by itself.
+  record Pull(PullQuery query, Scan scan) implements Feed {
+    @Override
+    public boolean step(List<Result> results) {
+      return query.step(scan, results);
+    }
+
+    @Override
+    public CompletableFuture<?> available() {
+      return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public void close() {
+      scan.close();
+    }
+  }
+
+  /// A push query without state, which runs on its reader's thread.
+  record Local(Dataflow dataflow, Intake intake) implements Feed {
+    @Override
+    public boolean step(List<Result> results) {
+      intake.advance(packet -> results.add(Result.of(packet.payload())));
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<?> available() {
+      return intake.available();
+    }
+
+    @Override
+    public void close() {
+      intake.close();
+      dataflow.close();
+    }
+  }
+}

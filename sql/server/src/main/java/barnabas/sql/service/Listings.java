@@ -1,0 +1,177 @@
+package barnabas.sql.service;
+
+import barnabas.sql.engine.Tally;
+import barnabas.sql.function.Definition;
+import barnabas.sql.function.Functions;
+import barnabas.sql.service.Caller.Right;
+import barnabas.sql.service.Catalog.QueryEntry;
+import barnabas.sql.service.Catalog.SourceEntry;
+import barnabas.sql.syntax.Durations;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.SqlRefusal;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Answers SHOW, DESCRIBE and ASSERT. A caller sees only what is on topics that it may describe.
+record Listings(
+    Catalog catalog,
+    Topics topics,
+    PersistentQueries persistent,
+    ClientQueries clients,
+    Session session) {
+  private static final long ASSERT_PAUSE_NANOS = 50_000_000;
+  private static final long ASSERT_MS_MAX = 300_000;
+
+  Answer show(Statement.Show show) {
+    return switch (show.what()) {
+      case STREAMS, TABLES -> sources(show);
+      case TOPICS, ALL_TOPICS ->
+          new Answer.Topics(
+              Topics.await(topics.describe(null)).values().stream()
+                  .filter(
+                      topic ->
+                          sees(topic.name())
+                              && (show.what() == Statement.Listing.ALL_TOPICS
+                                  || !topic.name().matches("(__|" + Catalog.TOPIC + ").*")))
+                  .map(Listings::facts)
+                  .toList());
+      case QUERIES -> new Answer.Queries(allQueries(), show.extended());
+      case FUNCTIONS -> new Answer.FunctionList(Functions.all());
+      case PROPERTIES -> Settings.list(session);
+      case TYPES -> new Answer.TypeList(catalog.types());
+      case VARIABLES -> new Answer.VariableList(session.variables());
+    };
+  }
+
+  Answer describe(Statement.Describe describe) {
+    SourceEntry entry = catalog.require(describe.name());
+    session.caller().require(Right.DESCRIBE, entry.source().topic());
+    return new Answer.Described(description(entry), describe.extended());
+  }
+
+  Answer function(String name) {
+    if (Functions.find(name) instanceof Definition definition) {
+      return new Answer.FunctionDescribed(definition);
+    }
+    throw SqlRefusal.unknown("Can't find any functions with the name '" + name + "'.");
+  }
+
+  Answer explain(String id) {
+    return allQueries().stream()
+        .filter(each -> each.id().equalsIgnoreCase(id))
+        .findFirst()
+        .map(Answer.Explained::new)
+        .orElseThrow(
+            () ->
+                SqlRefusal.unknown(
+                    "Query with id:" + id + " does not exist. SHOW QUERIES lists them."));
+  }
+
+  Answer assertTopic(Statement.AssertTopic wanted) {
+    session.caller().require(Right.DESCRIBE, wanted.topic());
+    if (!Set.of("PARTITIONS", "REPLICAS").containsAll(wanted.properties().keySet())
+        || wanted.timeoutMs() > ASSERT_MS_MAX) {
+      throw SqlRefusal.invalid(
+          "ASSERT TOPIC knows PARTITIONS and REPLICAS, and waits at most "
+              + Durations.text(ASSERT_MS_MAX)
+              + ".");
+    }
+    long endNanos = System.nanoTime() + wanted.timeoutMs() * 1_000_000;
+    while (true) {
+      Topics.Topic topic = topics.find(wanted.topic());
+      Map<String, String> found =
+          topic == null
+              ? Map.of()
+              : Map.of(
+                  "PARTITIONS",
+                  Integer.toString(topic.replicas().size()),
+                  "REPLICAS",
+                  topic.replicas().getFirst().toString());
+      if (wanted.exists()
+          ? topic != null && found.entrySet().containsAll(wanted.properties().entrySet())
+          : topic == null) {
+        return new Answer.Asserted(wanted.topic(), wanted.exists());
+      } else if (System.nanoTime() - endNanos >= 0) {
+        throw topic == null
+            ? Topics.missing(wanted.topic())
+            : SqlRefusal.invalid(
+                "The topic '" + wanted.topic() + "' exists, with " + new TreeMap<>(found) + ".");
+      }
+      LockSupport.parkNanos(ASSERT_PAUSE_NANOS);
+    }
+  }
+
+  private Answer sources(Statement.Show show) {
+    boolean tables = show.what() == Statement.Listing.TABLES;
+    List<SourceEntry> entries =
+        catalog.all(SourceEntry.class).stream()
+            .filter(each -> each.source().table() == tables && sees(each.source().topic()))
+            .toList();
+    return show.extended() || show.described()
+        ? new Answer.Descriptions(entries.stream().map(this::description).toList(), show.extended())
+        : new Answer.Sources(tables, entries.stream().map(SourceEntry::source).toList());
+  }
+
+  private Answer.Description description(SourceEntry entry) {
+    String name = entry.source().name();
+    Topics.Topic topic = topics.find(entry.source().topic());
+    return new Answer.Description(
+        entry.source(),
+        entry.statement(),
+        topic == null ? null : facts(topic),
+        queries(each -> each.reads(name)),
+        queries(each -> each.sink().name().equals(name)));
+  }
+
+  private List<Answer.QueryFacts> allQueries() {
+    return Stream.concat(queries(_ -> true).stream(), clients.of(session.caller()).stream())
+        .toList();
+  }
+
+  private List<Answer.QueryFacts> queries(Predicate<QueryEntry> wanted) {
+    return catalog.all(QueryEntry.class).stream()
+        .filter(each -> wanted.test(each) && sees(each.sink().topic()))
+        .map(this::facts)
+        .toList();
+  }
+
+  /// The reason of a problem may quote a record.
+  private Answer.QueryFacts facts(QueryEntry entry) {
+    Answer.QueryFacts it = persistent.facts(entry);
+    if (entry.parsed().sources().stream()
+        .allMatch(source -> session.caller().may(Right.READ, source.topic()))) {
+      return it;
+    }
+    var counts =
+        new Tally(
+            it.tally().rows(),
+            it.tally().unreadable(),
+            it.tally().failed(),
+            it.tally().dropped(),
+            List.of());
+    return new Answer.QueryFacts(
+        it.id(),
+        it.statement(),
+        it.state(),
+        it.error(),
+        it.sources(),
+        it.sink(),
+        it.columns(),
+        it.plan(),
+        counts);
+  }
+
+  private boolean sees(String topic) {
+    return session.caller().may(Right.DESCRIBE, topic);
+  }
+
+  private static Answer.TopicFacts facts(Topics.Topic topic) {
+    return new Answer.TopicFacts(topic.name(), topic.replicas());
+  }
+}

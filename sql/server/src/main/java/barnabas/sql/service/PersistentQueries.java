@@ -1,0 +1,210 @@
+package barnabas.sql.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.application.Cluster;
+import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.sql.engine.Engine;
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Tally;
+import barnabas.sql.plan.Source;
+import barnabas.sql.service.Catalog.QueryEntry;
+import barnabas.sql.topic.TableView;
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has the engine run what the catalogue says, and knows how each query is. Any thread may ask;
+/// changes come from one at a time.
+final class PersistentQueries implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PersistentQueries.class);
+  private static final long STOP_MS_MAX = 60_000;
+
+  private final Cluster cluster;
+  private final Catalog catalog;
+  private final Engine engine;
+  private final Producer producer;
+  private final Map<String, Watch> watches = new ConcurrentHashMap<>();
+  private @Nullable TableView tallies;
+
+  PersistentQueries(Cluster cluster, Catalog catalog, Engine engine, Producer producer) {
+    this.cluster = cluster;
+    this.catalog = catalog;
+    this.engine = engine;
+    this.producer = producer;
+  }
+
+  /// Stops what has changed or is gone, and starts what is missing.
+  void follow() {
+    List<CompletableFuture<Void>> stops = new ArrayList<>();
+    for (Watch watch : watches.values()) {
+      String id = watch.entry.job().id();
+      QueryEntry wanted = catalog.query(id);
+      if (wanted == null
+          || !wanted.job().equals(watch.entry.job())
+          || wanted.paused() != watch.entry.paused()) {
+        stops.add(
+            wanted == null ? engine.remove(id).thenRun(() -> forgetTally(id)) : engine.stop(id));
+        watches.remove(id);
+        LOG.info(
+            "query {} {}",
+            id,
+            wanted == null ? "is terminated" : wanted.paused() ? "is paused" : "starts anew");
+      }
+    }
+    try {
+      CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+          .orTimeout(STOP_MS_MAX, TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.UNAVAILABLE,
+          "The catalogue was changed, but Flink has not stopped the query yet: " + e.getCause());
+    } finally {
+      startMissing();
+    }
+  }
+
+  Answer.QueryFacts facts(QueryEntry entry) {
+    Watch watch =
+        Objects.requireNonNullElseGet(watches.get(entry.job().id()), () -> new Watch(entry));
+    Status status = watch.status;
+    List<String> sources = entry.parsed().sources().stream().map(Source::name).toList();
+    return new Answer.QueryFacts(
+        entry.job().id(),
+        entry.statement(),
+        status.state,
+        status.error,
+        sources,
+        entry.sink(),
+        entry.sink().columns().stream().map(Source.Column::field).toList(),
+        watch.plan,
+        tally(entry.job().id()));
+  }
+
+  @Override
+  public synchronized void close() {
+    if (tallies != null) {
+      tallies.close();
+    }
+  }
+
+  private void startMissing() {
+    for (QueryEntry entry : catalog.all(QueryEntry.class)) {
+      if (!watches.containsKey(entry.job().id())) {
+        var watch = new Watch(entry);
+        watches.put(entry.job().id(), watch);
+        tallies();
+        if (!entry.paused()) {
+          engine.start(entry.job(), watch);
+        }
+      }
+    }
+  }
+
+  private Tally tally(String id) {
+    Tally sum = Tally.NONE;
+    for (Iterator<byte[]> each = tallies().scan((id + "/").getBytes(UTF_8)); each.hasNext(); ) {
+      sum =
+          sum.plus(
+              Tally.of(Values.bytes(Packed.at(Packed.values(each.next()), 1, ByteBuffer.class))));
+    }
+    return sum;
+  }
+
+  private void forgetTally(String id) {
+    tallies()
+        .scan((id + "/").getBytes(UTF_8))
+        .forEachRemaining(
+            each ->
+                producer
+                    .send(
+                        ProducerRecord.of(
+                            Tally.TOPIC, Packed.at(Packed.values(each), 0, ByteBuffer.class), null))
+                    .exceptionally(
+                        e -> {
+                          LOG.warn(
+                              "the counts of query {} stay in {}: {}",
+                              id,
+                              Tally.TOPIC,
+                              e.toString());
+                          return null;
+                        }));
+  }
+
+  /// Each value is a record's key and value. Nobody waits for it to load.
+  private synchronized TableView tallies() {
+    if (tallies == null || tallies.hasEnded()) {
+      tallies =
+          TableView.open(
+              cluster,
+              Tally.TOPIC,
+              record ->
+                  new TableView.Put(
+                      record,
+                      String.valueOf(record.keyText()).getBytes(UTF_8),
+                      record.value() == null ? null : Packed.of(record.key(), record.value())),
+              false);
+    }
+    return tallies;
+  }
+
+  private record Status(String state, String error) {}
+
+  /// Hears of one query.
+  private static final class Watch implements Engine.Listener {
+    private final QueryEntry entry;
+    private final String plan;
+    private volatile Status status;
+
+    Watch(QueryEntry entry) {
+      this.entry = entry;
+      status = new Status(entry.paused() ? "PAUSED" : "STARTING", "");
+      plan = plan(entry);
+    }
+
+    @Override
+    public void running() {
+      LOG.info("query {} runs", entry.job().id());
+      status = new Status("RUNNING", "");
+    }
+
+    @Override
+    public void failed(String reason) {
+      if (!reason.equals(status.error)) {
+        LOG.warn("query {} has failed, and is tried again: {}", entry.job().id(), reason);
+      }
+      status = new Status("ERROR", reason);
+    }
+
+    @Override
+    public CompletableFuture<Void> results(List<Result> results) {
+      throw new IllegalStateException("a persistent query has no client");
+    }
+
+    private static String plan(QueryEntry entry) {
+      try {
+        return entry.parsed().planner().explanation()
+            + "\nwrite to topic '"
+            + entry.sink().topic()
+            + "', exactly once";
+      } catch (SqlRefusal e) {
+        return "none: " + e.getMessage();
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package barnabas.sql.service;
+
+import barnabas.application.Received;
+import barnabas.client.TopicPartition;
+import barnabas.sql.engine.Result;
+import barnabas.sql.plan.Texts;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.topic.Follower;
+import barnabas.sql.topic.Merge;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType.Simple;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// PRINT: the records of a topic as they are.
+final class PrintFeed implements Feed {
+  static final List<Field> COLUMNS =
+      List.of(
+          new Field("ROWTIME", Simple.TIMESTAMP),
+          new Field("KEY", Simple.STRING),
+          new Field("VALUE", Simple.STRING),
+          new Field("PARTITION", Simple.INTEGER),
+          new Field("OFFSET", Simple.BIGINT));
+
+  private static final int STEP_RECORDS_MAX = 256;
+
+  private final Follower<Merge.Plain> follower;
+  private final int interval;
+  private long count;
+
+  PrintFeed(Topics topics, Topics.Topic topic, Statement.Print print) {
+    Map<TopicPartition, Long> starts =
+        print.fromBeginning() ? Map.of() : Topics.await(topics.ends(topic.partitions()));
+    follower =
+        new Follower<>(
+            topics,
+            List.of(topic.name()),
+            _ -> true,
+            (_, partition) -> starts.get(partition),
+            Merge.Plain::new);
+    interval = print.interval();
+  }
+
+  @Override
+  public boolean step(List<Result> results) {
+    follower.keepUp();
+    for (int i = 0;
+        i < STEP_RECORDS_MAX && follower.merge().next() instanceof Merge.Plain(Received record);
+        i++) {
+      if (count++ % interval == 0) {
+        results.add(
+            new Result.Row(
+                Arrays.asList(
+                    Instant.ofEpochMilli(record.timestampMs()),
+                    Texts.of(record.key()),
+                    Texts.of(record.value()),
+                    record.partition().partition(),
+                    record.offset()),
+                false));
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<?> available() {
+    return follower.merge().available();
+  }
+
+  @Override
+  public void close() {
+    follower.close();
+  }
+}

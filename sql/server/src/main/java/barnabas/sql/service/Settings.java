@@ -1,0 +1,94 @@
+package barnabas.sql.service;
+
+import barnabas.sql.plan.Position;
+import barnabas.sql.plan.Source;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.SqlRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The properties of a session that count.
+final class Settings {
+  private static final String RESET = "auto.offset.reset";
+
+  /// ksqlDB's scripts set these. Barnabas always does what they ask for, or they only tune ksqlDB.
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "processing\\.guarantee|commit\\.interval\\.ms|(statestore\\.)?cache\\.max\\.bytes(\\.buffering)?|num\\.(stream\\.threads|standby\\.replicas)"
+              + "|max\\.task\\.idle\\.ms|ksql\\.query\\.(pull|push)\\..*|ksql\\.suppress\\..*|ksql\\.(lambdas|headers\\.columns|rowpartition\\.rowoffset|create\\.or\\.replace)\\.enabled");
+
+  private Settings() {}
+
+  /// @throws SqlRefusal if it would have no effect where ksqlDB's has one
+  static void check(String key, String value) {
+    if (plain(key).equals(RESET)) {
+      if (!value.matches("(?i)earliest|latest")) {
+        throw SqlRefusal.invalid(RESET + " is 'earliest' or 'latest', not '" + value + "'.");
+      }
+    } else if (!HARMLESS.matcher(plain(key)).matches()) {
+      throw SqlRefusal.unsupported("The property '" + key + "'");
+    }
+  }
+
+  /// `earliest`, `latest`, or empty if it is not set.
+  static String reset(Session session) {
+    String reset = "";
+    for (Map.Entry<String, String> each : session.properties().entrySet()) {
+      check(each.getKey(), each.getValue());
+      reset = plain(each.getKey()).equals(RESET) ? each.getValue().toLowerCase(Locale.ROOT) : reset;
+    }
+    return reset;
+  }
+
+  static void assign(Session session, Statement.Assign assign) {
+    Map<String, String> map = assign.variable() ? session.variables() : session.properties();
+    if (!assign.variable()) {
+      check(assign.name(), Objects.requireNonNullElse(assign.value(), "latest"));
+      map.keySet().removeIf(key -> plain(key).equals(plain(assign.name())));
+    }
+    map.compute(assign.name(), (_, _) -> assign.value());
+  }
+
+  static Answer.PropertyList list(Session session) {
+    Map<String, String> all = new TreeMap<>(Map.of(RESET, "latest"));
+    session.properties().forEach((key, value) -> all.put(plain(key), value));
+    all.put("processing.guarantee", "exactly_once_v2");
+    return new Answer.PropertyList(
+        all,
+        session.properties().keySet().stream().map(Settings::plain).collect(Collectors.toSet()));
+  }
+
+  /// Where a new query begins, fixed now so that it misses nothing while the engine starts. A
+  /// stream begins at its end unless `earliest` is set. A table begins at its start, unless a push
+  /// query of it alone has `latest`.
+  static List<String> starts(
+      Topics topics, List<Source> sources, Session session, boolean persistent) {
+    String reset = reset(session);
+    boolean tablesToo = reset.equals("latest") && !persistent && sources.size() == 1;
+    List<String> starts = new ArrayList<>();
+    for (Source source : sources) {
+      Topics.Topic topic = topics.require(source.topic());
+      if (source.table() ? tablesToo : !reset.equals("earliest")) {
+        Topics.await(topics.ends(topic.partitions()))
+            .forEach(
+                (partition, end) ->
+                    starts.add(
+                        new Position(partition, topic.id(), end, Long.MIN_VALUE).toString()));
+      }
+    }
+    return starts;
+  }
+
+  private static String plain(String key) {
+    return key.strip()
+        .toLowerCase(Locale.ROOT)
+        .replaceFirst("^(ksql\\.streams\\.)?(consumer\\.)?", "");
+  }
+}

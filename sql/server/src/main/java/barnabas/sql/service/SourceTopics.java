@@ -1,0 +1,97 @@
+package barnabas.sql.service;
+
+import barnabas.sql.plan.Source;
+import barnabas.sql.service.Caller.Right;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.SqlRefusal;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Checks and creates the topics that a CREATE statement names.
+record SourceTopics(Topics topics, Caller caller) {
+  private static final long USUAL_RETENTION_MS = Duration.ofDays(7).toMillis();
+
+  /// The catalogue's topics and the broker's own are never written by a statement.
+  static void requireWritable(Caller caller, Right right, String topic) {
+    if (topic.startsWith(Catalog.TOPIC)
+        || topic.equals("__consumer_offsets")
+        || topic.equals("__transaction_state")) {
+      throw SqlRefusal.invalid("The topic '" + topic + "' is read-only.");
+    }
+    caller.require(right, topic);
+  }
+
+  /// @param like the topic whose partitions and replicas a new one gets; null if it must be told
+  /// @param windowRetentionMs -1 without one
+  void prepare(
+      Source source,
+      Map<String, String> properties,
+      Topics.@Nullable Topic like,
+      long windowRetentionMs) {
+    int partitions = (int) number(properties, "PARTITIONS", Integer.MAX_VALUE);
+    int replicas = (int) number(properties, "REPLICAS", Short.MAX_VALUE);
+    if (source.deadLetters() instanceof String deadLetters) {
+      requireWritable(caller, Right.WRITE, deadLetters);
+    }
+    Topics.Topic topic = topics.find(source.topic());
+    if (topic == null && partitions < 0 && like == null) {
+      throw SqlRefusal.unknown(
+          "The topic '"
+              + source.topic()
+              + "' does not exist. To create it, add PARTITIONS=1 or more to the WITH clause."
+              + hint(source.topic()));
+    } else if (topic == null) {
+      requireWritable(caller, Right.CREATE, source.topic());
+      topics.create(
+          source.topic(),
+          partitions < 0 && like != null ? like.replicas().size() : partitions,
+          replicas < 0 && like != null ? like.replicas().getFirst() : replicas,
+          configs(source, properties, windowRetentionMs));
+    } else if (partitions >= 0 && partitions != topic.replicas().size()) {
+      throw SqlRefusal.invalid(
+          "The topic '%s' exists with %d partitions, not %d. Leave PARTITIONS out."
+              .formatted(source.topic(), topic.replicas().size(), partitions));
+    }
+    if (source.deadLetters() instanceof String deadLetters && topics.find(deadLetters) == null) {
+      caller.require(Right.CREATE, deadLetters);
+      topics.create(deadLetters, 1, -1, Map.of());
+    }
+  }
+
+  private String hint(String name) {
+    return Topics.await(topics.describe(null)).keySet().stream()
+        .filter(each -> each.equalsIgnoreCase(name) && caller.may(Right.DESCRIBE, each))
+        .findFirst()
+        .map(each -> " Did you mean '" + each + "'?")
+        .orElse("");
+  }
+
+  private static Map<String, String> configs(
+      Source source, Map<String, String> properties, long windowRetentionMs) {
+    Map<String, String> configs = new TreeMap<>();
+    String policy =
+        !source.table() ? "delete" : source.window() == null ? "compact" : "compact,delete";
+    configs.put("cleanup.policy", properties.getOrDefault("CLEANUP_POLICY", policy));
+    if (properties.containsKey("RETENTION_MS")) {
+      configs.put("retention.ms", properties.get("RETENTION_MS"));
+    } else if (source.window() instanceof Source.KeyWindow window) {
+      configs.put(
+          "retention.ms",
+          Long.toString(
+              windowRetentionMs >= 0 ? windowRetentionMs : USUAL_RETENTION_MS + window.sizeMs()));
+    }
+    return configs;
+  }
+
+  /// -1 if it is not given.
+  private static long number(Map<String, String> properties, String key, long max) {
+    String text = properties.get(key);
+    if (text != null
+        && (!text.strip().matches("[1-9]\\d{0,9}") || Long.parseLong(text.strip()) > max)) {
+      throw SqlRefusal.invalid(key + " needs a number from 1 to " + max + ", not " + text + ".");
+    }
+    return text == null ? -1 : Long.parseLong(text.strip());
+  }
+}

@@ -1,0 +1,244 @@
+package barnabas.sql.service;
+
+import barnabas.application.Cluster;
+import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.sql.engine.Engine;
+import barnabas.sql.plan.Inserts;
+import barnabas.sql.plan.Source;
+import barnabas.sql.syntax.Parser;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.syntax.Statement;
+import barnabas.sql.topic.TableView;
+import barnabas.sql.topic.Topics;
+import barnabas.sql.type.Field;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/// Executes statements. Any thread may call it. Changes of the catalogue take turns; nothing else
+/// waits for them.
+public final class SqlService implements Sql, AutoCloseable {
+  private final Topics topics;
+  private final Catalog catalog;
+  private final Producer producer;
+  private final Views views;
+  private final PersistentQueries persistent;
+  private final ClientQueries clients;
+  private final Info info;
+  private final ReentrantLock changing = new ReentrantLock();
+  private final ScheduledExecutorService sweeper =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("views").daemon().factory());
+  private volatile Runnable atDefinition = () -> {};
+
+  private SqlService(Cluster cluster, Engine engine, String release) {
+    topics = new Topics(cluster);
+    catalog = new Catalog(cluster, topics);
+    producer = cluster.producer(Map.of("linger.ms", "0", "max.block.ms", "15000"));
+    views = new Views(cluster);
+    persistent = new PersistentQueries(cluster, catalog, engine, producer);
+    clients = new ClientQueries(topics, catalog, engine, views);
+    info = new Info(release, topics.clusterId(), "");
+  }
+
+  /// Reads the catalogue, and starts its queries.
+  public static SqlService open(Cluster cluster, Engine engine, String release) {
+    var service = new SqlService(cluster, engine, release);
+    service.persistent.follow();
+    var _ = service.sweeper.scheduleWithFixedDelay(service::sweep, 1, 1, TimeUnit.MINUTES);
+    return service;
+  }
+
+  /// @param action runs when a stream or table is declared, since a query will follow
+  public void onFirstDefinition(Runnable action) {
+    atDefinition = action;
+  }
+
+  public List<Answer.QueryFacts> persistentQueries() {
+    return catalog.all(Catalog.QueryEntry.class).stream().map(persistent::facts).toList();
+  }
+
+  public int pushQueries() {
+    return clients.pushCount();
+  }
+
+  public long viewBytes() {
+    return TableView.allBytes();
+  }
+
+  @Override
+  public List<String> split(String script) {
+    return Parser.split(script);
+  }
+
+  @Override
+  public Effect effect(String statement, Session session) {
+    return switch (parse(Parser.substitute(statement, session.variables()))) {
+      case Select select -> select.emit() == Select.Emit.NONE ? Effect.PULL : Effect.PUSH;
+      case Statement.Print _ -> Effect.PRINT;
+      case Statement.Assign _ -> Effect.SESSION;
+      case Statement.Show _,
+          Statement.Describe _,
+          Statement.DescribeFunction _,
+          Statement.Explain _,
+          Statement.ExplainQuery _,
+          Statement.AssertTopic _ ->
+          Effect.DESCRIBE;
+      case Statement.Create _,
+          Statement.InsertSelect _,
+          Statement.InsertValues _,
+          Statement.Drop _,
+          Statement.Alter _,
+          Statement.CreateType _,
+          Statement.DropType _,
+          Statement.Control _ ->
+          Effect.CHANGE;
+    };
+  }
+
+  @Override
+  public Answer execute(String statement, Session session) {
+    String text = Parser.substitute(statement, session.variables());
+    var listings = new Listings(catalog, topics, persistent, clients, session);
+    var changes = new Changes(catalog, topics, session, text);
+    return switch (parse(text)) {
+      case Select select ->
+          select.emit() == Select.Emit.NONE
+              ? clients.pull(select, session)
+              : clients.push(select, text, session);
+      case Statement.Print print -> clients.print(print, session.caller());
+      case Statement.InsertValues insert -> insert(insert, session);
+      case Statement.Assign assign -> {
+        Settings.assign(session, assign);
+        yield done("");
+      }
+      case Statement.Show show -> listings.show(show);
+      case Statement.Describe describe -> listings.describe(describe);
+      case Statement.DescribeFunction function -> listings.function(function.name());
+      case Statement.Explain explain ->
+          new Answer.Explained(
+              clients.explain(
+                  explain.statement(),
+                  text.replaceFirst("(?i)^EXPLAIN\\s*", ""),
+                  session.caller()));
+      case Statement.ExplainQuery explain -> listings.explain(explain.id());
+      case Statement.AssertTopic wanted -> listings.assertTopic(wanted);
+      case Statement.Create create -> {
+        Answer done = change(() -> changes.create(create));
+        atDefinition.run();
+        yield done;
+      }
+      case Statement.InsertSelect insert -> change(() -> changes.insert(insert));
+      case Statement.Drop drop -> change(() -> changes.drop(drop, persistent::follow));
+      case Statement.Alter alter -> change(() -> changes.alter(alter));
+      case Statement.CreateType create -> change(() -> changes.createType(create));
+      case Statement.DropType drop -> change(() -> changes.dropType(drop));
+      case Statement.Control(Statement.Verb verb, String id)
+          when verb == Statement.Verb.TERMINATE
+              && id != null
+              && clients.close(id, session.caller()) ->
+          new Answer.Done(
+              "terminate/" + id + "/execute", "Query terminated.", null, catalog.sequence());
+      case Statement.Control control -> change(() -> changes.control(control));
+    };
+  }
+
+  @Override
+  public List<Field> columns(String query, Session session) {
+    String text = Parser.substitute(query, session.variables());
+    Statement statement = parse(text);
+    return statement instanceof Statement.Print
+        ? PrintFeed.COLUMNS
+        : clients.explain(statement, text, session.caller()).columns();
+  }
+
+  @Override
+  public CompletableFuture<Void> insert(String target, String json, Session session) {
+    Source source =
+        writable(
+            target.matches("`.+`")
+                ? target.substring(1, target.length() - 1)
+                : target.toUpperCase(Locale.ROOT),
+            session);
+    return send(source, new Inserts(source).of(json));
+  }
+
+  @Override
+  public boolean closeQuery(String id, Caller caller) {
+    return clients.close(id, caller);
+  }
+
+  @Override
+  public Info info() {
+    return info;
+  }
+
+  @Override
+  public void close() {
+    sweeper.shutdown();
+    views.close();
+    persistent.close();
+    producer.close();
+    catalog.close();
+    topics.close();
+  }
+
+  private Statement parse(String text) {
+    return Parser.parse(text, catalog.types());
+  }
+
+  private Answer change(Supplier<Answer.Done> change) {
+    changing.lock();
+    try {
+      catalog.settle();
+      Answer.Done done = change.get();
+      persistent.follow();
+      sweep();
+      return done;
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  /// All rows are checked before one is sent.
+  private Answer insert(Statement.InsertValues insert, Session session) {
+    Source target = writable(insert.target(), session);
+    var inserts = new Inserts(target);
+    List<ProducerRecord> records =
+        insert.rows().stream().map(row -> inserts.of(insert.columns(), row)).toList();
+    topics.require(target.topic());
+    records.stream().map(record -> send(target, record)).toList().forEach(Topics::await);
+    return done(records.size() == 1 ? "Inserted 1 row" : "Inserted " + records.size() + " rows");
+  }
+
+  private Source writable(String name, Session session) {
+    Source target = catalog.require(name).source();
+    SourceTopics.requireWritable(session.caller(), Caller.Right.WRITE, target.topic());
+    return target;
+  }
+
+  private CompletableFuture<Void> send(Source target, ProducerRecord record) {
+    return producer
+        .send(record)
+        .thenCompose(sent -> views.showing(target, sent).thenRun(() -> {}))
+        .exceptionallyCompose(e -> CompletableFuture.failedFuture(Topics.refusal(e)));
+  }
+
+  private Answer done(String message) {
+    return new Answer.Done("", message, null, catalog.sequence());
+  }
+
+  private void sweep() {
+    views.sweep(
+        table ->
+            catalog.source(table.name()) instanceof Catalog.SourceEntry entry
+                && entry.source().equals(table));
+  }
+}
