@@ -1,0 +1,116 @@
+package barnabas.sql.server;
+
+import barnabas.security.tls.TlsContext;
+import barnabas.sql.service.Caller;
+import barnabas.sql.service.Gate;
+import barnabas.sql.type.SqlRefusal;
+import java.net.InetSocketAddress;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/// Lets in whom the broker would. It asks nothing of a broker without logins. Shared by all
+/// threads.
+final class BrokerGate implements Gate {
+  private static final Caller ANYBODY = new Anybody();
+
+  /// Kafka's.
+  private static final int TOPIC_LETTERS_MAX = 249;
+
+  private final @Nullable TlsContext tls;
+  private final @Nullable SSLContext context;
+  private final Verdicts broker;
+  private final boolean needsLogin;
+  private final boolean hasAcls;
+
+  BrokerGate(@Nullable TlsContext tls, Verdicts broker, boolean needsLogin, boolean hasAcls) {
+    this.tls = tls;
+    this.context = tls == null ? null : tls.sslContext();
+    this.broker = broker;
+    this.needsLogin = needsLogin || hasAcls;
+    this.hasAcls = hasAcls;
+  }
+
+  @Override
+  public @Nullable SSLContext tls() {
+    return context;
+  }
+
+  @Override
+  public SSLParameters tlsParameters() {
+    return tls == null ? new SSLParameters() : tls.serverParameters();
+  }
+
+  @Override
+  public boolean needsLogin() {
+    return needsLogin;
+  }
+
+  @Override
+  public @Nullable Caller login(InetSocketAddress from, String user, String password) {
+    if (!needsLogin) {
+      return ANYBODY;
+    }
+    if (user.length() + password.length() > Pipe.LETTERS_MAX) {
+      return null;
+    }
+    String principal = broker.login(from, user, password);
+    return principal == null ? null : new User(from, principal);
+  }
+
+  private final class User implements Caller {
+    private final InetSocketAddress from;
+    private final String principal;
+
+    User(InetSocketAddress from, String principal) {
+      this.from = from;
+      this.principal = principal;
+    }
+
+    @Override
+    public String principal() {
+      return principal;
+    }
+
+    @Override
+    public boolean may(Right right, String topic) {
+      return !hasAcls
+          || (topic.length() <= TOPIC_LETTERS_MAX && broker.may(from, principal, right, topic));
+    }
+
+    @Override
+    public void require(Right right, String topic) {
+      if (topic.length() > TOPIC_LETTERS_MAX) {
+        throw SqlRefusal.invalid("A topic's name has at most " + TOPIC_LETTERS_MAX + " letters.");
+      }
+      if (hasAcls && !broker.mayElseAudited(from, principal, right, topic)) {
+        throw new SqlRefusal(
+            SqlRefusal.Kind.FORBIDDEN,
+            "%s lacks the right %s on the topic %s.".formatted(principal, right, topic));
+      }
+    }
+
+    @Override
+    public void changed(String what) {
+      broker.changed(from, principal, what);
+    }
+  }
+
+  private record Anybody() implements Caller {
+    @Override
+    public String principal() {
+      return "User:ANONYMOUS";
+    }
+
+    @Override
+    public boolean may(Right right, String topic) {
+      return true;
+    }
+
+    @Override
+    public void require(Right right, String topic) {}
+
+    @Override
+    public void changed(String what) {}
+  }
+}

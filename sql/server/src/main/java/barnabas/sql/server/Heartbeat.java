@@ -1,0 +1,51 @@
+package barnabas.sql.server;
+
+import barnabas.connect.Message.Kind;
+import barnabas.sql.engine.Tally;
+import barnabas.sql.service.Answer.QueryFacts;
+import barnabas.sql.service.SqlService;
+import java.util.Locale;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tells the broker each second that the service lives, and its metrics. Owned by its thread.
+record Heartbeat(SqlService service, Pipe broker) {
+  private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
+
+  /// Its thread keeps the process alive.
+  void start() {
+    var _ =
+        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("heartbeat").factory())
+            .scheduleWithFixedDelay(this::beat, 0, 1, TimeUnit.SECONDS);
+  }
+
+  void beat() {
+    try {
+      service.persistentQueries().forEach(this::query);
+      sample(service.pushQueries(), "sql_push_queries");
+      sample(service.viewBytes(), "sql_view_bytes");
+    } catch (RuntimeException bug) {
+      LOG.error("metrics can't be collected", bug);
+    }
+    broker.tell(Kind.HEARTBEAT);
+  }
+
+  private void query(QueryFacts query) {
+    String id = query.id();
+    Tally tally = query.tally();
+    sample(1, "sql_query_state", "query", id, "state", query.state().toLowerCase(Locale.ROOT));
+    sample(tally.rows(), "sql_query_rows", "query", id);
+    sample(tally.unreadable(), "sql_query_problems", "query", id, "kind", "unreadable");
+    sample(tally.failed(), "sql_query_problems", "query", id, "kind", "failed");
+    sample(tally.dropped(), "sql_query_problems", "query", id, "kind", "dropped");
+  }
+
+  private void sample(long value, String... nameAndLabels) {
+    broker.tell(
+        Kind.SAMPLE,
+        Stream.concat(Stream.of("" + value), Stream.of(nameAndLabels)).toArray(String[]::new));
+  }
+}

@@ -1,0 +1,94 @@
+package barnabas.sql.server;
+
+import barnabas.connect.Causes;
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.connect.Parent;
+import barnabas.connect.SqlOrders;
+import barnabas.security.tls.TlsContext;
+import barnabas.sockets.HostNetwork;
+import barnabas.sql.remote.FlinkProcess;
+import barnabas.world.Network;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// The SQL server, as the child of a broker. SIGTERM stops it in order.
+public final class Main {
+  private Main() {}
+
+  public static void main(String[] arguments) throws IOException {
+    Parent parent = Parent.listen();
+    BrokerLog.begin(parent::tell);
+    try {
+      run(parent);
+    } catch (IOException | RuntimeException | LinkageError e) {
+      LoggerFactory.getLogger(Main.class).error("the start has failed", e);
+      parent.tell(Kind.PROBLEM, Causes.of(e));
+      System.exit(1);
+    }
+  }
+
+  private static void run(Parent parent) throws IOException {
+    var broker = new Verdicts(parent::tell, System::nanoTime);
+    parent.hear(broker::heard);
+    Map<String, String> tls = settings(parent, SqlOrders.TLS);
+    var gate =
+        new BrokerGate(
+            tls.isEmpty() ? null : TlsContext.forServer("SQL", tls),
+            broker,
+            Boolean.parseBoolean(parent.option(SqlOrders.LOGINS)),
+            Boolean.parseBoolean(parent.option(SqlOrders.ACLS)));
+    Map<String, String> client = settings(parent, SqlOrders.CLIENT);
+    var flink =
+        new FlinkProcess(
+            new FlinkProcess.Settings(
+                Path.of(parent.option(Parent.RUNTIME)),
+                Path.of(parent.option(Parent.DIRECTORY)),
+                client,
+                parent.all(Kind.FLAG),
+                settings(parent, SqlOrders.FLINK)));
+    SqlServer server =
+        SqlServer.open(
+            new SqlServer.Settings(
+                client,
+                parent.option(SqlOrders.RELEASE),
+                Objects.requireNonNull(address(parent, SqlOrders.REST)),
+                address(parent, SqlOrders.POSTGRES)),
+            gate,
+            flink);
+    server.service().onFirstDefinition(flink::warm);
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(server::close));
+    parent.tell(Kind.READY, "" + server.restPort(), "" + server.postgresPort());
+    new Heartbeat(server.service(), parent::tell).start();
+  }
+
+  private static @Nullable InetSocketAddress address(Parent parent, String listener)
+      throws IOException {
+    for (Message order : parent.orders(Kind.LISTEN)) {
+      if (order.field(0).equals(listener)) {
+        return HostNetwork.socketAddress(
+            new Network.Address(order.field(1), Integer.parseInt(order.field(2))));
+      }
+    }
+    return null;
+  }
+
+  private static Map<String, String> settings(Parent parent, String prefix) {
+    Map<String, String> settings = new TreeMap<>();
+    parent
+        .pairs(Kind.SETTING)
+        .forEach(
+            (key, value) -> {
+              if (key.startsWith(prefix)) {
+                settings.put(key.substring(prefix.length()), value);
+              }
+            });
+    return settings;
+  }
+}

@@ -1,0 +1,15 @@
+package barnabas.sql.server;
+
+import barnabas.connect.Message;
+
+/// The way to the broker. Any thread may use it.
+interface Pipe {
+  /// The broker drops a line of 32 KiB, and a letter may take nine bytes there.
+  int LETTERS_MAX = 3_000;
+
+  void tell(Message.Kind kind, String... fields);
+
+  static String shortened(String text) {
+    return text.length() <= LETTERS_MAX ? text : text.substring(0, LETTERS_MAX) + "…";
+  }
+}

@@ -1,0 +1,64 @@
+package barnabas.sql.server;
+
+import barnabas.application.Cluster;
+import barnabas.sql.engine.Engine;
+import barnabas.sql.postgres.PostgresServer;
+import barnabas.sql.rest.RestServer;
+import barnabas.sql.service.Gate;
+import barnabas.sql.service.SqlService;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The service behind its two protocols. Any thread may close it.
+record SqlServer(
+    Cluster cluster,
+    Engine engine,
+    SqlService service,
+    RestServer rest,
+    @Nullable PostgresServer postgres)
+    implements AutoCloseable {
+
+  /// @param postgres null if that protocol is off
+  record Settings(
+      Map<String, String> client,
+      String release,
+      InetSocketAddress rest,
+      @Nullable InetSocketAddress postgres) {}
+
+  /// Waits until the catalogue is read. After a failure the process must end.
+  static SqlServer open(Settings settings, Gate gate, Engine engine) throws IOException {
+    Cluster cluster = Cluster.of(settings.client());
+    SqlService service = SqlService.open(cluster, engine, settings.release());
+    InetSocketAddress postgres = settings.postgres();
+    return new SqlServer(
+        cluster,
+        engine,
+        service,
+        RestServer.open(settings.rest(), gate, service),
+        postgres == null ? null : PostgresServer.open(postgres, gate, service));
+  }
+
+  int restPort() {
+    return rest.port();
+  }
+
+  /// 0 if that protocol is off.
+  int postgresPort() {
+    return postgres == null ? 0 : postgres.port();
+  }
+
+  @Override
+  public void close() {
+    // They are closed in reverse: no statement comes in while queries stop.
+    try (cluster;
+        engine;
+        service;
+        rest) {
+      if (postgres != null) {
+        postgres.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package barnabas.sql.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.sql.service.Caller.Right;
+import barnabas.sql.type.SqlRefusal;
+import java.net.InetSocketAddress;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the broker about logins and rights, and remembers its verdicts for some seconds. Those who
+/// ask the same at once wait for one answer. Shared by all threads.
+final class Verdicts {
+  /// For so long a password or a right still works here after it was taken away.
+  static final long MEMORY_MS = 5_000;
+
+  static final int REMEMBERED_MAX = 10_000;
+
+  private static final int OPEN_QUESTIONS_MAX = 1_000;
+  private static final long ANSWER_MS_MAX = 10_000;
+
+  private final Pipe broker;
+  private final LongSupplier nanos;
+  private final AtomicLong numbers = new AtomicLong();
+  private final Map<String, CompletableFuture<Verdict>> open = new ConcurrentHashMap<>();
+  private final Map<Question, Memory> remembered = new ConcurrentHashMap<>();
+
+  Verdicts(Pipe broker, LongSupplier nanos) {
+    this.broker = broker;
+    this.nanos = nanos;
+  }
+
+  /// A wrong password is not remembered, so each is audited and delayed.
+  ///
+  /// @return the principal; null if they are wrong
+  @Nullable String login(InetSocketAddress from, String user, String password) {
+    var question = new Login(host(from), user, digest(password));
+    Verdict verdict = recall(question, () -> ask(Kind.LOGIN, from, user, password));
+    if (!verdict.allows()) {
+      remembered.remove(question);
+    }
+    return verdict.allows() ? verdict.principal() : null;
+  }
+
+  /// Asks silently.
+  boolean may(InetSocketAddress from, String principal, Right right, String topic) {
+    return recall(
+            new Use(host(from), principal, right, topic),
+            () -> ask(Kind.RIGHT, from, principal, right.name(), topic, "false"))
+        .allows();
+  }
+
+  /// A refusal is never taken from memory: the broker audits it, and may have a new ACL.
+  boolean mayElseAudited(InetSocketAddress from, String principal, Right right, String topic) {
+    if (may(from, principal, right, topic)) {
+      return true;
+    }
+    remembered.remove(new Use(host(from), principal, right, topic));
+    return ask(Kind.RIGHT, from, principal, right.name(), topic, "true").join().decided().allows();
+  }
+
+  void changed(InetSocketAddress from, String principal, String what) {
+    broker.tell(Kind.CHANGED, host(from), "" + from.getPort(), principal, Pipe.shortened(what));
+  }
+
+  /// Takes what the broker says.
+  void heard(Message message) {
+    CompletableFuture<Verdict> waiting =
+        message.kind() == Kind.VERDICT ? open.get(message.field(0)) : null;
+    if (waiting != null) {
+      waiting.complete(new Verdict(message.field(1), message.field(2)));
+    }
+  }
+
+  private Verdict recall(Question question, Supplier<CompletableFuture<Verdict>> asking) {
+    long now = nanos.getAsLong();
+    Memory memory = remembered.get(question);
+    if (memory == null || now - memory.askedNanos() > TimeUnit.MILLISECONDS.toNanos(MEMORY_MS)) {
+      if (remembered.size() >= REMEMBERED_MAX) {
+        remembered.clear();
+      }
+      memory = new Memory(asking.get(), now);
+      remembered.put(question, memory);
+    }
+    Verdict verdict = memory.verdict().join();
+    if (verdict.isUndecided()) {
+      remembered.remove(question, memory);
+    }
+    return verdict.decided();
+  }
+
+  private CompletableFuture<Verdict> ask(Kind kind, InetSocketAddress from, String... details) {
+    if (open.size() >= OPEN_QUESTIONS_MAX) {
+      return CompletableFuture.completedFuture(Verdict.UNDECIDED);
+    }
+    String number = Long.toString(numbers.incrementAndGet());
+    var verdict = new CompletableFuture<Verdict>();
+    open.put(number, verdict);
+    List<String> fields = new ArrayList<>(List.of(host(from), "" + from.getPort(), number));
+    fields.addAll(List.of(details));
+    broker.tell(kind, fields.toArray(String[]::new));
+    return verdict
+        .completeOnTimeout(Verdict.UNDECIDED, ANSWER_MS_MAX, TimeUnit.MILLISECONDS)
+        .whenComplete((_, _) -> open.remove(number));
+  }
+
+  private static String host(InetSocketAddress from) {
+    return from.getAddress().getHostAddress();
+  }
+
+  /// The time that a comparison takes must tell nothing of a password.
+  private static String digest(String password) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(password.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /// Each has the client's host, since ACLs may name one.
+  private sealed interface Question {}
+
+  private record Login(String host, String user, String passwordDigest) implements Question {}
+
+  private record Use(String host, String principal, Right right, String topic)
+      implements Question {}
+
+  private record Memory(CompletableFuture<Verdict> verdict, long askedNanos) {}
+
+  /// As in [Kind#VERDICT].
+  private record Verdict(String word, String principal) {
+    static final Verdict UNDECIDED = new Verdict("UNAVAILABLE", "");
+
+    boolean allows() {
+      return word.equals("ALLOWED");
+    }
+
+    boolean isUndecided() {
+      return word.equals(UNDECIDED.word());
+    }
+
+    Verdict decided() {
+      if (isUndecided()) {
+        throw new SqlRefusal(
+            SqlRefusal.Kind.UNAVAILABLE, "Logins and rights can't be checked now.");
+      }
+      return this;
+    }
+  }
+}

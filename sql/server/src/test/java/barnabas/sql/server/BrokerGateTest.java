@@ -1,0 +1,120 @@
+package barnabas.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.connect.Message;
+import barnabas.connect.Message.Kind;
+import barnabas.sql.service.Caller;
+import barnabas.sql.service.Caller.Right;
+import barnabas.sql.type.SqlRefusal;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class BrokerGateTest {
+  private static final InetSocketAddress HERE = new InetSocketAddress("127.0.0.1", 1);
+
+  private final List<Message> asked = new ArrayList<>();
+  private final Verdicts verdicts = new Verdicts(this::answer, () -> this.nanos);
+  private final BrokerGate gate = new BrokerGate(null, verdicts, true, true);
+  private long nanos;
+  private String verdict = "ALLOWED";
+
+  @Test
+  void aBrokerWithoutLoginsIsAskedNothing() {
+    Caller caller = new BrokerGate(null, verdicts, false, false).login(HERE, "", "");
+
+    caller.require(Right.DELETE, "orders");
+    caller.changed("DROP STREAM ORDERS");
+
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void aBrokerWithoutAclsIsAskedOnlyForLogins() {
+    new BrokerGate(null, verdicts, true, false).login(HERE, "alice", "a").require(Right.READ, "t");
+
+    assertThat(asked).extracting(Message::kind).containsExactly(Kind.LOGIN);
+  }
+
+  @Test
+  void whatWasAllowedHoldsForSomeSecondsOnly() {
+    Caller alice = gate.login(HERE, "alice", "a");
+    alice.require(Right.READ, "orders");
+    verdict = "FORBIDDEN";
+
+    gate.login(new InetSocketAddress("127.0.0.1", 2), "alice", "a").require(Right.READ, "orders");
+    assertThat(asked).hasSize(2);
+    nanos += TimeUnit.MILLISECONDS.toNanos(Verdicts.MEMORY_MS + 1);
+
+    assertThat(alice.may(Right.READ, "orders")).isFalse();
+    assertThat(gate.login(HERE, "alice", "a")).isNull();
+  }
+
+  @Test
+  void aVerdictHoldsForNoOtherPasswordHostRightOrTopic() {
+    Caller alice = gate.login(HERE, "alice", "a");
+    Caller elsewhere = gate.login(new InetSocketAddress("127.0.0.2", 1), "alice", "a");
+    Caller bob = gate.login(HERE, "bob", "b");
+    alice.require(Right.READ, "orders");
+
+    verdict = "FORBIDDEN";
+
+    assertThat(gate.login(HERE, "alice", "b")).isNull();
+    assertThat(elsewhere.may(Right.READ, "orders")).isFalse();
+    assertThat(bob.may(Right.READ, "orders")).isFalse();
+    assertThat(alice.may(Right.WRITE, "orders")).isFalse();
+    assertThat(alice.may(Right.READ, "wages")).isFalse();
+  }
+
+  @Test
+  void eachRefusalReachesTheAuditLogAndANewRightCountsAtOnce() {
+    Caller alice = gate.login(HERE, "alice", "a");
+    verdict = "FORBIDDEN";
+
+    for (int i = 0; i < 2; i++) {
+      assertThatThrownBy(() -> alice.require(Right.READ, "wages"))
+          .hasMessage("User:alice lacks the right READ on the topic wages.");
+    }
+    assertThat(asked).filteredOn(each -> each.fields().getLast().equals("true")).hasSize(2);
+    assertThat(alice.may(Right.READ, "wages")).isFalse();
+    verdict = "ALLOWED";
+
+    alice.require(Right.READ, "wages");
+  }
+
+  @Test
+  void aBrokerThatCantDecideLetsNobodyInAndIsAskedAgain() {
+    verdict = "UNAVAILABLE";
+    assertThatThrownBy(() -> gate.login(HERE, "alice", "a"))
+        .isInstanceOfSatisfying(
+            SqlRefusal.class,
+            refusal -> assertThat(refusal.kind()).isEqualTo(SqlRefusal.Kind.UNAVAILABLE));
+
+    verdict = "ALLOWED";
+
+    assertThat(gate.login(HERE, "alice", "a").principal()).isEqualTo("User:alice");
+  }
+
+  @Test
+  void noQuestionIsTooLongForThePipe() {
+    String endless = "€".repeat(20_000);
+    Caller alice = gate.login(HERE, "alice", "a");
+
+    assertThat(gate.login(HERE, "alice", endless)).isNull();
+    assertThat(alice.may(Right.READ, endless)).isFalse();
+    alice.changed(endless);
+
+    assertThat(asked).allMatch(each -> each.line().length() < 32 << 10);
+  }
+
+  private void answer(Kind kind, String... fields) {
+    asked.add(Message.of(kind, fields));
+    if (kind != Kind.CHANGED) {
+      verdicts.heard(Message.of(Kind.VERDICT, fields[2], verdict, "User:" + fields[3]));
+    }
+  }
+}
