@@ -61,10 +61,11 @@ final class Arithmetic {
       SqlType type, Typed left, Typed right, BinaryOperator<Object> operation) {
     return new Typed(
         type,
-        row ->
-            left.of(row) instanceof Object a && right.of(row) instanceof Object b
-                ? operation.apply(a, b)
-                : null);
+        row -> {
+          Object a = left.of(row);
+          Object b = right.of(row);
+          return a == null || b == null ? null : operation.apply(a, b);
+        });
   }
 
   private static long longs(Operator operator, long a, long b) {

@@ -114,8 +114,8 @@ final class Bounds {
   }
 
   private boolean isAbout(Operation condition, String column) {
-    return scope.find((Name) condition.operands().getFirst()) instanceof Scope.Slot slot
-        && slot.name().equals(column);
+    Scope.Slot slot = scope.find((Name) condition.operands().getFirst());
+    return slot != null && slot.name().equals(column);
   }
 
   /// Null unless it is a value of this type that does not depend on the row.

@@ -125,9 +125,7 @@ record Compiler(Scope scope, Map<String, Typed> parameters) {
     List<Call> calls = new ArrayList<>();
     for (Expression expression : expressions) {
       for (Expression part : expression.tree()) {
-        if (part instanceof Call call
-            && Functions.find(call.function()) instanceof Definition found
-            && found.kind() == kind) {
+        if (part instanceof Call call && kindOf(call) == kind) {
           calls.add(call);
         }
       }
@@ -148,6 +146,11 @@ record Compiler(Scope scope, Map<String, Typed> parameters) {
       return fields;
     }
     throw SqlRefusal.invalid("-> needs a STRUCT, not " + struct.type() + ".");
+  }
+
+  private static Definition.@Nullable Kind kindOf(Call call) {
+    Definition found = Functions.find(call.function());
+    return found == null ? null : found.kind();
   }
 
   private static Typed field(Typed struct, String name) {

@@ -125,8 +125,8 @@ record Operators(Compiler compiler, List<Expression> operands) {
           Object value = all.getFirst().of(row);
           return value != null
               && candidates.stream()
-                  .anyMatch(
-                      each -> each.of(row) instanceof Object other && order(value, other) == 0);
+                  .map(each -> each.of(row))
+                  .anyMatch(other -> other != null && order(value, other) == 0);
         });
   }
 
@@ -206,10 +206,7 @@ record Operators(Compiler compiler, List<Expression> operands) {
       Typed key = compiler.compileAs(operands.get(1), map.key(), "The key of this MAP");
       return new Typed(
           map.value(),
-          row ->
-              base.of(row) instanceof Map<?, ?> values && key.of(row) instanceof Object at
-                  ? values.get(at)
-                  : null);
+          row -> base.of(row) instanceof Map<?, ?> values ? values.get(key.of(row)) : null);
     } else if (base.type() instanceof SqlType.ArrayOf array) {
       Typed index = operand(1).require(Simple.BIGINT, "The index of an ARRAY");
       return new Typed(

@@ -89,10 +89,9 @@ public final class PullQuery {
       }
     }
     for (int i = 0; i < columns.size(); i++) {
-      if (projection.expressions().get(i) instanceof Expression.Name name
-          && input.find(name) instanceof Scope.Slot slot
-          && slot.role() != Scope.Role.VALUE
-          && slot.role() != Scope.Role.HIDDEN) {
+      Scope.Slot slot =
+          projection.expressions().get(i) instanceof Expression.Name name ? input.find(name) : null;
+      if (slot != null && slot.role() != Scope.Role.VALUE && slot.role() != Scope.Role.HIDDEN) {
         keys.add(columns.get(i).name());
       }
     }

@@ -124,11 +124,13 @@ public final class Sources {
         "VALUE_DELIMITER",
         source.valueFormat().delimiter() == ',' ? null : source.valueFormat().delimiter());
     add.accept("WRAP_SINGLE_VALUE", source.valueFormat().wrapped() ? null : false);
-    if (source.window() instanceof Source.KeyWindow window) {
+    Source.KeyWindow window = source.window();
+    if (window != null) {
       add.accept("WINDOW_TYPE", window.type());
       add.accept("WINDOW_SIZE", window.isSession() ? null : Durations.text(window.sizeMs()));
     }
-    if (source.timestamp() instanceof Source.TimestampColumn timestamp) {
+    Source.TimestampColumn timestamp = source.timestamp();
+    if (timestamp != null) {
       add.accept("TIMESTAMP", Field.quoted(timestamp.name()));
       add.accept("TIMESTAMP_FORMAT", timestamp.format());
     }

@@ -91,7 +91,8 @@ final class TopicIntake implements Intake {
       }
       idle = false;
       for (int i = 0; i < inputs.size(); i++) {
-        if (next.reads.get(i) instanceof Records.Read read) {
+        Records.Read read = next.reads.get(i);
+        if (read != null) {
           pass(inputs.get(i), read, out);
         }
       }
@@ -169,10 +170,12 @@ final class TopicIntake implements Intake {
   private void pass(Flow.Input input, Records.Read read, Packet.Output out) {
     Source source = input.records().source();
     Received record = read.record();
-    if (read.problem() instanceof Problem problem) {
+    Problem problem = read.problem();
+    if (problem != null) {
       out.accept(Packet.done(problem));
-      if (source.deadLetters() instanceof String topic) {
-        out.accept(Packet.done(new Result.Write(deadLetter(topic, record, problem), true)));
+      if (source.deadLetters() != null) {
+        out.accept(
+            Packet.done(new Result.Write(deadLetter(source.deadLetters(), record, problem), true)));
       }
     } else if (read.row() != null || source.table()) {
       Clock clock = clock(record.partition());

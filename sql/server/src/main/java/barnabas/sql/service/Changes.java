@@ -48,8 +48,8 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
     } else if (before != null) {
       requireOwner(before.owner(), before.source());
     }
-    return create.query() instanceof Select select
-        ? createWithQuery(create, select, before, command)
+    return create.query() != null
+        ? createWithQuery(create, create.query(), before, command)
         : declare(create, before, command);
   }
 
@@ -188,7 +188,8 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
 
   Answer.Done dropType(Statement.DropType drop) {
     String command = command("type", drop.name(), "drop");
-    if (catalog.types().get(drop.name()) instanceof SqlType type) {
+    SqlType type = catalog.types().get(drop.name());
+    if (type != null) {
       return store(
           command,
           "Dropped type '" + drop.name() + "'",

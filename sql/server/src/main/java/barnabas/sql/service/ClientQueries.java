@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientQueries {
   /// Queries that read a topic at a time. Each may hold a fetch.
   private static final int READERS_MAX =
-      (int) Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16, 4_096);
+      Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16, 4_096);
 
   /// Records at each end of a topic that show its columns.
   private static final int SAMPLES = 500;
@@ -276,7 +276,8 @@ final class ClientQueries {
               && bytes < SAMPLE_BYTES_MAX
               && merge.await() instanceof Merge.Plain(Received record);
           count++) {
-        if (record.value() instanceof ByteBuffer value) {
+        ByteBuffer value = record.value();
+        if (value != null) {
           samples.add(value);
           bytes += value.remaining();
         }

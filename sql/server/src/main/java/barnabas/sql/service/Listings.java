@@ -56,7 +56,8 @@ record Listings(
   }
 
   Answer function(String name) {
-    if (Functions.find(name) instanceof Definition definition) {
+    Definition definition = Functions.find(name);
+    if (definition != null) {
       return new Answer.FunctionDescribed(definition);
     }
     throw SqlRefusal.unknown("Can't find any functions with the name '" + name + "'.");

@@ -51,7 +51,7 @@ final class PersistentQueries implements AutoCloseable {
   /// Stops what has changed or is gone, and starts what is missing.
   void follow() {
     List<CompletableFuture<Void>> stops = new ArrayList<>();
-    for (Watch watch : watches.values()) {
+    for (Watch watch : List.copyOf(watches.values())) {
       String id = watch.entry.job().id();
       QueryEntry wanted = catalog.query(id);
       if (wanted == null

@@ -32,7 +32,8 @@ record SourceTopics(Topics topics, Caller caller) {
       long windowRetentionMs) {
     int partitions = (int) number(properties, "PARTITIONS", Integer.MAX_VALUE);
     int replicas = (int) number(properties, "REPLICAS", Short.MAX_VALUE);
-    if (source.deadLetters() instanceof String deadLetters) {
+    String deadLetters = source.deadLetters();
+    if (deadLetters != null) {
       requireWritable(caller, Right.WRITE, deadLetters);
     }
     Topics.Topic topic = topics.find(source.topic());
@@ -54,7 +55,7 @@ record SourceTopics(Topics topics, Caller caller) {
           "The topic '%s' exists with %d partitions, not %d. Leave PARTITIONS out."
               .formatted(source.topic(), topic.replicas().size(), partitions));
     }
-    if (source.deadLetters() instanceof String deadLetters && topics.find(deadLetters) == null) {
+    if (deadLetters != null && topics.find(deadLetters) == null) {
       caller.require(Right.CREATE, deadLetters);
       topics.create(deadLetters, 1, -1, Map.of());
     }
@@ -76,11 +77,13 @@ record SourceTopics(Topics topics, Caller caller) {
     configs.put("cleanup.policy", properties.getOrDefault("CLEANUP_POLICY", policy));
     if (properties.containsKey("RETENTION_MS")) {
       configs.put("retention.ms", properties.get("RETENTION_MS"));
-    } else if (source.window() instanceof Source.KeyWindow window) {
+    } else if (source.window() != null) {
       configs.put(
           "retention.ms",
           Long.toString(
-              windowRetentionMs >= 0 ? windowRetentionMs : USUAL_RETENTION_MS + window.sizeMs()));
+              windowRetentionMs >= 0
+                  ? windowRetentionMs
+                  : USUAL_RETENTION_MS + source.window().sizeMs()));
     }
     return configs;
   }

@@ -237,8 +237,9 @@ public final class SqlService implements Sql, AutoCloseable {
 
   private void sweep() {
     views.sweep(
-        table ->
-            catalog.source(table.name()) instanceof Catalog.SourceEntry entry
-                && entry.source().equals(table));
+        table -> {
+          Catalog.SourceEntry entry = catalog.source(table.name());
+          return entry != null && entry.source().equals(table);
+        });
   }
 }
