@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope></dependency>
     <dependency>
       <!-- Only to be built before: its jar holds the rooms' classes once more. -->
       <groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version>

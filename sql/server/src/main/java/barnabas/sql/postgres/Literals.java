@@ -52,6 +52,7 @@ final class Literals {
       case BYTEA -> fromText(type, "\\x00");
       case TIME -> fromText(type, "00:00");
       case DATE, TIMESTAMP, TIMESTAMPTZ -> fromText(type, "2000-01-01");
+      case UNKNOWN -> "'x'";
       // A string that may also be compared with a time.
       case null, default -> "'2000-01-01'";
     };
@@ -68,8 +69,9 @@ final class Literals {
     return switch (type) {
       case BOOL -> truth(plain) ? "TRUE" : "FALSE";
       case INT2, INT4, INT8, OID -> signed(Long.toString(Long.parseLong(plain)));
-      case FLOAT4, FLOAT8 -> floating(Double.parseDouble(plain));
-      case NUMERIC -> decimal(plain);
+      case FLOAT4, FLOAT8 -> floating(plain);
+      // What is compared with ROWTIME is taken for a number, and may be a time.
+      case NUMERIC -> plain.matches("\\d{4}-.*") ? string(plain) : decimal(plain);
       case BYTEA -> "TO_BYTES('" + Base64.getEncoder().encodeToString(hex(plain)) + "', 'base64')";
       // JDBC puts a zone behind dates and times.
       case DATE -> cast(plain.replaceFirst(" [+-][\\d:]+$", ""), Simple.DATE);
@@ -135,7 +137,10 @@ final class Literals {
   }
 
   /// Without an exponent it would be a DECIMAL.
-  private static String floating(double number) {
+  private static String floating(String given) {
+    double number =
+        Double.parseDouble(
+            given.replaceFirst("(?i)^nan$", "NaN").replaceFirst("(?i)inf(inity)?$", "Infinity"));
     String text = Double.toString(number);
     return Double.isFinite(number)
         ? signed(text.contains("E") ? text : text + "E0")

@@ -18,8 +18,17 @@ record Prepared(String text, List<Integer> oids) {
   /// Each costs some attempts to plan the statement.
   private static final int INFERRED_MAX = 64;
 
+  /// UNKNOWN stands for a string that is nothing else.
   private static final List<PgType> GUESSES =
-      List.of(PgType.TEXT, PgType.NUMERIC, PgType.INT4, PgType.BOOL, PgType.BYTEA, PgType.TIME);
+      List.of(
+          PgType.UNKNOWN,
+          PgType.NUMERIC,
+          PgType.INT4,
+          PgType.TIMESTAMPTZ,
+          PgType.DATE,
+          PgType.TIME,
+          PgType.BOOL,
+          PgType.BYTEA);
 
   static Prepared of(String script, List<Integer> declared) {
     List<String> statements = Token.statements(script);
@@ -50,10 +59,8 @@ record Prepared(String text, List<Integer> oids) {
     if (!oids.contains(0)) {
       return this;
     }
-    var asText =
-        new Prepared(text, oids.stream().map(oid -> oid == 0 ? PgType.TEXT.oid : oid).toList());
-    if (Collections.frequency(oids, 0) > INFERRED_MAX || asText.suits(plan)) {
-      return asText;
+    if (Collections.frequency(oids, 0) > INFERRED_MAX || with(0, PgType.UNKNOWN).suits(plan)) {
+      return with(0, PgType.TEXT);
     }
     List<Integer> found = new ArrayList<>(oids);
     for (int i = 0; i < found.size(); i++) {
@@ -61,7 +68,7 @@ record Prepared(String text, List<Integer> oids) {
         found.set(i, guess(found, i, plan).oid);
       }
     }
-    return new Prepared(text, found);
+    return new Prepared(text, found).with(PgType.UNKNOWN.oid, PgType.TEXT);
   }
 
   /// The statement with some value for each parameter.
@@ -102,6 +109,10 @@ record Prepared(String text, List<Integer> oids) {
       ofLimit = token.is("limit");
     }
     return out.toString();
+  }
+
+  private Prepared with(int old, PgType type) {
+    return new Prepared(text, oids.stream().map(oid -> oid == old ? type.oid : oid).toList());
   }
 
   private PgType guess(List<Integer> known, int index, Consumer<String> plan) {

@@ -3,6 +3,8 @@ package barnabas.sql.postgres;
 import barnabas.sql.type.SqlRefusal;
 import java.nio.BufferUnderflowException;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// An ErrorResponse, with a SQLSTATE from appendix A of PostgreSQL's manual.
 final class Refusal extends RuntimeException {
@@ -13,6 +15,9 @@ final class Refusal extends RuntimeException {
   static final String LIMIT = "54000";
 
   private static final String NOT_IN_CATALOGUE = "This server's catalogue does not support ";
+
+  private static final Pattern THINGS =
+      Pattern.compile("\\b(column|field|function|stream|table|topic|query|type)s?\\b");
 
   private final String state;
   private final String hint;
@@ -85,20 +90,12 @@ final class Refusal extends RuntimeException {
 
   /// PostgreSQL has a code for each kind of thing. The first that the message names is missing.
   private static String undefined(String message) {
-    for (String word : message.split("[ ,.:]+", -1)) {
-      switch (word) {
-        case "column", "field" -> {
-          return "42703";
-        }
-        case "function" -> {
-          return "42883";
-        }
-        case "stream", "table", "topic", "source" -> {
-          return "42P01";
-        }
-        default -> {}
-      }
-    }
-    return "42704";
+    Matcher thing = THINGS.matcher(message);
+    return switch (thing.find() ? thing.group(1) : "") {
+      case "column", "field" -> "42703";
+      case "function" -> "42883";
+      case "stream", "table", "topic" -> "42P01";
+      default -> "42704";
+    };
   }
 }
