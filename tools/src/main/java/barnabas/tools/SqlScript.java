@@ -15,6 +15,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The statements of a file, an argument or a pipe, each as soon as it is whole. Owned by who
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class SqlScript implements AutoCloseable {
   /// As a request to the server.
   private static final int STATEMENT_BYTES_MAX = 1 << 20;
+
+  private static final Pattern PLACE = Pattern.compile("line (\\d{1,7}):\\d+: ");
 
   private final String name;
   private final InputStream in;
@@ -69,9 +73,12 @@ final class SqlScript implements AutoCloseable {
     }
   }
 
-  /// What goes before a message about one of its statements.
-  String place(Statement statement) {
-    return origin() + "line " + statement.line() + ": ";
+  /// A message about one of its statements, with the line. The server counts from the statement.
+  String placed(Statement statement, String message) {
+    Matcher within = PLACE.matcher(message);
+    boolean exact = within.lookingAt();
+    int line = statement.line() + (exact ? Integer.parseInt(within.group(1)) - 1 : 0);
+    return origin() + "line " + line + ": " + message.substring(exact ? within.end() : 0);
   }
 
   @Override

@@ -42,6 +42,8 @@ final class SqlShell {
   private Map<String, String> properties = Map.of();
   private Map<String, String> variables;
   private boolean hinted;
+  private boolean answered;
+  private boolean afterTable;
   private boolean exited;
   private int depth;
   private volatile boolean cancelled;
@@ -73,6 +75,7 @@ final class SqlShell {
   void run(SqlScript script) {
     if (depth == 0) {
       cancelled = false;
+      answered = false;
     }
     depth++;
     try {
@@ -85,7 +88,9 @@ final class SqlShell {
           run(statement.text());
         } catch (ToolFailure failure) {
           boolean typed = prompt && depth == 1;
-          throw typed ? failure : new ToolFailure(script.place(statement) + failure.getMessage());
+          throw typed
+              ? failure
+              : new ToolFailure(script.placed(statement, String.valueOf(failure.getMessage())));
         }
         // Also flushes.
         exited |= terminal.out().closed();
@@ -112,7 +117,7 @@ final class SqlShell {
     try {
       String id = query == null ? null : query.mute();
       if (id != null) {
-        Thread.startVirtualThread(() -> closeQuery(id));
+        Thread.startVirtualThread(() -> closeQuery(id, thread));
         thread.join(CANCEL_TIME_MAX);
       }
       thread.interrupt();
@@ -157,6 +162,7 @@ final class SqlShell {
     var query = new SqlRows(terminal, json, prompt);
     rows = query;
     try (BufferedReader in = rest.post("/query-stream", body("sql", statement))) {
+      setApart(true);
       query.print(in);
     }
   }
@@ -168,10 +174,20 @@ final class SqlShell {
           properties = entity.at("properties").texts();
           variables = entity.at("variables").texts();
         } else {
+          setApart(entity.at("commandStatus").value() == null);
           new SqlAnswers(terminal.out()).print(entity, json);
         }
       }
     }
+  }
+
+  /// Puts an empty line between a table and the answer before it.
+  private void setApart(boolean table) {
+    if (answered && !json && (table || afterTable)) {
+      terminal.out().println();
+    }
+    answered = true;
+    afterTable = table;
   }
 
   private Map<String, ?> body(String field, String statement) {
@@ -179,11 +195,12 @@ final class SqlShell {
         field, statement + ";", "streamsProperties", properties, "sessionVariables", variables);
   }
 
-  private void closeQuery(String id) {
+  private void closeQuery(String id, Thread reader) {
     try {
       rest.post("/close-query", Map.of("queryId", id)).close();
     } catch (IOException | ToolFailure _) {
       // Hanging up ends it, too.
+      reader.interrupt();
     }
   }
 

@@ -48,6 +48,14 @@ class SqlScriptTest {
   }
 
   @Test
+  void aLineWithinAStatementBecomesThatOfTheFile() {
+    var script = new SqlScript("a.sql", new ByteArrayInputStream(new byte[0]));
+
+    assertThat(script.placed(new Statement("A\nB", 12), "line 2:1: found B."))
+        .isEqualTo("a.sql, line 13: found B.");
+  }
+
+  @Test
   void columnsLineUpAndHoldNoControlCharacters() {
     var out = new ByteArrayOutputStream();
     var columns = new SqlColumns(new PrintStream(out, true, UTF_8), List.of("A", "B"));
