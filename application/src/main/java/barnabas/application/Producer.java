@@ -1,7 +1,9 @@
 package barnabas.application;
 
+import barnabas.client.CommittedOffset;
 import barnabas.client.Connector;
 import barnabas.client.Delivery;
+import barnabas.client.GroupMember;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
@@ -131,6 +133,14 @@ public final class Producer implements AutoCloseable {
   public CompletableFuture<@Nullable Void> sendOffsets(
       Consumer consumer, Map<TopicPartition, Long> offsets) {
     return sendWhenTaken(consumer.forTransaction(new TreeMap<>(offsets)));
+  }
+
+  /// Adds to the transaction offsets of a group that has no members.
+  public CompletableFuture<@Nullable Void> sendOffsets(
+      String group, Map<TopicPartition, CommittedOffset> offsets) {
+    var nobody = new GroupMember(group, -1, "", null);
+    var all = new TreeMap<>(offsets);
+    return transact((transactions, reply) -> transactions.sendOffsets(nobody, all, reply));
   }
 
   /// Commits the transaction. If that fails, [#transactionState] says how to go on.
