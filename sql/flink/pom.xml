@@ -15,8 +15,23 @@
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sql-core</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
-    <dependency><groupId>org.apache.flink</groupId><artifactId>flink-clients</artifactId></dependency>
-    <dependency><groupId>org.apache.flink</groupId><artifactId>flink-statebackend-rocksdb</artifactId></dependency>
+    <!-- What is excluded is never loaded. -->
+    <dependency>
+      <groupId>org.apache.flink</groupId><artifactId>flink-clients</artifactId>
+      <exclusions>
+        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-shaded-zookeeper-3</artifactId></exclusion>
+        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-hadoop-fs</artifactId></exclusion>
+        <exclusion><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId><artifactId>flink-statebackend-rocksdb</artifactId>
+      <exclusions>
+        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-shaded-zookeeper-3</artifactId></exclusion>
+        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-hadoop-fs</artifactId></exclusion>
+        <exclusion><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId></dependency>
   </dependencies>
 
@@ -40,6 +55,21 @@
               <includeScope>runtime</includeScope>
               <prependGroupId>true</prependGroupId>
               <outputDirectory>${project.build.directory}/dist</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>jvm-options</id>
+            <phase>package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/dist</outputDirectory>
+              <resources><resource><directory>src/main/dist</directory></resource></resources>
             </configuration>
           </execution>
         </executions>

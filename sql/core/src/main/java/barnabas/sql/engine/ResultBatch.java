@@ -1,0 +1,44 @@
+package barnabas.sql.engine;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// Collects results in a row, each as its length in four bytes and then [Result#bytes]. Owned by
+/// one thread.
+public final class ResultBatch {
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+  /// @param result of [Result#bytes]
+  public void add(byte[] result) {
+    int bytes = Integer.BYTES + result.length;
+    if (buffer.remaining() < bytes) {
+      buffer = ByteBuffer.allocate(2 * buffer.position() + bytes).put(buffer.flip());
+    }
+    buffer.putInt(result.length).put(result);
+  }
+
+  public int bytes() {
+    return buffer.position();
+  }
+
+  /// Gives all that was added, and is empty again.
+  public byte[] take() {
+    byte[] taken = Arrays.copyOf(buffer.array(), buffer.position());
+    buffer = ByteBuffer.allocate(0);
+    return taken;
+  }
+
+  /// The results in what [#take] gave, each for [Result#of].
+  public static List<byte[]> split(byte[] batch) {
+    List<byte[]> results = new ArrayList<>();
+    ByteBuffer in = ByteBuffer.wrap(batch);
+    while (in.hasRemaining()) {
+      byte[] result = new byte[in.getInt()];
+      in.get(result);
+      results.add(result);
+    }
+    return results;
+  }
+}

@@ -1,0 +1,109 @@
+package barnabas.sql.engine;
+
+import barnabas.sql.type.Packed;
+import barnabas.sql.type.Values;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// One line between the SQL server and its Flink process, on the standard input and output of that.
+/// Settings go this way too, so no secret is in a list of processes.
+///
+/// @param ticket the server's number for one `START`, `STOP` or `REMOVE`; 0 if it is about none
+/// @param fields values that [Packed] takes
+public record Signal(Kind kind, long ticket, List<?> fields) {
+  /// Tells a signal from what a JVM or a native library prints.
+  public static final String MARK = "barnabas:";
+
+  /// Each kind, with its fields.
+  public enum Kind {
+    /// To the process, first of all: directory, settings of the client, settings of Flink.
+    BEGIN,
+    /// To the process: the four parts of a [Job].
+    START,
+    /// To the process: the job's listener can take the next `RESULTS`.
+    MORE,
+    /// To the process: a job's id.
+    STOP,
+    /// To the process: a job's id.
+    REMOVE,
+    /// From the process.
+    RUNNING,
+    /// From the process: reason.
+    FAILED,
+    /// From the process: a [ResultBatch].
+    RESULTS,
+    /// From the process: a `STOP` or `REMOVE` is done.
+    ENDED,
+    /// From the process, each second.
+    HEARTBEAT
+  }
+
+  public static Signal of(Kind kind, long ticket, Object... fields) {
+    return new Signal(kind, ticket, List.of(fields));
+  }
+
+  public static Signal start(long ticket, Job job) {
+    return of(Kind.START, ticket, job.id(), job.statements(), job.persistent(), job.starts());
+  }
+
+  /// Reads a line without its end.
+  ///
+  /// @return null if it is no signal, or a part of one
+  public static @Nullable Signal parse(String line) {
+    if (!line.startsWith(MARK) || !line.endsWith(".")) {
+      return null;
+    }
+    String packed = line.substring(MARK.length(), line.length() - 1);
+    @Nullable Object[] all;
+    try {
+      all = Packed.values(Base64.getDecoder().decode(packed));
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
+    return new Signal(
+        Kind.valueOf(Packed.at(all, 0, String.class)),
+        Packed.at(all, 1, Long.class),
+        Packed.at(all, 2, List.class));
+  }
+
+  /// In ASCII, with its end.
+  public String line() {
+    return MARK
+        + Base64.getEncoder().encodeToString(Packed.of(kind.name(), ticket, fields))
+        + ".\n";
+  }
+
+  /// Of `START`.
+  public Job job() {
+    return new Job(text(0), texts(1), (Boolean) fields.get(2), texts(3));
+  }
+
+  public String text(int index) {
+    return (String) fields.get(index);
+  }
+
+  public byte[] bytes(int index) {
+    return Values.bytes((ByteBuffer) fields.get(index));
+  }
+
+  public Map<String, String> settings(int index) {
+    Map<String, String> settings = new TreeMap<>();
+    ((Map<?, ?>) fields.get(index))
+        .forEach((key, value) -> settings.put((String) key, (String) value));
+    return settings;
+  }
+
+  /// Without the fields, which may be secrets.
+  @Override
+  public String toString() {
+    return kind + " " + ticket;
+  }
+
+  private List<String> texts(int index) {
+    return ((List<?>) fields.get(index)).stream().map(String.class::cast).toList();
+  }
+}

@@ -1,0 +1,88 @@
+package barnabas.sql.flink;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.util.FileUtils;
+import org.jspecify.annotations.Nullable;
+
+/// The checkpoints of one job, as Flink lays them out: `chk-N/_metadata` is there once checkpoint N
+/// is complete, and names files beside it and in `shared`.
+record CheckpointFolder(Path path) {
+  static final String METADATA = "_metadata";
+  private static final Pattern ID = Pattern.compile("\\w+");
+  private static final Pattern CHECKPOINT = Pattern.compile("chk-\\d{1,18}");
+
+  /// @throws IllegalArgumentException if the configuration names no folder of this machine
+  static CheckpointFolder of(Configuration configuration, String id) {
+    String root = configuration.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
+    URI uri = new org.apache.flink.core.fs.Path(root).toUri();
+    if (uri.getScheme() != null && !uri.getScheme().equals("file")) {
+      throw new IllegalArgumentException(
+          "execution.checkpointing.dir must be a folder of a mounted file system");
+    }
+    if (!ID.matcher(id).matches()) {
+      throw new IllegalArgumentException("a query's id has only letters, digits and _");
+    }
+    return new CheckpointFolder(Path.of(uri.getPath(), id).toAbsolutePath());
+  }
+
+  /// As Flink reads it, without escapes.
+  String uri() {
+    return "file://" + path;
+  }
+
+  /// Finds the newest complete checkpoint, and deletes all that it does not need. Only while the
+  /// job does not run.
+  @Nullable Path tidy() throws IOException {
+    List<Path> checkpoints =
+        list(path).stream().filter(each -> CHECKPOINT.matcher(name(each)).matches()).toList();
+    Path newest =
+        checkpoints.stream()
+            .filter(each -> Files.exists(each.resolve(METADATA)))
+            .max(Comparator.comparing(each -> Long.valueOf(name(each).substring("chk-".length()))))
+            .orElse(null);
+    if (newest == null) {
+      return null;
+    }
+    // Shared files have random names, which the metadata has as plain text.
+    String metadata = Files.readString(newest.resolve(METADATA), ISO_8859_1);
+    for (Path file : list(path.resolve("shared"))) {
+      if (Files.isRegularFile(file) && !metadata.contains(name(file))) {
+        Files.deleteIfExists(file);
+      }
+    }
+    for (Path other : checkpoints) {
+      if (!other.equals(newest)) {
+        FileUtils.deleteDirectoryQuietly(other.toFile());
+      }
+    }
+    return newest;
+  }
+
+  void delete() throws IOException {
+    FileUtils.deleteDirectory(path.toFile());
+  }
+
+  private static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    }
+  }
+
+  private static String name(Path file) {
+    return file.getFileName().toString();
+  }
+}

@@ -1,0 +1,88 @@
+package barnabas.sql.flink;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.CoreOptions;
+import org.apache.flink.configuration.RestOptions;
+
+/// Our configuration of Flink, with the operator's laid over it.
+final class Configurations {
+  /// Each query takes as many as its parallelism.
+  private static final int SLOTS = 50;
+
+  private static final String JOBS =
+      """
+      parallelism.default=1
+      pipeline.object-reuse=true
+      pipeline.generic-types=false
+      pipeline.closure-cleaner-level=NONE
+      restart-strategy.type=disable
+      execution.buffer-timeout.interval=5 ms
+      execution.checkpointing.interval=1 s
+      execution.checkpointing.incremental=true
+      execution.checkpointing.externalized-checkpoint-retention=RETAIN_ON_CANCELLATION
+      execution.checkpointing.data-inline-threshold=64 kb
+      state.backend.type=rocksdb
+      state.backend.rocksdb.options-factory=barnabas.sql.flink.SmallRocks
+      state.backend.rocksdb.writebuffer.size=16 mb
+      state.backend.rocksdb.use-bloom-filter=true
+      state.backend.rocksdb.log.level=WARN_LEVEL
+      state.backend.rocksdb.checkpoint.transfer.thread.num=1
+      """;
+
+  /// All its parts are in one JVM, so none can lose another, and no heartbeat needs to be missed.
+  private static final String LOCAL =
+      """
+      rest.bind-address=127.0.0.1
+      rest.bind-port=0
+      rest.server.numThreads=1
+      jobmanager.bind-host=127.0.0.1
+      taskmanager.bind-host=127.0.0.1
+      taskmanager.host=localhost
+      blob.offload.minsize=2147483647
+      heartbeat.timeout=365 d
+      metrics.fetcher.update-interval=0
+      security.delegation.tokens.enabled=false
+      cluster.io-pool.size=4
+      task.cancellation.timeout=30 s
+      pekko.ask.timeout=60 s
+      state.backend.rocksdb.memory.managed=false
+      state.backend.rocksdb.memory.fixed-per-tm=128 mb
+      """;
+
+  private static final String REMOTE =
+      """
+      rest.retry.max-attempts=2
+      rest.retry.delay=500 ms
+      rest.connection-timeout=5 s
+      """;
+
+  private Configurations() {}
+
+  static boolean isRemote(Map<String, String> operators) {
+    return operators.containsKey(RestOptions.ADDRESS.key());
+  }
+
+  static Configuration of(Path directory, Map<String, String> operators) {
+    Map<String, String> all = new HashMap<>();
+    (JOBS + (isRemote(operators) ? REMOTE : LOCAL))
+        .lines()
+        .map(line -> line.split("=", 2))
+        .forEach(pair -> all.put(pair[0], pair[1]));
+    all.put("execution.checkpointing.dir", "file://" + directory.resolve("checkpoints"));
+    if (!isRemote(operators)) {
+      int parallelism = Configuration.fromMap(operators).get(CoreOptions.DEFAULT_PARALLELISM);
+      // It is taken at the start, and only a shuffle uses it.
+      String network = parallelism == 1 ? "1 mb" : 64 * parallelism + " mb";
+      all.put("taskmanager.memory.network.min", network);
+      all.put("taskmanager.memory.network.max", network);
+      all.put("taskmanager.numberOfTaskSlots", Integer.toString(SLOTS * parallelism));
+      all.put("io.tmp.dirs", directory.resolve("tmp").toString());
+      all.put("web.tmpdir", directory.resolve("tmp").toString());
+    }
+    all.putAll(operators);
+    return Configuration.fromMap(all);
+  }
+}

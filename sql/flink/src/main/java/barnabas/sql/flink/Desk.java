@@ -1,0 +1,278 @@
+package barnabas.sql.flink;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.apache.flink.runtime.jobgraph.OperatorID;
+import org.apache.flink.runtime.operators.coordination.CoordinationRequest;
+import org.apache.flink.runtime.operators.coordination.CoordinationRequestHandler;
+import org.apache.flink.runtime.operators.coordination.CoordinationResponse;
+import org.apache.flink.runtime.operators.coordination.OperatorCoordinator;
+import org.apache.flink.runtime.operators.coordination.OperatorEvent;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
+import org.apache.flink.streaming.api.operators.collect.CollectCoordinationResponse;
+import org.apache.flink.util.SerializedValue;
+import org.jspecify.annotations.Nullable;
+
+/// Where a job's sink and its [Run] meet. It lives beside Flink's master of the job, so both reach
+/// it in the same way in one JVM and on a cluster. Shared by that master's thread and timers.
+///
+/// For a persistent job it starts checkpoints when there is something to keep. For another it holds
+/// one batch of results.
+final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
+  /// A request is answered after this at the latest, well before Flink gives it up.
+  private static final long WAIT_MS = 2_000;
+
+  private static final long RETRY_MS = 20;
+
+  /// A job for a client ends when nobody has looked after it for so long, or twice that.
+  private static final long FORSAKEN_MS = 30_000;
+
+  private final Context context;
+  private final boolean persistent;
+  private final long intervalNanos;
+
+  /// Completes when there is something new to see or room for an offer.
+  private CompletableFuture<Boolean> change = new CompletableFuture<>();
+
+  private boolean running;
+  private boolean closed;
+  private boolean looked;
+  private boolean checkpointDue;
+  private long checkpointNanos;
+  private byte[] batch = new byte[0];
+
+  /// Of the last batch that was offered and taken, from 1 up.
+  private long number;
+
+  private Desk(Context context, boolean persistent, Duration interval) {
+    this.context = context;
+    this.persistent = persistent;
+    this.intervalNanos = interval.toNanos();
+    this.checkpointNanos = System.nanoTime() - intervalNanos;
+  }
+
+  /// Asks from a job's sink.
+  static CompletableFuture<CoordinationResponse> ask(
+      AbstractStreamOperator<?> sink, Request request) throws IOException {
+    return sink.getContainingTask()
+        .getEnvironment()
+        .getOperatorCoordinatorEventGateway()
+        .sendRequestToCoordinator(sink.getOperatorID(), new SerializedValue<>(request));
+  }
+
+  @Override
+  public synchronized CompletableFuture<CoordinationResponse> handleCoordinationRequest(
+      CoordinationRequest request) {
+    return switch ((Request) request) {
+      case Look look -> look(look);
+      case Offer offer -> offer(offer.batch());
+      case Begun _ -> {
+        running = true;
+        changed();
+        yield now(Reply.YES);
+      }
+      case Checkpoint _ -> {
+        checkpointIn(checkpointNanos + intervalNanos - System.nanoTime());
+        yield now(Reply.YES);
+      }
+    };
+  }
+
+  @Override
+  public void start() {
+    if (!persistent) {
+      after(TimeUnit.MILLISECONDS.toNanos(FORSAKEN_MS)).execute(this::endIfForsaken);
+    }
+  }
+
+  @Override
+  public synchronized void notifyCheckpointComplete(long checkpointId) {
+    if (!running) {
+      running = true;
+      changed();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    changed();
+  }
+
+  @Override
+  public synchronized void executionAttemptFailed(
+      int subtask, int attempt, @Nullable Throwable reason) {
+    running = false;
+    changed();
+  }
+
+  @Override
+  public void checkpointCoordinator(long checkpointId, CompletableFuture<byte[]> state) {
+    state.complete(new byte[0]);
+  }
+
+  @Override
+  public void resetToCheckpoint(long checkpointId, byte @Nullable [] state) {}
+
+  @Override
+  public void handleEventFromOperator(int subtask, int attempt, OperatorEvent event) {}
+
+  @Override
+  public void subtaskReset(int subtask, long checkpointId) {}
+
+  @Override
+  public void executionAttemptReady(int subtask, int attempt, SubtaskGateway gateway) {}
+
+  private CompletableFuture<CoordinationResponse> look(Look look) {
+    looked = true;
+    if (look.number() == number && batch.length > 0) {
+      batch = new byte[0];
+      changed();
+    }
+    if (!look.hungry()) {
+      return now(new Reply(running, look.number(), new byte[0]));
+    }
+    boolean news = closed || batch.length > 0 || running != look.running();
+    return news ? now(sight()) : afterChange(this::sight);
+  }
+
+  private synchronized Reply sight() {
+    return new Reply(running, number, batch);
+  }
+
+  private CompletableFuture<CoordinationResponse> offer(byte[] offered) {
+    if (batch.length > 0) {
+      return afterChange(() -> Reply.NO);
+    }
+    batch = offered;
+    number++;
+    changed();
+    return now(Reply.YES);
+  }
+
+  private void changed() {
+    CompletableFuture<Boolean> waited = change;
+    change = new CompletableFuture<>();
+    waited.complete(true);
+  }
+
+  /// The wait is cut short for all at once, so that those who gave up leave nothing behind.
+  private CompletableFuture<CoordinationResponse> afterChange(Supplier<Reply> reply) {
+    if (change.isDone()) {
+      change = new CompletableFuture<>();
+    }
+    return change
+        .completeOnTimeout(false, WAIT_MS, TimeUnit.MILLISECONDS)
+        .thenApply(_ -> reply.get().response());
+  }
+
+  private static CompletableFuture<CoordinationResponse> now(Reply reply) {
+    return CompletableFuture.completedFuture(reply.response());
+  }
+
+  private synchronized void checkpointIn(long nanos) {
+    if (!checkpointDue && !closed) {
+      checkpointDue = true;
+      after(nanos).execute(this::checkpoint);
+    }
+  }
+
+  /// Flink declines while some task does not run yet, and throws once the job has ended.
+  private void checkpoint() {
+    synchronized (this) {
+      checkpointDue = false;
+      checkpointNanos = System.nanoTime();
+    }
+    var _ =
+        CompletableFuture.completedFuture(context)
+            .thenCompose(
+                job -> requireNonNull(job.getCheckpointCoordinator()).triggerCheckpoint(false))
+            .whenCompleteAsync(
+                (_, failure) -> {
+                  if (failure != null) {
+                    checkpointIn(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
+                  }
+                });
+  }
+
+  private synchronized void endIfForsaken() {
+    if (closed) {
+      return;
+    }
+    if (looked) {
+      looked = false;
+      start();
+    } else {
+      context.failJob(new IllegalStateException("its SQL server is gone"));
+    }
+  }
+
+  private static Executor after(long nanos) {
+    return CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /// @param interval the least between the starts of two checkpoints
+  record Maker(OperatorID operator, boolean persistent, Duration interval) implements Provider {
+    @Override
+    public OperatorID getOperatorId() {
+      return operator;
+    }
+
+    @Override
+    public OperatorCoordinator create(Context context) {
+      return new Desk(context, persistent, interval);
+    }
+  }
+
+  sealed interface Request extends CoordinationRequest {}
+
+  /// From a run. The reply says whether the job runs, and may have the next batch.
+  ///
+  /// @param running what the run believes
+  /// @param number of the last batch that it has got
+  /// @param hungry whether it takes a batch, and waits for news
+  record Look(boolean running, long number, boolean hungry) implements Request {}
+
+  /// From a sink. The reply says whether the batch was taken.
+  @SuppressWarnings("ArrayRecordComponent")
+  record Offer(byte[] batch) implements Request {}
+
+  /// From the sink of a job for a client: all readers have begun.
+  record Begun() implements Request {}
+
+  /// From the sink of a persistent job: something has happened since the last checkpoint.
+  record Checkpoint() implements Request {}
+
+  /// It travels in a class of Flink's, because a cluster reads replies without a job's jars.
+  ///
+  /// @param batch a [ResultBatch], or empty
+  @SuppressWarnings("ArrayRecordComponent")
+  record Reply(boolean yes, long number, byte[] batch) {
+    static final Reply YES = new Reply(true, 0, new byte[0]);
+    static final Reply NO = new Reply(false, 0, new byte[0]);
+
+    static Reply of(CoordinationResponse response) throws IOException {
+      var carrier = (CollectCoordinationResponse) response;
+      return new Reply(
+          Boolean.parseBoolean(carrier.getVersion()),
+          carrier.getLastCheckpointedOffset(),
+          carrier.getResults(BytePrimitiveArraySerializer.INSTANCE).getFirst());
+    }
+
+    CoordinationResponse response() {
+      ByteBuffer framed = ByteBuffer.allocate(Integer.BYTES + batch.length);
+      framed.putInt(batch.length).put(batch);
+      return new CollectCoordinationResponse(
+          Boolean.toString(yes), number, List.of(framed.array()));
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package barnabas.sql.flink;
+
+import barnabas.sql.engine.Signal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Tells the SQL server each second that this process lives, and ends it if Flink does not. Owned
+/// by a thread of its own.
+final class Heartbeat {
+  private static final int UNSOUND_SECONDS_MAX = 20;
+
+  private final CompletableFuture<Flink> cluster;
+  private final Consumer<Signal> server;
+  private CompletableFuture<Boolean> sound = CompletableFuture.completedFuture(true);
+  private int unsoundSeconds;
+
+  private Heartbeat(CompletableFuture<Flink> cluster, Consumer<Signal> server) {
+    this.cluster = cluster;
+    this.server = server;
+  }
+
+  static void start(CompletableFuture<Flink> cluster, Consumer<Signal> server) {
+    var _ =
+        Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().name("heartbeat").daemon().factory())
+            .scheduleWithFixedDelay(new Heartbeat(cluster, server)::beat, 1, 1, TimeUnit.SECONDS);
+  }
+
+  private void beat() {
+    server.accept(Signal.of(Signal.Kind.HEARTBEAT, 0));
+    unsoundSeconds = sound.getNow(false) ? 0 : unsoundSeconds + 1;
+    if (unsoundSeconds > UNSOUND_SECONDS_MAX) {
+      Main.giveUp(new IllegalStateException("Flink does not answer, or has lost its task manager"));
+    }
+    if (sound.isDone() && cluster.isDone()) {
+      sound = cluster.thenCompose(Flink::isSound).exceptionally(_ -> false);
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package barnabas.sql.flink;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Intake;
+import barnabas.sql.engine.Packet;
+import barnabas.sql.plan.Jobs;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.flink.api.common.operators.MailboxExecutor;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeutils.base.StringSerializer;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
+import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
+import org.apache.flink.streaming.api.watermark.Watermark;
+import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
+import org.jspecify.annotations.Nullable;
+
+/// Drives an [Intake] from its task's mailbox, one [Intake#advance] for each mail, so that
+/// checkpoints fall between two of them. Owned by the task's thread.
+@SuppressWarnings("NullAway.Init")
+final class IntakeOperator extends AbstractStreamOperator<Packet>
+    implements OneInputStreamOperator<Packet, Packet> {
+  /// Tells the sink that a reader has begun, or has come further than the last checkpoint.
+  static final Packet PROGRESS = new Packet(Packet.DONE - 1, new byte[0], new byte[0]);
+
+  private final Recipe recipe;
+  private final MailboxExecutor mailbox;
+  private final Clients clients;
+  private final GroupPosition group;
+  private final Packet.Output out = this::emit;
+  private ListState<String> positions;
+  private @Nullable Dataflow dataflow;
+  private @Nullable Intake intake;
+  private long watermarkMs = Long.MIN_VALUE;
+  private boolean alone;
+  private boolean begun;
+  private boolean idle;
+  private boolean progressTold;
+  private boolean closed;
+
+  IntakeOperator(StreamOperatorParameters<Packet> parameters, Recipe recipe) {
+    super(parameters);
+    this.recipe = recipe;
+    this.mailbox = parameters.getMailboxExecutor();
+    this.clients = Clients.open(recipe.client());
+    this.group = new GroupPosition(clients.admin(), Recipe.group(recipe.job().id()));
+  }
+
+  @Override
+  public void initializeState(StateInitializationContext context) throws Exception {
+    var descriptor = new ListStateDescriptor<>("positions", StringSerializer.INSTANCE);
+    positions = context.getOperatorStateStore().getUnionListState(descriptor);
+    if (!context.isRestored()) {
+      positions.update(recipe.job().starts());
+    }
+  }
+
+  @Override
+  public void open() throws Exception {
+    List<String> starts = new ArrayList<>();
+    positions.get().forEach(starts::add);
+    var task = getRuntimeContext().getTaskInfo();
+    alone = task.getNumberOfParallelSubtasks() == 1;
+    dataflow = Jobs.plan(recipe.job(), clients.cluster());
+    intake =
+        dataflow.intake(task.getIndexOfThisSubtask(), task.getNumberOfParallelSubtasks(), starts);
+    advanceSoon();
+  }
+
+  /// The source before it gives none.
+  @Override
+  public void processElement(StreamRecord<Packet> element) {}
+
+  @Override
+  public void snapshotState(StateSnapshotContext context) throws Exception {
+    positions.update(requireNonNull(intake).positions());
+    group.reached(context.getCheckpointId(), intake.offsets());
+    progressTold = false;
+  }
+
+  @Override
+  public void notifyCheckpointComplete(long checkpointId) throws Exception {
+    super.notifyCheckpointComplete(checkpointId);
+    group.completed(checkpointId);
+  }
+
+  @Override
+  public void close() throws Exception {
+    closed = true;
+    try (clients;
+        Dataflow _ = dataflow;
+        Intake _ = intake) {
+      super.close();
+    }
+  }
+
+  /// Once the task has ended, its mailbox throws. That stays in a future which nobody reads.
+  private void advanceSoon() {
+    mailbox.execute(this::advance, "advance");
+  }
+
+  private void advance() {
+    if (closed) {
+      return;
+    }
+    Intake reader = requireNonNull(intake);
+    boolean any = reader.advance(out);
+    if (reader.watermarkMs() > watermarkMs) {
+      watermarkMs = reader.watermarkMs();
+      markIdle(false);
+      output.emitWatermark(new Watermark(watermarkMs));
+    }
+    if (any || !begun) {
+      begun = true;
+      tellProgress();
+    }
+    if (any) {
+      advanceSoon();
+    } else {
+      markIdle(!alone && reader.isIdle());
+      var _ = reader.available().whenComplete((_, _) -> advanceSoon());
+    }
+  }
+
+  private void tellProgress() {
+    if (!progressTold) {
+      progressTold = true;
+      emit(PROGRESS);
+    }
+  }
+
+  private void emit(Packet packet) {
+    markIdle(false);
+    output.collect(new StreamRecord<>(packet));
+  }
+
+  /// The watermark of an idle reader does not hold back those of the others.
+  private void markIdle(boolean now) {
+    if (idle != now) {
+      idle = now;
+      output.emitWatermarkStatus(now ? WatermarkStatus.IDLE : WatermarkStatus.ACTIVE);
+    }
+  }
+}

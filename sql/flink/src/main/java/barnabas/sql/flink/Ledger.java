@@ -1,0 +1,210 @@
+package barnabas.sql.flink;
+
+import barnabas.client.ProducerRecord;
+import barnabas.record.BatchBuilder;
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Tally;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One writer's write-ahead log. Owned by the task's thread.
+///
+/// Results are numbered. They wait in checkpoints, and are written once one is complete, in a
+/// transaction with the [Marker] that counts them. After a restart the marker says which of those
+/// in the checkpoint are still to be written. No transaction has to outlive its process, so an
+/// outage of any length loses nothing.
+final class Ledger {
+  private final String writer;
+  private final Spool spool;
+
+  /// Behind the last result that is no longer in the spool.
+  private Marker marker = Marker.NONE;
+
+  Ledger(String writer, Path folder) {
+    this.writer = writer;
+    this.spool = new Spool(folder);
+  }
+
+  /// Reads what [#snapshot] wrote, and no further.
+  static Ledger restore(long checkpointId, DataInputStream in, Path folder) throws IOException {
+    var ledger = new Ledger(in.readUTF(), folder);
+    long count = in.readLong();
+    ledger.marker = new Marker(count, Tally.of(in.readNBytes(in.readInt())));
+    ledger.spool.restore(checkpointId, in);
+    return ledger;
+  }
+
+  String writer() {
+    return writer;
+  }
+
+  void add(byte[] result) throws IOException {
+    spool.add(result);
+  }
+
+  void snapshot(long checkpointId, DataOutputStream out) throws IOException {
+    byte[] tally = marker.tally().bytes();
+    out.writeUTF(writer);
+    out.writeLong(marker.count());
+    out.writeInt(tally.length);
+    out.write(tally);
+    spool.snapshot(checkpointId, out);
+  }
+
+  /// Fences earlier lives of this writer, and writes what they have left of a checkpoint.
+  ///
+  /// @throws IllegalStateException if they have written more than is in it
+  void recover(long checkpointId, Topics topics) throws IOException, InterruptedException {
+    Marker found = topics.takeOver();
+    if (found == null) {
+      found = spool.has(checkpointId) ? topics.search() : Marker.NONE;
+    }
+    while (marker.count() < found.count()) {
+      if (!spool.has(checkpointId)) {
+        throw new IllegalStateException(
+            ("its checkpoint is missing or too old: it has written %d results, and knows of %d."
+                    + " To go on would write some twice. Restore the folder with its checkpoints,"
+                    + " or terminate the query and create it again")
+                .formatted(found.count(), marker.count()));
+      }
+      List<Result> results = next();
+      int written = (int) Math.min(results.size(), found.count() - marker.count());
+      skip(results.subList(0, written), found);
+      write(results.subList(written, results.size()), topics);
+    }
+    writeUpTo(checkpointId, topics);
+  }
+
+  /// Writes the results of a checkpoint that is complete, a transaction for each batch.
+  ///
+  /// @return whether there were any
+  boolean writeUpTo(long checkpointId, Topics topics) throws IOException, InterruptedException {
+    boolean any = spool.has(checkpointId);
+    while (spool.has(checkpointId)) {
+      write(next(), topics);
+    }
+    return any;
+  }
+
+  /// Commits the marker again, because brokers forget old offsets.
+  void renew(Topics topics) throws InterruptedException {
+    if (marker.count() > 0) {
+      topics.commit(List.of(), marker);
+    }
+  }
+
+  void close() throws IOException {
+    spool.close();
+  }
+
+  private List<Result> next() throws IOException {
+    return spool.take().stream().map(Result::of).toList();
+  }
+
+  /// The counts are those that were committed: only they tell of records that were refused.
+  private void skip(List<Result> written, Marker found) {
+    written.forEach(result -> marker = marker.with(result));
+    Tally counts = found.tally();
+    List<Result.Problem> latest = marker.tally().latest();
+    marker =
+        new Marker(
+            marker.count(),
+            new Tally(
+                counts.rows(), counts.unreadable(), counts.failed(), counts.dropped(), latest));
+  }
+
+  /// A broker refuses whole batches, so a record that it will never take is found by halving.
+  private void write(List<Result> results, Topics topics) throws InterruptedException {
+    List<Culprit> culprits = new ArrayList<>();
+    int done = 0;
+    int step = results.size();
+    while (done < results.size()) {
+      List<Result> part = results.subList(done, Math.min(results.size(), done + step));
+      List<ProducerRecord> records = new ArrayList<>(part.size());
+      Marker next = marker;
+      for (Result result : part) {
+        Result kept = culprits.isEmpty() ? result : judged(result, culprits);
+        next = next.with(kept);
+        if (kept instanceof Result.Write write) {
+          records.add(write.record());
+        }
+      }
+      Refusal refusal = topics.commit(records, next);
+      if (refusal == null) {
+        marker = next;
+        done += part.size();
+        step = Math.min(results.size(), 2 * step);
+      } else if (records.size() == 1) {
+        culprits.removeIf(Culprit::isAlone);
+        culprits.add(new Culprit(records.getFirst(), refusal));
+      } else {
+        step = part.size() / 2;
+      }
+    }
+  }
+
+  private static Result judged(Result result, List<Culprit> culprits) {
+    if (result instanceof Result.Write write) {
+      for (Culprit culprit : culprits) {
+        if (culprit.isLike(write.record())) {
+          String reason =
+              "topic " + write.record().topic() + " refuses it: " + culprit.refusal().reason();
+          return new Result.Problem(Result.Problem.Kind.DROPPED, "", -1, -1, reason);
+        }
+      }
+    }
+    return result;
+  }
+
+  /// Where a writer's transactions go. Each method throws if the brokers fail.
+  interface Topics {
+    /// Ends the transaction of the writer's earlier life, which can begin no other.
+    ///
+    /// @return the last marker, unless there is none or it has expired
+    @Nullable Marker takeOver() throws InterruptedException;
+
+    /// The last marker, by the slow way that does not expire.
+    Marker search() throws InterruptedException;
+
+    /// Writes all or nothing.
+    ///
+    /// @return null, or why one of the records will never be taken
+    @Nullable Refusal commit(List<ProducerRecord> records, Marker marker)
+        throws InterruptedException;
+  }
+
+  /// A record that was refused. Others like it are not tried.
+  private record Culprit(ProducerRecord record, Refusal refusal) {
+    boolean isAlone() {
+      return !isTooLarge() && !lacksKey();
+    }
+
+    boolean isLike(ProducerRecord other) {
+      if (!other.topic().equals(record.topic())) {
+        return false;
+      }
+      return isTooLarge()
+          ? bytes(other) >= bytes(record)
+          : lacksKey() ? other.key() == null : other.equals(record);
+    }
+
+    private boolean isTooLarge() {
+      return refusal.code() == ErrorCode.MESSAGE_TOO_LARGE;
+    }
+
+    private boolean lacksKey() {
+      return refusal.code() == ErrorCode.INVALID_RECORD && record.key() == null;
+    }
+
+    private static int bytes(ProducerRecord one) {
+      return BatchBuilder.recordBytesMax(one.key(), one.value(), one.headers());
+    }
+  }
+}

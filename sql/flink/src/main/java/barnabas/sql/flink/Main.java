@@ -1,0 +1,135 @@
+package barnabas.sql.flink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Signal;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.util.FileUtils;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.NativeLibraryLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The Flink process. It takes [Signal]s on its standard input, answers on its standard output and
+/// logs to its standard error. It halts as soon as its input ends, however that happens.
+public final class Main {
+  private static final Logger LOG = LoggerFactory.getLogger(Main.class);
+
+  /// Kept, so that no collector of garbage closes its file.
+  @SuppressWarnings("UnusedVariable")
+  private static @Nullable FileLock lock;
+
+  private Main() {}
+
+  public static void main(String[] arguments) {
+    PrintStream out = System.out;
+    System.setOut(System.err);
+    Consumer<Signal> server =
+        signal -> {
+          byte[] line = signal.line().getBytes(UTF_8);
+          out.write(line, 0, line.length);
+          out.flush();
+        };
+    try (var in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+      Signal begin = read(in);
+      Runs runs = begin(Path.of(begin.text(0)), begin.settings(1), begin.settings(2), server);
+      while (true) {
+        runs.obey(read(in));
+      }
+    } catch (IOException | RuntimeException e) {
+      giveUp(e);
+    }
+  }
+
+  /// Returns at once. The jobs wait for the directory and the cluster.
+  static Runs begin(
+      Path directory,
+      Map<String, String> client,
+      Map<String, String> flink,
+      Consumer<Signal> server) {
+    Configuration configuration = Configurations.of(directory, flink);
+    var cluster = new CompletableFuture<Flink>();
+    var runs = new Runs(configuration, client, cluster, server);
+    Heartbeat.start(cluster, server);
+    inThread(
+        "start",
+        () -> {
+          occupy(directory);
+          if (Configurations.isRemote(flink)) {
+            cluster.complete(new RemoteFlink(configuration));
+          } else {
+            inThread("rocksdb", () -> loadRocks(directory.resolve("tmp")));
+            cluster.complete(new LocalFlink(configuration));
+          }
+        });
+    return runs;
+  }
+
+  static void giveUp(Throwable failure) {
+    LOG.debug("the process gives up", failure);
+    System.err.println("Ending, because of: " + Reasons.of(failure));
+    Runtime.getRuntime().halt(1);
+  }
+
+  private static Signal read(BufferedReader in) throws IOException {
+    String line = in.readLine();
+    Signal signal = line == null ? null : Signal.parse(line);
+    if (signal == null) {
+      // An orderly stop would keep the next process from the directory, and gain nothing.
+      Runtime.getRuntime().halt(0);
+    }
+    return requireNonNull(signal);
+  }
+
+  /// Checkpoints have the users' data, so the directory is closed to other users of the machine.
+  private static void occupy(Path directory) throws IOException {
+    Path temporary = Files.createDirectories(directory.resolve("tmp"));
+    FileChannel file =
+        FileChannel.open(
+            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    lock = file.tryLock();
+    if (lock == null) {
+      LOG.warn("queries wait, because another Flink process uses {}", directory);
+      lock = file.lock();
+    }
+    FileUtils.cleanDirectory(temporary.toFile());
+    Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /// Beside the start of the cluster, and not in that of the first job.
+  private static void loadRocks(Path temporary) throws IOException {
+    NativeLibraryLoader.getInstance().loadLibrary(temporary.toString());
+  }
+
+  private static void inThread(String name, Deed deed) {
+    Thread.ofPlatform()
+        .name(name)
+        .daemon()
+        .start(
+            () -> {
+              try {
+                deed.run();
+              } catch (Exception | LinkageError e) {
+                giveUp(e);
+              }
+            });
+  }
+
+  private interface Deed {
+    void run() throws Exception;
+  }
+}

@@ -1,0 +1,137 @@
+package barnabas.sql.flink;
+
+import barnabas.sql.engine.Packet;
+import java.io.IOException;
+import org.apache.flink.api.common.serialization.SerializerConfig;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.api.common.typeutils.SimpleTypeSerializerSnapshot;
+import org.apache.flink.api.common.typeutils.TypeSerializer;
+import org.apache.flink.api.common.typeutils.TypeSerializerSnapshot;
+import org.apache.flink.api.common.typeutils.base.TypeSerializerSingleton;
+import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.apache.flink.core.memory.DataInputView;
+import org.apache.flink.core.memory.DataOutputView;
+
+/// Tells Flink how a [Packet] travels between tasks: stage, key and payload, the last two behind
+/// their lengths. None is ever in a checkpoint.
+final class PacketType extends TypeInformation<Packet> {
+  static final PacketType INSTANCE = new PacketType();
+
+  @Override
+  public TypeSerializer<Packet> createSerializer(SerializerConfig config) {
+    return new Serializer();
+  }
+
+  @Override
+  public boolean isBasicType() {
+    return false;
+  }
+
+  @Override
+  public boolean isTupleType() {
+    return false;
+  }
+
+  @Override
+  public int getArity() {
+    return 1;
+  }
+
+  @Override
+  public int getTotalFields() {
+    return 1;
+  }
+
+  @Override
+  public Class<Packet> getTypeClass() {
+    return Packet.class;
+  }
+
+  @Override
+  public boolean isKeyType() {
+    return false;
+  }
+
+  @Override
+  public String toString() {
+    return "Packet";
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof PacketType;
+  }
+
+  @Override
+  public int hashCode() {
+    return 1;
+  }
+
+  @Override
+  public boolean canEqual(Object other) {
+    return other instanceof PacketType;
+  }
+
+  private static final class Serializer extends TypeSerializerSingleton<Packet> {
+    private static final BytePrimitiveArraySerializer BYTES = BytePrimitiveArraySerializer.INSTANCE;
+
+    @Override
+    public void serialize(Packet packet, DataOutputView out) throws IOException {
+      out.writeInt(packet.stage());
+      BYTES.serialize(packet.key(), out);
+      BYTES.serialize(packet.payload(), out);
+    }
+
+    @Override
+    public Packet deserialize(DataInputView in) throws IOException {
+      return new Packet(in.readInt(), BYTES.deserialize(in), BYTES.deserialize(in));
+    }
+
+    @Override
+    public Packet deserialize(Packet reuse, DataInputView in) throws IOException {
+      return deserialize(in);
+    }
+
+    @Override
+    public boolean isImmutableType() {
+      return true;
+    }
+
+    @Override
+    public Packet createInstance() {
+      return IntakeOperator.PROGRESS;
+    }
+
+    @Override
+    public Packet copy(Packet packet) {
+      return packet;
+    }
+
+    @Override
+    public Packet copy(Packet packet, Packet reuse) {
+      return packet;
+    }
+
+    @Override
+    public void copy(DataInputView in, DataOutputView out) throws IOException {
+      serialize(deserialize(in), out);
+    }
+
+    @Override
+    public int getLength() {
+      return -1;
+    }
+
+    @Override
+    public TypeSerializerSnapshot<Packet> snapshotConfiguration() {
+      return new Snapshot();
+    }
+  }
+
+  /// Flink makes it by reflection.
+  public static final class Snapshot extends SimpleTypeSerializerSnapshot<Packet> {
+    public Snapshot() {
+      super(Serializer::new);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package barnabas.sql.flink;
+
+import barnabas.connect.Causes;
+import java.util.regex.Pattern;
+import org.apache.flink.util.SerializedThrowable;
+
+/// Finds among Flink's wrappings why a job has failed.
+final class Reasons {
+  private static final int CAUSES_MAX = 100;
+
+  /// Classes whose names add nothing to their messages.
+  private static final Pattern GENERAL =
+      Pattern.compile("^((IllegalState|IllegalArgument)Exception: |barnabas[\\w.$]+: )+");
+
+  private Reasons() {}
+
+  /// The innermost cause, in one line.
+  static String of(Throwable failure) {
+    Throwable root = failure;
+    for (int depth = 0; root.getCause() != null && depth < CAUSES_MAX; depth++) {
+      root = root.getCause();
+    }
+    String text = root instanceof SerializedThrowable ? root.getMessage() : root.toString();
+    return GENERAL.matcher(Causes.of(String.valueOf(text))).replaceFirst("");
+  }
+}

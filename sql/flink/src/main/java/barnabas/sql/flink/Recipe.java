@@ -1,0 +1,32 @@
+package barnabas.sql.flink;
+
+import barnabas.sql.engine.Job;
+import java.io.Serializable;
+import java.util.Map;
+
+/// What each task of a job is given.
+///
+/// @param client for [Cluster#of]
+record Recipe(Job job, Map<String, String> client) implements Serializable {
+  private static final String PREFIX = "_barnabas_sql_";
+
+  Recipe {
+    client = Map.copyOf(client);
+  }
+
+  /// The group that shows how far a job has read.
+  static String group(String id) {
+    return PREFIX + id;
+  }
+
+  /// The transactional id of one of a job's writers, and the group that has its marker.
+  static String writerId(String id, String writer) {
+    return group(id) + ".writer-" + writer;
+  }
+
+  /// Without the settings, which may be secrets.
+  @Override
+  public String toString() {
+    return job.id();
+  }
+}

@@ -1,0 +1,92 @@
+package barnabas.sql.flink;
+
+import java.io.File;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.JobStatus;
+import org.apache.flink.client.program.rest.RestClusterClient;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.execution.ExecutionState;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.jobmaster.JobResult;
+import org.apache.flink.runtime.operators.coordination.CoordinationResponse;
+import org.jspecify.annotations.Nullable;
+
+/// A session cluster, by its REST API. It has only Flink's own jars, so each job takes ours along.
+/// Any thread may call it.
+final class RemoteFlink implements Flink {
+  /// The names of the jars that every Flink has.
+  private static final Pattern FLINKS =
+      Pattern.compile(
+          "(org\\.apache\\.|com\\.ververica\\.|com\\.esotericsoftware\\.|commons-|org\\.javassist\\."
+              + "|org\\.objenesis\\.|org\\.roaringbitmap\\.|org\\.snakeyaml\\.|.*slf4j|.*jsr305).*");
+
+  private final RestClusterClient<String> client;
+  private final List<File> jars;
+
+  RemoteFlink(Configuration configuration) throws Exception {
+    client = new RestClusterClient<>(configuration, "session");
+    jars =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .map(File::new)
+            .filter(jar -> jar.isFile() && !FLINKS.matcher(jar.getName()).matches())
+            .toList();
+  }
+
+  /// A cluster may grow when it is asked for slots.
+  @Override
+  public @Nullable String lackOfRoom(int jobs) {
+    return null;
+  }
+
+  @Override
+  public CompletableFuture<Optional<JobID>> find(String name) {
+    return client.listJobs().thenApply(jobs -> Flink.alive(jobs, name));
+  }
+
+  @Override
+  public CompletableFuture<?> submit(JobGraph graph) {
+    jars.forEach(jar -> graph.addJar(new org.apache.flink.core.fs.Path(jar.toURI())));
+    return client.submitJob(graph);
+  }
+
+  @Override
+  public CompletableFuture<CoordinationResponse> ask(JobID job, Desk.Request request) {
+    return client.sendCoordinationRequest(job, Graph.SINK, request);
+  }
+
+  @Override
+  public CompletableFuture<JobStatus> status(JobID job) {
+    return client.getJobStatus(job);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> lacksSlots(JobID job) {
+    return client
+        .getJobDetails(job)
+        .thenApply(
+            details ->
+                details.getJobVertexInfos().stream()
+                    .map(vertex -> vertex.getTasksPerState())
+                    .anyMatch(tasks -> tasks.getOrDefault(ExecutionState.SCHEDULED, 0) > 0));
+  }
+
+  @Override
+  public CompletableFuture<JobResult> result(JobID job) {
+    return client.requestJobResult(job);
+  }
+
+  @Override
+  public CompletableFuture<?> cancel(JobID job) {
+    return client.cancel(job);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isSound() {
+    return CompletableFuture.completedFuture(true);
+  }
+}

@@ -1,0 +1,191 @@
+package barnabas.sql.flink;
+
+import barnabas.connect.Backoff;
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Signal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.core.execution.RecoveryClaimMode;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.apache.flink.runtime.jobmaster.JobResult;
+import org.apache.flink.runtime.operators.coordination.CoordinationResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Watches over one job from `START` until it is stopped: submits it, passes on what it gives, and
+/// submits a persistent one again when it has failed. Owned by a thread of its own, but for [#more]
+/// and [#stop].
+final class Run {
+  private static final Logger LOG = LoggerFactory.getLogger(Run.class);
+  private static final long STARTING_PAUSE_MS = 10;
+  private static final long PAUSE_MS_MAX = 1_000;
+  private static final long SLOTS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Runs runs;
+  private final long ticket;
+  private final Job job;
+  private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+  /// Completes when the listener can take the next results.
+  private volatile CompletableFuture<Boolean> hunger = CompletableFuture.completedFuture(true);
+
+  private boolean running;
+  private long runningSinceNanos;
+
+  /// Of the last batch of results.
+  private long number;
+
+  Run(Runs runs, long ticket, Job job) {
+    this.runs = runs;
+    this.ticket = ticket;
+    this.job = job;
+  }
+
+  String id() {
+    return job.id();
+  }
+
+  void more() {
+    hunger.complete(true);
+  }
+
+  /// Ends the watch, and leaves the job to whoever has called.
+  void stop() {
+    stopped.complete(true);
+  }
+
+  /// Returns when it is stopped, or when a job for a client has failed.
+  void watch() throws InterruptedException {
+    var backoff = new Backoff();
+    while (!stopped.isDone()) {
+      String reason = attempt();
+      if (stopped.isDone()) {
+        return;
+      }
+      runs.tell(Signal.of(Signal.Kind.FAILED, ticket, reason));
+      if (!job.persistent()) {
+        return;
+      }
+      long ranMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - runningSinceNanos);
+      if (running && ranMs >= Backoff.PAUSE_MS_MAX) {
+        backoff.reset();
+      }
+      running = false;
+      pause(backoff.nextMs(), stopped);
+    }
+  }
+
+  /// @return why the job does not run any more
+  private String attempt() throws InterruptedException {
+    try {
+      Flink flink = runs.flink();
+      String full = runs.admit(flink);
+      if (full != null) {
+        return full;
+      }
+      try {
+        return follow(flink, submit(flink));
+      } finally {
+        runs.leave();
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("Flink fails query {}", job.id(), e);
+      return runs.where() + Reasons.of(e);
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("query {} fails", job.id(), e);
+      return Reasons.of(e);
+    }
+  }
+
+  private JobID submit(Flink flink)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    CheckpointFolder folder = CheckpointFolder.of(runs.configuration(), job.id());
+    if (job.persistent()) {
+      Optional<JobID> alive = Runs.await(flink.find(Graph.name(job.id(), folder)));
+      if (alive.isPresent()) {
+        LOG.info("query {} is still on the cluster, as job {}", job.id(), alive.get());
+        return alive.get();
+      }
+    }
+    JobGraph graph = runs.graph(job, folder);
+    Path checkpoint = job.persistent() ? folder.tidy() : null;
+    if (checkpoint != null) {
+      // Claimed, Flink goes on with its shared files and deletes it in its turn.
+      graph.setSavepointRestoreSettings(
+          SavepointRestoreSettings.forPath("file://" + checkpoint, false, RecoveryClaimMode.CLAIM));
+    }
+    Runs.await(flink.submit(graph));
+    return graph.getJobID();
+  }
+
+  private String follow(Flink flink, JobID id)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    long slotsDueNanos = System.nanoTime() + SLOTS_WAIT_NANOS;
+    long pauseMs = STARTING_PAUSE_MS;
+    while (!stopped.isDone()) {
+      Desk.Reply reply = look(flink, id);
+      if (reply != null && reply.yes() != running) {
+        running = reply.yes();
+        if (running) {
+          runningSinceNanos = System.nanoTime();
+          runs.tell(Signal.of(Signal.Kind.RUNNING, ticket));
+        }
+      }
+      if (reply != null && reply.batch().length > 0) {
+        number = reply.number();
+        hunger = new CompletableFuture<>();
+        runs.tell(Signal.of(Signal.Kind.RESULTS, ticket, ByteBuffer.wrap(reply.batch())));
+      } else if (reply == null || !running) {
+        if (Runs.await(flink.status(id)).isGloballyTerminalState()) {
+          return ending(Runs.await(flink.result(id)));
+        }
+        if (System.nanoTime() - slotsDueNanos > 0 && Runs.await(flink.lacksSlots(id))) {
+          return runs.where() + "it has no free slot for this query";
+        }
+        pause(pauseMs, stopped);
+        pauseMs = Math.min(PAUSE_MS_MAX, pauseMs + pauseMs / 10);
+      }
+    }
+    return "it was stopped";
+  }
+
+  /// @return null if the job's desk is not there yet, or not any more
+  private Desk.@Nullable Reply look(Flink flink, JobID id)
+      throws IOException, InterruptedException, TimeoutException {
+    pause(PAUSE_MS_MAX, hunger);
+    CompletableFuture<CoordinationResponse> answer =
+        flink.ask(id, new Desk.Look(running, number, hunger.isDone()));
+    try {
+      Runs.await(CompletableFuture.anyOf(answer, stopped));
+      return answer.isDone() ? Desk.Reply.of(answer.get()) : null;
+    } catch (ExecutionException e) {
+      LOG.trace("query {} has no desk", job.id(), e);
+      return null;
+    }
+  }
+
+  private static String ending(JobResult result) {
+    return result
+        .getSerializedThrowable()
+        .map(Reasons::of)
+        .orElse("its job was cancelled in Flink");
+  }
+
+  private void pause(long ms, CompletableFuture<Boolean> until) {
+    waitFor(CompletableFuture.anyOf(until, stopped), ms);
+  }
+
+  /// Completes `event` if that has not happened in time.
+  static void waitFor(CompletableFuture<Object> event, long msMax) {
+    event.completeOnTimeout(false, msMax, TimeUnit.MILLISECONDS).join();
+  }
+}

@@ -1,0 +1,202 @@
+package barnabas.sql.flink;
+
+import barnabas.connect.Backoff;
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Signal;
+import barnabas.sql.plan.Jobs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.RestOptions;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// All jobs of this process. Shared by the thread that takes orders and those that carry them out:
+/// one for each order, which begins when the last one for the same job has ended.
+final class Runs {
+  private static final Logger LOG = LoggerFactory.getLogger(Runs.class);
+  private static final long ANSWER_SECONDS_MAX = 90;
+  private static final long FORGET_SECONDS_MAX = 5;
+
+  private final Configuration configuration;
+  private final Map<String, String> client;
+  private final CompletableFuture<Flink> flink;
+  private final Consumer<Signal> server;
+  private final Map<Long, Run> byTicket = new ConcurrentHashMap<>();
+  private final Map<String, Thread> lastOrders = new ConcurrentHashMap<>();
+  private int admitted;
+
+  /// @param flink completes when the directory is ours and the cluster takes jobs
+  Runs(
+      Configuration configuration,
+      Map<String, String> client,
+      CompletableFuture<Flink> flink,
+      Consumer<Signal> server) {
+    this.configuration = configuration;
+    this.client = client;
+    this.flink = flink;
+    this.server = server;
+  }
+
+  /// Does not wait.
+  void obey(Signal order) {
+    switch (order.kind()) {
+      case START -> start(order.ticket(), order.job());
+      case MORE -> Optional.ofNullable(byTicket.get(order.ticket())).ifPresent(Run::more);
+      case STOP, REMOVE -> end(order);
+      case BEGIN, RUNNING, FAILED, RESULTS, ENDED, HEARTBEAT ->
+          throw new IllegalArgumentException("no order: " + order);
+    }
+  }
+
+  static <T> T await(CompletableFuture<T> answer)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+  }
+
+  Flink flink() throws InterruptedException, ExecutionException {
+    return flink.get();
+  }
+
+  Configuration configuration() {
+    return configuration;
+  }
+
+  /// What a failure of the cluster begins with.
+  String where() {
+    return configuration
+        .getOptional(RestOptions.ADDRESS)
+        .map(host -> "Flink at " + host + ":" + configuration.get(RestOptions.PORT) + ": ")
+        .orElse("Flink: ");
+  }
+
+  void tell(Signal signal) {
+    server.accept(signal);
+  }
+
+  JobGraph graph(Job job, CheckpointFolder folder) {
+    try (Clients clients = Clients.open(client);
+        Dataflow dataflow = Jobs.plan(job, clients.cluster())) {
+      return Graph.of(new Recipe(job, client), dataflow.stageCount(), configuration, folder);
+    }
+  }
+
+  /// Takes the room for a job, until [#leave].
+  ///
+  /// @return null, or why there is none
+  synchronized @Nullable String admit(Flink cluster) {
+    String lack = cluster.lackOfRoom(admitted);
+    admitted += lack == null ? 1 : 0;
+    return lack;
+  }
+
+  synchronized void leave() {
+    admitted--;
+  }
+
+  private void start(long ticket, Job job) {
+    var run = new Run(this, ticket, job);
+    byTicket.put(ticket, run);
+    inTurn(
+        job.id(),
+        () -> {
+          run.watch();
+          byTicket.remove(ticket);
+          if (!job.persistent()) {
+            end(job.id(), false);
+          }
+        });
+  }
+
+  private void end(Signal order) {
+    String id = order.text(0);
+    byTicket.values().stream().filter(run -> run.id().equals(id)).forEach(Run::stop);
+    inTurn(
+        id,
+        () -> {
+          var backoff = new Backoff();
+          while (!end(id, order.kind() == Signal.Kind.REMOVE)) {
+            Run.waitFor(new CompletableFuture<>(), backoff.nextMs());
+          }
+          tell(Signal.of(Signal.Kind.ENDED, order.ticket()));
+        });
+  }
+
+  /// @return false if it is worth another try
+  private boolean end(String id, boolean forGood) throws InterruptedException {
+    try {
+      CheckpointFolder folder = CheckpointFolder.of(configuration, id);
+      Optional<JobID> alive = await(flink().find(Graph.name(id, folder)));
+      if (alive.isPresent()) {
+        // A job that is failing can't be cancelled, and ends all the same.
+        await(flink().cancel(alive.get()).handle((_, _) -> true));
+        await(flink().result(alive.get()));
+      }
+      if (forGood && Files.exists(folder.path())) {
+        folder.delete();
+        forgetGroups(id);
+      }
+      return true;
+    } catch (IllegalArgumentException e) {
+      LOG.debug("query {} has never run", id, e);
+      return true;
+    } catch (IOException | ExecutionException | TimeoutException e) {
+      LOG.warn("query {} can't be ended yet: {}", id, Reasons.of(e));
+      return false;
+    }
+  }
+
+  /// What is left expires by itself.
+  private void forgetGroups(String id) throws InterruptedException {
+    try (Clients clients = Clients.open(client)) {
+      for (var group : clients.admin().groups().get(FORGET_SECONDS_MAX, TimeUnit.SECONDS)) {
+        if (group.id().equals(Recipe.group(id)) || group.id().startsWith(Recipe.writerId(id, ""))) {
+          clients.admin().deleteGroup(group.id()).get(FORGET_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("the groups of query {} stay", id, e);
+    }
+  }
+
+  private void inTurn(String id, Deed deed) {
+    Thread before = lastOrders.get(id);
+    Thread thread =
+        Thread.ofPlatform()
+            .name("query-" + id)
+            .daemon()
+            .uncaughtExceptionHandler((_, bug) -> Main.giveUp(bug))
+            .unstarted(() -> run(id, before, deed));
+    lastOrders.put(id, thread);
+    thread.start();
+  }
+
+  private void run(String id, @Nullable Thread before, Deed deed) {
+    try {
+      if (before != null) {
+        before.join();
+      }
+      deed.run();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("nobody interrupts the thread of an order", e);
+    } finally {
+      lastOrders.remove(id, Thread.currentThread());
+    }
+  }
+
+  private interface Deed {
+    void run() throws InterruptedException;
+  }
+}

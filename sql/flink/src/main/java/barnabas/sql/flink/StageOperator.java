@@ -1,0 +1,157 @@
+package barnabas.sql.flink;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import barnabas.sql.engine.Dataflow;
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Stage;
+import barnabas.sql.plan.Jobs;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.state.MapState;
+import org.apache.flink.api.common.state.MapStateDescriptor;
+import org.apache.flink.api.common.typeutils.base.LongSerializer;
+import org.apache.flink.api.common.typeutils.base.StringSerializer;
+import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.runtime.state.VoidNamespace;
+import org.apache.flink.runtime.state.VoidNamespaceSerializer;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
+import org.apache.flink.streaming.api.operators.InternalTimer;
+import org.apache.flink.streaming.api.operators.InternalTimerService;
+import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
+import org.apache.flink.streaming.api.operators.Triggerable;
+import org.apache.flink.streaming.api.watermark.Watermark;
+import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.jspecify.annotations.Nullable;
+
+/// Runs one [Stage] on Flink's keyed state and timers. Owned by the task's thread.
+@SuppressWarnings("NullAway.Init")
+final class StageOperator extends AbstractStreamOperator<Packet>
+    implements OneInputStreamOperator<Packet, Packet>, Triggerable<String, VoidNamespace> {
+  private final Recipe recipe;
+  private final int index;
+  private final Clients clients;
+  private final Packet.Output out = packet -> output.collect(new StreamRecord<>(packet));
+  private ListState<Long> watermarks;
+  private InternalTimerService<VoidNamespace> timers;
+  private MapState<String, byte[]> slots;
+  private Stage stage;
+  private final CachedState state = new CachedState(new Backend());
+  private @Nullable Dataflow dataflow;
+
+  StageOperator(StreamOperatorParameters<Packet> parameters, Recipe recipe, int index) {
+    super(parameters);
+    this.recipe = recipe;
+    this.index = index;
+    this.clients = Clients.open(recipe.client());
+  }
+
+  /// Flink takes no arrays as keys. A text with a letter for each byte has the same hash in any
+  /// JVM.
+  static String text(byte[] bytes) {
+    return new String(bytes, ISO_8859_1);
+  }
+
+  @Override
+  public void initializeState(StateInitializationContext context) throws Exception {
+    var descriptor = new ListStateDescriptor<>("watermarks", LongSerializer.INSTANCE);
+    watermarks = context.getOperatorStateStore().getUnionListState(descriptor);
+    watermarks.get().forEach(state::raiseWatermark);
+  }
+
+  @Override
+  public void open() throws Exception {
+    slots =
+        getPartitionedState(
+            new MapStateDescriptor<>(
+                "slots", StringSerializer.INSTANCE, BytePrimitiveArraySerializer.INSTANCE));
+    timers = getInternalTimerService("wakes", VoidNamespaceSerializer.INSTANCE, this);
+    dataflow = Jobs.plan(recipe.job(), clients.cluster());
+    stage = dataflow.stage(index);
+  }
+
+  /// The backend is told of a key only when the cache needs it.
+  @Override
+  public void setKeyContextElement(StreamRecord<Packet> element) {}
+
+  @Override
+  public void processElement(StreamRecord<Packet> element) throws Exception {
+    Packet packet = element.getValue();
+    if (packet.stage() != index) {
+      output.collect(element);
+      return;
+    }
+    state.turnTo(text(packet.key()));
+    stage.process(packet, state, out);
+    if (state.takeOverdue()) {
+      super.processWatermark(new Watermark(state.watermarkMs()));
+    }
+  }
+
+  @Override
+  public void processWatermark(Watermark watermark) throws Exception {
+    state.raiseWatermark(watermark.getTimestamp());
+    super.processWatermark(new Watermark(state.watermarkMs()));
+  }
+
+  @Override
+  public void onEventTime(InternalTimer<String, VoidNamespace> timer) {
+    state.turnTo(timer.getKey());
+    state.woken();
+    stage.wake(timer.getTimestamp(), state, out);
+  }
+
+  @Override
+  public void onProcessingTime(InternalTimer<String, VoidNamespace> timer) {}
+
+  /// Flink calls this before it takes the snapshot of the keyed state.
+  @Override
+  public void snapshotState(StateSnapshotContext context) throws Exception {
+    state.flush();
+    watermarks.update(List.of(state.watermarkMs()));
+  }
+
+  @Override
+  public void close() throws Exception {
+    state.release();
+    try (clients;
+        Dataflow _ = dataflow) {
+      super.close();
+    }
+  }
+
+  private final class Backend implements CachedState.Store {
+    @Override
+    public byte @Nullable [] get(String key, String slot) throws Exception {
+      setCurrentKey(key);
+      return slots.get(slot);
+    }
+
+    @Override
+    public Iterable<Map.Entry<String, byte[]>> all(String key) throws Exception {
+      setCurrentKey(key);
+      return slots.entries();
+    }
+
+    @Override
+    public void set(String key, String slot, byte @Nullable [] value) throws Exception {
+      setCurrentKey(key);
+      if (value == null) {
+        slots.remove(slot);
+      } else {
+        slots.put(slot, value);
+      }
+    }
+
+    @Override
+    public void wakeAt(String key, long timeMs) {
+      setCurrentKey(key);
+      timers.registerEventTimeTimer(VoidNamespace.INSTANCE, timeMs);
+    }
+  }
+}

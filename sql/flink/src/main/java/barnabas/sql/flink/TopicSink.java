@@ -1,0 +1,116 @@
+package barnabas.sql.flink;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Packet;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.flink.runtime.state.OperatorStateCheckpointOutputStream;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StatePartitionStreamProvider;
+import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
+import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
+import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a persistent job's results exactly once, by a [Ledger]. Owned by the task's thread, which
+/// does nothing else during a transaction: that is what slows a job down to its brokers' pace.
+@SuppressWarnings("NullAway.Init")
+final class TopicSink extends AbstractStreamOperator<Packet>
+    implements OneInputStreamOperator<Packet, Packet> {
+  private static final long RENEW_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final Recipe recipe;
+
+  /// Results go to the first. Others are left over from a higher parallelism, until [#open].
+  private final List<Ledger> ledgers = new ArrayList<>();
+
+  private @Nullable Transactor transactor;
+  private long restoredId;
+  private long renewedNanos = System.nanoTime() - RENEW_NANOS;
+  private boolean checkpointAsked;
+
+  TopicSink(StreamOperatorParameters<Packet> parameters, Recipe recipe) {
+    super(parameters);
+    this.recipe = recipe;
+  }
+
+  @Override
+  public void initializeState(StateInitializationContext context) throws IOException {
+    String[] folders =
+        getContainingTask().getEnvironment().getTaskManagerInfo().getTmpDirectories();
+    Path folder = Path.of(folders[0]);
+    restoredId = context.getRestoredCheckpointId().orElse(0);
+    for (StatePartitionStreamProvider part : context.getRawOperatorStateInputs()) {
+      ledgers.add(Ledger.restore(restoredId, new DataInputStream(part.getStream()), folder));
+    }
+    if (ledgers.isEmpty()) {
+      // With the checkpoint in its name, a writer that joins can't be taken for one that has left.
+      int subtask = getRuntimeContext().getTaskInfo().getIndexOfThisSubtask();
+      ledgers.add(new Ledger((restoredId == 0 ? "" : restoredId + "-") + subtask, folder));
+    }
+  }
+
+  /// No checkpoint completes before this is done everywhere, so older results stay ahead of newer
+  /// ones also if their key has moved to another writer.
+  @Override
+  public void open() throws IOException, InterruptedException {
+    while (ledgers.size() > 1) {
+      try (var leaving = new Transactor(recipe, ledgers.getLast().writer())) {
+        ledgers.getLast().recover(restoredId, leaving);
+      }
+      ledgers.removeLast().close();
+    }
+    transactor = new Transactor(recipe, ledgers.getFirst().writer());
+    ledgers.getFirst().recover(restoredId, transactor);
+  }
+
+  @Override
+  public void processElement(StreamRecord<Packet> element) throws IOException {
+    if (element.getValue().stage() == Packet.DONE) {
+      ledgers.getFirst().add(element.getValue().payload());
+    }
+    if (!checkpointAsked) {
+      checkpointAsked = true;
+      var _ = Desk.ask(this, new Desk.Checkpoint());
+    }
+  }
+
+  @Override
+  public void snapshotState(StateSnapshotContext context) throws Exception {
+    OperatorStateCheckpointOutputStream out = context.getRawOperatorStateOutput();
+    out.startNewPartition();
+    ledgers.getFirst().snapshot(context.getCheckpointId(), new DataOutputStream(out));
+    checkpointAsked = false;
+  }
+
+  @Override
+  public void notifyCheckpointComplete(long checkpointId) throws Exception {
+    super.notifyCheckpointComplete(checkpointId);
+    Ledger ledger = ledgers.getFirst();
+    if (ledger.writeUpTo(checkpointId, requireNonNull(transactor))) {
+      renewedNanos = System.nanoTime();
+    } else if (System.nanoTime() - renewedNanos >= RENEW_NANOS) {
+      ledger.renew(transactor);
+      renewedNanos = System.nanoTime();
+    }
+  }
+
+  @Override
+  public void close() throws Exception {
+    try (Transactor _ = transactor) {
+      for (Ledger ledger : ledgers) {
+        ledger.close();
+      }
+    } finally {
+      super.close();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package barnabas.sql.flink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.fs.FileSystem;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Proves which checkpoint a job goes on from, and what is deleted before.
+class CheckpointFolderTest {
+  @TempDir Path directory;
+
+  @Test
+  void newestCompleteCheckpointStaysWithItsFiles() throws IOException {
+    var folder = CheckpointFolder.of(Configurations.of(directory.resolve("a b"), Map.of()), "Q_1");
+    write(folder, "chk-9/_metadata", "shared/old");
+    write(folder, "chk-10/_metadata", "shared/needed");
+    write(folder, "chk-11/._metadata.inprogress", "shared/orphan");
+    for (String name : List.of("old", "needed", "orphan")) {
+      write(folder, "shared/" + name, "");
+    }
+
+    Path newest = folder.tidy();
+
+    assertThat(newest).isEqualTo(directory.resolve("a b/checkpoints/Q_1/chk-10"));
+    assertThat(folder.path().toFile().list()).containsExactlyInAnyOrder("chk-10", "shared");
+    assertThat(folder.path().resolve("shared").toFile().list()).containsExactly("needed");
+  }
+
+  @Test
+  void idMustNotLeadOutOfTheFolder() {
+    Configuration configuration = Configurations.of(directory, Map.of());
+
+    assertThatThrownBy(() -> CheckpointFolder.of(configuration, ".."))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void flinkWritesFilesThroughOurFileSystem() throws IOException {
+    FileSystem files = FileSystem.get(directory.toUri());
+
+    assertThat(files.getClass().getEnclosingClass()).isEqualTo(DurableFiles.class);
+  }
+
+  private static void write(CheckpointFolder folder, String name, String text) throws IOException {
+    Files.createDirectories(folder.path().resolve(name).getParent());
+    Files.writeString(folder.path().resolve(name), text);
+  }
+}

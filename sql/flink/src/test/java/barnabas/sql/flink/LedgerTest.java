@@ -1,0 +1,163 @@
+package barnabas.sql.flink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.client.ProducerRecord;
+import barnabas.sql.engine.Result;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Proves that a writer gives each result to its topic once, wherever it is interrupted.
+class LedgerTest {
+  @TempDir Path folder;
+  private final Brokers brokers = new Brokers();
+  private Ledger ledger;
+
+  @BeforeEach
+  void begin() {
+    ledger = new Ledger("0", folder);
+  }
+
+  @Test
+  void resultsWaitForTheirCheckpoint() throws Exception {
+    checkpoint(1, "a", "b");
+    checkpoint(2, "c");
+
+    ledger.writeUpTo(1, brokers);
+
+    assertThat(brokers.values).containsExactly("a", "b");
+    assertThat(brokers.transactions).isEqualTo(1);
+  }
+
+  @Test
+  void checkpointWithoutResultsMakesNoTransaction() throws Exception {
+    checkpoint(1);
+
+    ledger.writeUpTo(1, brokers);
+
+    assertThat(brokers.transactions).isZero();
+  }
+
+  @Test
+  void restartWritesOnlyWhatIsAboveTheMarker() throws Exception {
+    checkpoint(1, "a", "b");
+    byte[] second = checkpoint(2, "c");
+    ledger.writeUpTo(1, brokers);
+
+    restart(2, second);
+    restart(2, second);
+
+    assertThat(brokers.values).containsExactly("a", "b", "c");
+    assertThat(brokers.marker.tally().rows()).isEqualTo(3);
+  }
+
+  @Test
+  void markerThatHasExpiredIsFoundBesideTheTally() throws Exception {
+    byte[] state = checkpoint(1, "a");
+    ledger.writeUpTo(1, brokers);
+    brokers.expired = true;
+
+    restart(1, state);
+
+    assertThat(brokers.values).containsExactly("a");
+  }
+
+  @Test
+  void markerAboveTheCheckpointIsAFailure() throws Exception {
+    byte[] old = checkpoint(1, "a");
+    checkpoint(2, "b");
+    ledger.writeUpTo(2, brokers);
+
+    assertThatThrownBy(() -> restart(1, old)).hasMessageStartingWith("its checkpoint is missing");
+    assertThatThrownBy(() -> new Ledger("0", folder).recover(0, brokers))
+        .hasMessageStartingWith("its checkpoint is missing");
+  }
+
+  @Test
+  void refusedRecordsAreProblemsAlsoAfterARestart() throws Exception {
+    byte[] state = checkpoint(1, "a", "bad 1", "b", "c", "bad 2", "bad 1", "d");
+    ledger.writeUpTo(1, brokers);
+
+    restart(1, state);
+    checkpoint(2, "e");
+    ledger.writeUpTo(2, brokers);
+
+    assertThat(brokers.values).containsExactly("a", "b", "c", "d", "e");
+    assertThat(brokers.marker.tally().rows()).isEqualTo(5);
+    assertThat(brokers.marker.tally().dropped()).isEqualTo(3);
+  }
+
+  @Test
+  void manyResultsWaitInFilesThatAreGoneAfterwards() throws Exception {
+    String large = "x".repeat(Spool.BATCH_BYTES);
+    checkpoint(1, large, large + "y", "z");
+    assertThat(folder).isNotEmptyDirectory();
+
+    ledger.writeUpTo(1, brokers);
+
+    assertThat(brokers.values.stream().map(String::length))
+        .containsExactly(large.length(), large.length() + 1, 1);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  private byte[] checkpoint(long id, String... values) throws IOException {
+    for (String value : values) {
+      ledger.add(
+          new Result.Write(
+                  ProducerRecord.of("out", UTF_8.encode("key"), UTF_8.encode(value)), false)
+              .bytes());
+    }
+    var state = new ByteArrayOutputStream();
+    ledger.snapshot(id, new DataOutputStream(state));
+    return state.toByteArray();
+  }
+
+  private void restart(long id, byte[] state) throws Exception {
+    ledger = Ledger.restore(id, new DataInputStream(new ByteArrayInputStream(state)), folder);
+    ledger.recover(id, brokers);
+  }
+
+  /// A topic in memory, which refuses values that begin with `bad`.
+  private static final class Brokers implements Ledger.Topics {
+    final List<String> values = new ArrayList<>();
+    Marker marker = Marker.NONE;
+    boolean expired;
+    int transactions;
+
+    @Override
+    public Marker takeOver() {
+      return expired || marker.count() == 0 ? null : Marker.of(marker.offset());
+    }
+
+    @Override
+    public Marker search() {
+      return marker;
+    }
+
+    @Override
+    public Refusal commit(List<ProducerRecord> records, Marker next) {
+      List<String> texts =
+          records.stream().map(each -> UTF_8.decode(each.value().duplicate()).toString()).toList();
+      if (texts.stream().anyMatch(text -> text.startsWith("bad"))) {
+        return new Refusal(ErrorCode.INVALID_TIMESTAMP, "no");
+      }
+      values.addAll(texts);
+      marker = next;
+      transactions++;
+      return null;
+    }
+  }
+}

@@ -1,0 +1,333 @@
+package barnabas.sql.remote;
+
+import barnabas.connect.Backoff;
+import barnabas.connect.Causes;
+import barnabas.sql.engine.Engine;
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.ResultBatch;
+import barnabas.sql.engine.Signal;
+import barnabas.sql.engine.Signal.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs jobs in a child process with Apache Flink, which it starts when there is one, starts again
+/// when it dies or hangs, and ends when there has been none for a while. Any thread may call it;
+/// its state is owned by a thread of its own, on which listeners are called.
+public final class FlinkProcess implements Engine {
+  private static final Logger LOG = LoggerFactory.getLogger(FlinkProcess.class);
+  private static final int SILENT_SECONDS_MAX = 30;
+  private static final int IDLE_SECONDS_MAX = 300;
+  private static final long CLOSE_MS_MAX = 5_000;
+
+  private final Settings settings;
+  private final ScheduledExecutorService loop =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("flink").daemon().factory());
+  private final Backoff backoff = new Backoff();
+
+  /// What a new process must be told, by ticket and so in the order in which it was asked for.
+  private final SortedMap<Long, Order> orders = new TreeMap<>();
+
+  private volatile @Nullable Child child;
+  private long lastTicket;
+
+  /// Why there is no process, during the pause before the next.
+  private @Nullable String trouble;
+
+  private boolean closed;
+
+  // Counted, and not read off a clock, so that a machine that was asleep finds nothing overdue.
+  private int aliveSeconds;
+  private int silentSeconds;
+  private int idleSeconds;
+
+  /// Starts no process yet.
+  public FlinkProcess(Settings settings) {
+    this.settings = settings;
+    var _ = loop.scheduleWithFixedDelay(() -> guarded(this::tick), 1, 1, TimeUnit.SECONDS);
+  }
+
+  /// Starts the process ahead of a job.
+  public void warm() {
+    post(this::launch);
+  }
+
+  /// Of the process; 0 if there is none.
+  public long pid() {
+    Child now = child;
+    return now == null ? 0 : now.pid();
+  }
+
+  @Override
+  public void start(Job job, Listener listener) {
+    post(
+        () -> {
+          if (orders.values().stream().noneMatch(order -> order.runs(job.id()))) {
+            give(new Start(job, listener));
+          }
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> stop(String id) {
+    return end(new End(Kind.STOP, id, new CompletableFuture<>()));
+  }
+
+  @Override
+  public CompletableFuture<Void> remove(String id) {
+    return end(new End(Kind.REMOVE, id, new CompletableFuture<>()));
+  }
+
+  /// Ends the process. Persistent jobs on a Flink cluster elsewhere go on.
+  @Override
+  public void close() {
+    var gone = new CompletableFuture<String>();
+    if (post(() -> shutDown(gone))) {
+      gone.completeOnTimeout("", CLOSE_MS_MAX, TimeUnit.MILLISECONDS).join();
+    }
+  }
+
+  private void shutDown(CompletableFuture<String> gone) {
+    closed = true;
+    loop.shutdown();
+    Child last = child;
+    dismiss();
+    for (Order order : orders.values()) {
+      if (order instanceof End end) {
+        end.refuse();
+      }
+    }
+    orders.clear();
+    var _ =
+        (last == null ? CompletableFuture.completedFuture("") : last.ended())
+            .thenAccept(gone::complete);
+  }
+
+  private CompletableFuture<Void> end(End end) {
+    Runnable deed =
+        () -> {
+          orders.values().removeIf(order -> order.runs(end.id()));
+          if (closed) {
+            end.refuse();
+          } else if (child == null && endsWithProcess(end)) {
+            end.done().complete(null);
+          } else {
+            give(end);
+          }
+        };
+    if (!post(deed)) {
+      end.refuse();
+    }
+    return end.done();
+  }
+
+  private boolean endsWithProcess(End end) {
+    return end.kind() == Kind.STOP && !settings.flink().containsKey("rest.address");
+  }
+
+  private void give(Order order) {
+    long ticket = ++lastTicket;
+    orders.put(ticket, order);
+    if (child != null) {
+      child.send(order.signal(ticket));
+    } else if (trouble != null) {
+      fail(ticket, trouble);
+    } else {
+      launch();
+    }
+  }
+
+  private void launch() {
+    idleSeconds = 0;
+    if (child != null || trouble != null || closed) {
+      return;
+    }
+    aliveSeconds = 0;
+    silentSeconds = 0;
+    try {
+      var started = new Child(settings, (from, signal) -> post(() -> heard(from, signal)));
+      child = started;
+      LOG.info("the Flink process has started, as {}", started.pid());
+      var _ = started.ended().thenAccept(how -> post(() -> ended(started, how)));
+      orders.forEach((ticket, order) -> started.send(order.signal(ticket)));
+    } catch (IOException e) {
+      lost("can't be started: " + Causes.of(e));
+    }
+  }
+
+  private void heard(Child from, Signal signal) {
+    if (!from.equals(child)) {
+      return;
+    }
+    silentSeconds = 0;
+    long ticket = signal.ticket();
+    Order order = orders.get(ticket);
+    if (order instanceof End end) {
+      orders.remove(ticket);
+      end.done().complete(null);
+    } else if (order instanceof Start start) {
+      if (signal.kind() == Kind.RUNNING) {
+        start.listener().running();
+      } else if (signal.kind() == Kind.FAILED) {
+        fail(ticket, signal.text(0));
+      } else {
+        List<Result> results = ResultBatch.split(signal.bytes(0)).stream().map(Result::of).toList();
+        var _ =
+            start
+                .listener()
+                .results(results)
+                .whenComplete((_, _) -> post(() -> askForMore(from, ticket)));
+      }
+    }
+  }
+
+  private void askForMore(Child from, long ticket) {
+    if (from.equals(child)) {
+      from.send(Signal.of(Kind.MORE, ticket));
+    }
+  }
+
+  private void ended(Child which, String how) {
+    if (!which.equals(child)) {
+      return;
+    }
+    lost(how);
+  }
+
+  private void lost(String how) {
+    dismiss();
+    if (aliveSeconds * 1_000L >= Backoff.PAUSE_MS_MAX) {
+      backoff.reset();
+    }
+    String reason = "the Flink process " + how;
+    trouble = reason;
+    LOG.warn("{}", reason);
+    var _ = loop.schedule(() -> guarded(this::retry), backoff.nextMs(), TimeUnit.MILLISECONDS);
+    List.copyOf(orders.keySet()).forEach(ticket -> guarded(() -> fail(ticket, reason)));
+  }
+
+  private void retry() {
+    trouble = null;
+    if (!orders.isEmpty()) {
+      launch();
+    }
+  }
+
+  private void fail(long ticket, String reason) {
+    Order order = orders.get(ticket);
+    if (order instanceof Start start) {
+      if (!start.job().persistent()) {
+        orders.remove(ticket);
+      }
+      start.listener().failed(reason);
+    } else if (order instanceof End end && endsWithProcess(end)) {
+      orders.remove(ticket);
+      end.done().complete(null);
+    }
+  }
+
+  private void tick() {
+    if (child == null) {
+      return;
+    }
+    aliveSeconds++;
+    idleSeconds = orders.isEmpty() ? idleSeconds + 1 : 0;
+    if (++silentSeconds > SILENT_SECONDS_MAX) {
+      lost("has not answered for " + SILENT_SECONDS_MAX + " s, and was killed");
+    } else if (idleSeconds > IDLE_SECONDS_MAX) {
+      LOG.info("the Flink process ends: it has had no query for {} s", IDLE_SECONDS_MAX);
+      dismiss();
+    }
+  }
+
+  private void dismiss() {
+    if (child != null) {
+      child.kill();
+      child = null;
+    }
+  }
+
+  /// @return false if this is closed
+  private boolean post(Runnable deed) {
+    try {
+      loop.execute(() -> guarded(deed));
+      return true;
+    } catch (RejectedExecutionException _) {
+      return false;
+    }
+  }
+
+  private static void guarded(Runnable deed) {
+    try {
+      deed.run();
+    } catch (RuntimeException e) {
+      LOG.error("a bug in the watch over the Flink process, or in a listener", e);
+    }
+  }
+
+  /// How the process is started.
+  ///
+  /// @param jars the folder of its jars, with `jvm.options` and perhaps `flink.aot`
+  /// @param directory its own, for `checkpoints`, `tmp` and `lock`
+  /// @param client for `Cluster.of`
+  /// @param jvmOptions they replace those in `jvm.options`
+  /// @param flink laid over our configuration of Flink. With `rest.address` jobs go to that session
+  ///   cluster, and `execution.checkpointing.dir` must be a folder that both see
+  public record Settings(
+      Path jars,
+      Path directory,
+      Map<String, String> client,
+      List<String> jvmOptions,
+      Map<String, String> flink) {
+    public Settings {
+      client = Map.copyOf(client);
+      jvmOptions = List.copyOf(jvmOptions);
+      flink = Map.copyOf(flink);
+    }
+
+    /// Without the settings, which may be secrets.
+    @Override
+    public String toString() {
+      return jars + " in " + directory;
+    }
+  }
+
+  private sealed interface Order {
+    Signal signal(long ticket);
+
+    default boolean runs(String id) {
+      return this instanceof Start start && start.job().id().equals(id);
+    }
+  }
+
+  private record Start(Job job, Listener listener) implements Order {
+    @Override
+    public Signal signal(long ticket) {
+      return Signal.start(ticket, job);
+    }
+  }
+
+  private record End(Kind kind, String id, CompletableFuture<Void> done) implements Order {
+    @Override
+    public Signal signal(long ticket) {
+      return Signal.of(kind, ticket, id);
+    }
+
+    void refuse() {
+      done.completeExceptionally(new IllegalStateException("the SQL server is stopping"));
+    }
+  }
+}
