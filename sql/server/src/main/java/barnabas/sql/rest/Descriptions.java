@@ -38,7 +38,7 @@ final class Descriptions {
     it.put("readQueries", description.readers().stream().map(Descriptions::running).toList());
     it.put("writeQueries", description.writers().stream().map(Descriptions::running).toList());
     Tally written = sum(description.writers());
-    Tally read = sum(description.readers());
+    Tally read = sum(description.readers()).plus(description.skipped());
     // Rows are those that came in. Problems arise on both sides.
     Tally both =
         written.plus(new Tally(0, read.unreadable(), read.failed(), read.dropped(), read.latest()));

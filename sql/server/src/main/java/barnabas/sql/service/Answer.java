@@ -58,12 +58,14 @@ public sealed interface Answer {
 
   /// @param statement that created it
   /// @param topic null if it is gone
+  /// @param skipped by the view that pull queries of a table use
   record Description(
       Source source,
       String statement,
       @Nullable TopicFacts topic,
       List<QueryFacts> readers,
-      List<QueryFacts> writers) {}
+      List<QueryFacts> writers,
+      Tally skipped) {}
 
   /// @param replicas how many each partition has
   record TopicFacts(String name, List<Integer> replicas) {}

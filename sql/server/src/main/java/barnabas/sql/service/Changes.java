@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
         : declare(create, before, command);
   }
 
-  Answer.Done insert(Statement.InsertSelect insert) {
+  /// @param forget deletes what an earlier query of an id has left
+  Answer.Done insert(Statement.InsertSelect insert, Consumer<String> forget) {
     Source sink = catalog.require(insert.target()).source();
     if (sink.table() || sink.readOnly()) {
       throw SqlRefusal.invalid(
@@ -77,11 +79,15 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
     }
     List<Source> sources = readable(insert.query());
     new Planner(insert.query(), sources, true).requireFits(sink);
+    QueryEntry query = query(id, sources, sink, null);
+    if (insert.properties().containsKey("QUERY_ID")) {
+      forget.accept(id);
+    }
     return store(
         command("stream", sink.name(), "create"),
         "Created query with ID " + id,
         id,
-        List.of(query(id, sources, sink, null)),
+        List.of(query),
         List.of());
   }
 

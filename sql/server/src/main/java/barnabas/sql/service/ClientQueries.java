@@ -52,7 +52,7 @@ final class ClientQueries {
   private final Map<String, Open> open = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong(System.currentTimeMillis());
 
-  /// A push query.
+  /// A push query, or a PRINT.
   private record Open(Answer.QueryFacts facts, String owner, Cursor cursor) {}
 
   ClientQueries(Topics topics, Catalog catalog, Engine engine, Views views) {
@@ -122,12 +122,22 @@ final class ClientQueries {
                       + named.source().topic()
                       + "'."));
     }
-    return new Answer.Rows(
-        "print_" + numbers.incrementAndGet(),
-        Sql.Effect.PRINT,
-        PrintFeed.COLUMNS,
-        Set.of(),
-        reading(() -> new PrintFeed(topics, topic, print), print.limit(), () -> {}));
+    String id = "print_" + numbers.incrementAndGet();
+    Cursor cursor =
+        reading(() -> new PrintFeed(topics, topic, print), print.limit(), () -> open.remove(id));
+    var facts =
+        new Answer.QueryFacts(
+            id,
+            "PRINT '" + topic.name() + "'",
+            "RUNNING",
+            "",
+            List.of(),
+            null,
+            PrintFeed.COLUMNS,
+            "read topic '" + topic.name() + "'",
+            Tally.NONE);
+    open.put(id, new Open(facts, caller.principal(), cursor));
+    return new Answer.Rows(id, Sql.Effect.PRINT, PrintFeed.COLUMNS, Set.of(), cursor);
   }
 
   /// Plans a statement with a query, and runs nothing.

@@ -24,6 +24,7 @@ record Listings(
     Topics topics,
     PersistentQueries persistent,
     ClientQueries clients,
+    Views views,
     Session session) {
   private static final long ASSERT_PAUSE_NANOS = 50_000_000;
   private static final long ASSERT_MS_MAX = 300_000;
@@ -127,7 +128,10 @@ record Listings(
         entry.statement(),
         topic == null ? null : facts(topic),
         queries(each -> each.reads(name)),
-        queries(each -> each.sink().name().equals(name)));
+        queries(each -> each.sink().name().equals(name)),
+        session.caller().may(Right.READ, entry.source().topic())
+            ? views.skipped(entry.source())
+            : Tally.NONE);
   }
 
   private List<Answer.QueryFacts> allQueries() {

@@ -67,16 +67,18 @@ final class PersistentQueries implements AutoCloseable {
       }
     }
     try {
-      CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
-          .orTimeout(STOP_MS_MAX, TimeUnit.MILLISECONDS)
-          .join();
-    } catch (CompletionException e) {
-      throw new SqlRefusal(
-          SqlRefusal.Kind.UNAVAILABLE,
-          "The catalogue was changed, but Flink has not stopped the query yet: " + e.getCause());
+      await(stops, "The catalogue was changed, but Flink has not stopped the query yet");
     } finally {
       startMissing();
     }
+  }
+
+  /// A server that ended during a TERMINATE leaves checkpoints, which a new query of that id would
+  /// take for its own.
+  void forget(String id) {
+    await(
+        List.of(engine.remove(id)),
+        "Flink has not deleted what an earlier query " + id + " has left");
   }
 
   Answer.QueryFacts facts(QueryEntry entry) {
@@ -100,6 +102,16 @@ final class PersistentQueries implements AutoCloseable {
   public synchronized void close() {
     if (tallies != null) {
       tallies.close();
+    }
+  }
+
+  private static void await(List<CompletableFuture<Void>> stops, String otherwise) {
+    try {
+      CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+          .orTimeout(STOP_MS_MAX, TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw new SqlRefusal(SqlRefusal.Kind.UNAVAILABLE, otherwise + ": " + e.getCause());
     }
   }
 

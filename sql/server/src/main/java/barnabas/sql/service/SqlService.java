@@ -106,7 +106,7 @@ public final class SqlService implements Sql, AutoCloseable {
   @Override
   public Answer execute(String statement, Session session) {
     String text = Parser.substitute(statement, session.variables());
-    var listings = new Listings(catalog, topics, persistent, clients, session);
+    var listings = new Listings(catalog, topics, persistent, clients, views, session);
     var changes = new Changes(catalog, topics, session, text);
     return switch (parse(text)) {
       case Select select ->
@@ -135,7 +135,8 @@ public final class SqlService implements Sql, AutoCloseable {
         atDefinition.run();
         yield done;
       }
-      case Statement.InsertSelect insert -> change(() -> changes.insert(insert));
+      case Statement.InsertSelect insert ->
+          change(() -> changes.insert(insert, persistent::forget));
       case Statement.Drop drop -> change(() -> changes.drop(drop, persistent::follow));
       case Statement.Alter alter -> change(() -> changes.alter(alter));
       case Statement.CreateType create -> change(() -> changes.createType(create));

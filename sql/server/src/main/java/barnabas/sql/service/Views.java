@@ -2,6 +2,7 @@ package barnabas.sql.service;
 
 import barnabas.application.Cluster;
 import barnabas.application.Sent;
+import barnabas.sql.engine.Tally;
 import barnabas.sql.plan.Source;
 import barnabas.sql.plan.ViewLease;
 import barnabas.sql.topic.TableView;
@@ -44,6 +45,12 @@ final class Views implements AutoCloseable {
             });
     now.lease.view().awaitLoaded();
     return now.lease.view();
+  }
+
+  /// The records that a table's view has skipped, if it has one.
+  Tally skipped(Source table) {
+    Kept known = kept.get(table);
+    return known == null ? Tally.NONE : known.lease.view().tally();
   }
 
   /// Completes when the next pull query sees a record.

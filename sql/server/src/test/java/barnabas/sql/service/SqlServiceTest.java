@@ -1,0 +1,288 @@
+package barnabas.sql.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.application.Cluster;
+import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.sql.engine.Engine;
+import barnabas.sql.engine.Job;
+import barnabas.sql.engine.Result;
+import barnabas.sql.plan.Source;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.testkit.Barnabas;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Statements on a real broker. The engine only notes what it is asked to run.
+class SqlServiceTest {
+  private static final String ORDERS =
+      "CREATE STREAM orders (id VARCHAR KEY, amount INT) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON', PARTITIONS=3);";
+  private static final String USERS =
+      "CREATE TABLE users (id VARCHAR PRIMARY KEY, age INT) WITH (KAFKA_TOPIC='users', VALUE_FORMAT='JSON', PARTITIONS=2);";
+  private static final String SUMS =
+      "CREATE TABLE sums AS SELECT id, SUM(amount) AS total FROM orders GROUP BY id;";
+
+  private final Barnabas broker = Barnabas.start();
+  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
+  private final NotingEngine engine = new NotingEngine();
+  private final Session admin = new Session(new User("admin", (_, _) -> true));
+  private SqlService service = SqlService.open(cluster, engine, "test");
+
+  @AfterEach
+  void close() {
+    service.close();
+    cluster.close();
+    broker.close();
+  }
+
+  @Test
+  void aNewServerRunsTheSameJobsButNotPausedOnes() {
+    run(
+        admin,
+        ORDERS
+            + SUMS
+            + "CREATE STREAM big AS SELECT * FROM orders WHERE amount > 9; PAUSE CSAS_BIG_2");
+    Map<String, Job> before = Map.copyOf(engine.jobs);
+
+    restart();
+
+    assertThat(engine.jobs).isEqualTo(before).containsOnlyKeys("CTAS_SUMS_1");
+    assertThat(service.persistentQueries())
+        .extracting(Answer.QueryFacts::state)
+        .containsExactly("PAUSED", "STARTING");
+  }
+
+  @Test
+  void entriesOfVersionOneAreReadAndABrokenOneCostsOnlyItself() {
+    String stream =
+        "CREATE STREAM `S` (`N` INTEGER) WITH (KAFKA_TOPIC='s', KEY_FORMAT='KAFKA', VALUE_FORMAT='JSON')";
+    String copy = stream.replace("`S`", "`C`").replace("'s'", "'c'");
+    write(Catalog.TOPIC, "source/BAD", "{{");
+    write(
+        Catalog.TOPIC,
+        "source/S",
+        "{\"version\":1,\"owner\":\"User:a\",\"statements\":[\"%s\",\"typed\"]}".formatted(stream));
+    write(
+        Catalog.TOPIC,
+        "query/Q",
+        "{\"version\":1,\"owner\":\"User:a\",\"paused\":false,\"starts\":[],\"statements\":[\"%s\",\"%s\",\"INSERT INTO c SELECT * FROM s\"]}"
+            .formatted(stream, copy));
+    write(Catalog.TOPIC, "sequence", "{\"version\":1,\"sequence\":41}");
+
+    restart();
+
+    assertThat(((Answer.Sources) run(admin, "SHOW STREAMS")).sources())
+        .extracting(Source::name)
+        .containsExactly("S");
+    assertThat(engine.jobs).containsOnlyKeys("Q");
+    assertThat(((Answer.Done) run(admin, ORDERS)).sequence()).isEqualTo(42);
+  }
+
+  @Test
+  void aQueryBeginsWhereItsStreamEndedAtTheStatement() {
+    run(admin, ORDERS + "INSERT INTO orders VALUES ('a', 1), ('a', 2);" + SUMS);
+
+    assertThat(engine.jobs.get("CTAS_SUMS_1").starts())
+        .extracting(each -> each.split(" ", -1)[3])
+        .containsExactlyInAnyOrder("0", "0", "2");
+  }
+
+  @Test
+  void dropEndsItsOwnQueryAndIsRefusedWhileOthersRead() {
+    run(admin, ORDERS + SUMS);
+
+    assertThatThrownBy(() -> run(admin, "DROP STREAM orders")).hasMessageContaining("CTAS_SUMS_1");
+    run(admin, "DROP TABLE sums DELETE TOPIC; DROP STREAM orders");
+
+    assertThat(engine.jobs).isEmpty();
+    assertThat(cluster.admin().topics().join()).containsKey("orders").doesNotContainKey("SUMS");
+  }
+
+  @Test
+  void aPullQuerySeesTheInsertBeforeItAndDescribeShowsWhatTheViewSkipped() {
+    run(admin, USERS);
+    write("users", "bob", "no JSON");
+    for (int age = 0; age < 20; age++) {
+      run(admin, "INSERT INTO users VALUES ('anna', " + age + ")");
+
+      assertThat(rows(admin, "SELECT age FROM users WHERE id = 'anna'"))
+          .containsExactly(List.of(age));
+    }
+    assertThat(
+            ((Answer.Described) run(admin, "DESCRIBE users")).description().skipped().unreadable())
+        .isEqualTo(1);
+  }
+
+  @Test
+  void aKeyIsFoundInWhicheverPartitionItsProducerChose() {
+    run(admin, ORDERS);
+    try (Producer producer = cluster.producer()) {
+      for (int partition = 0; partition < 3; partition++) {
+        producer
+            .send(
+                new ProducerRecord(
+                    "orders",
+                    partition,
+                    1,
+                    UTF_8.encode("a"),
+                    UTF_8.encode("{\"amount\":1}"),
+                    List.of()))
+            .join();
+      }
+    }
+
+    assertThat(rows(admin, "SELECT COUNT(*) FROM orders WHERE id = 'a'"))
+        .containsExactly(List.of(3L));
+  }
+
+  @Test
+  void abortedAndOpenTransactionsAreNotRead() {
+    run(admin, ORDERS + "INSERT INTO orders VALUES ('a', 1)");
+    try (Producer producer = cluster.producer(Map.of("transactional.id", "t"))) {
+      producer.begin().join();
+      producer.send("orders", "a", "{\"amount\":2}").join();
+      producer.abort().join();
+      producer.begin().join();
+      producer.send("orders", "a", "{\"amount\":3}").join();
+
+      assertThat(rows(admin, "SELECT amount FROM orders")).containsExactly(List.of(1));
+    }
+  }
+
+  @Test
+  void aStrangerIsRefusedEverythingAndShownNothing() {
+    run(admin, ORDERS + USERS + SUMS);
+    var stranger = new Session(new User("stranger", (_, _) -> false));
+
+    for (String statement :
+        List.of(
+            "SELECT * FROM orders",
+            "SELECT * FROM users WHERE id = 'a'",
+            "SELECT * FROM orders EMIT CHANGES",
+            "SELECT * FROM _barnabas_sql",
+            "SELECT * FROM missing",
+            "PRINT orders",
+            "DESCRIBE orders",
+            "EXPLAIN SELECT * FROM orders",
+            "ASSERT TOPIC orders",
+            "INSERT INTO orders VALUES ('a', 1)",
+            "CREATE STREAM mine AS SELECT * FROM orders",
+            ORDERS.replace("STREAM orders", "STREAM mine"),
+            "ALTER STREAM orders ADD COLUMN x INT",
+            "DROP TABLE sums",
+            "TERMINATE ALL",
+            "PAUSE CTAS_SUMS_2")) {
+      assertThatThrownBy(() -> run(stranger, statement), statement)
+          .extracting("kind")
+          .isEqualTo(SqlRefusal.Kind.FORBIDDEN);
+    }
+    assertThat(((Answer.Sources) run(stranger, "SHOW STREAMS")).sources()).isEmpty();
+    assertThat(((Answer.Topics) run(stranger, "SHOW ALL TOPICS")).topics()).isEmpty();
+    assertThat(((Answer.Queries) run(stranger, "SHOW QUERIES")).queries()).isEmpty();
+  }
+
+  @Test
+  void aReaderMayDropItsOwnStreamButWritesNoTopic() {
+    run(admin, ORDERS);
+    var reader = new Session(new User("reader", (right, _) -> right == Caller.Right.READ));
+
+    run(reader, ORDERS.replace("STREAM orders", "STREAM mine"));
+
+    assertThatThrownBy(() -> run(reader, SUMS)).hasMessage("WRITE SUMS");
+    assertThatThrownBy(() -> run(reader, "DROP STREAM mine DELETE TOPIC"))
+        .hasMessage("DELETE orders");
+    assertThatThrownBy(() -> run(reader, "DROP STREAM orders")).hasMessage("WRITE orders");
+    assertThat(((Answer.Done) run(reader, "DROP STREAM mine")).message()).contains("was dropped");
+  }
+
+  @Test
+  void noStatementWritesTheCatalogue() {
+    run(admin, ORDERS);
+
+    assertThatThrownBy(
+            () ->
+                run(
+                    admin,
+                    "CREATE STREAM x WITH (KAFKA_TOPIC='_barnabas_sql') AS SELECT * FROM orders"))
+        .hasMessageContaining("read-only");
+  }
+
+  private void restart() {
+    service.close();
+    engine.jobs.clear();
+    service = SqlService.open(cluster, engine, "test");
+  }
+
+  private void write(String topic, String key, String value) {
+    try (Producer producer = cluster.producer()) {
+      producer.send(topic, key, value).join();
+    }
+  }
+
+  private Answer run(Session session, String script) {
+    return service.split(script).stream()
+        .map(each -> service.execute(each, session))
+        .toList()
+        .getLast();
+  }
+
+  private List<List<Object>> rows(Session session, String query) {
+    List<List<Object>> rows = new ArrayList<>();
+    try (Cursor cursor = ((Answer.Rows) run(session, query)).cursor()) {
+      for (List<Result> some = List.of(); some != null; some = cursor.next(Duration.ofSeconds(1))) {
+        some.forEach(each -> rows.add(((Result.Row) each).values()));
+      }
+    }
+    return rows;
+  }
+
+  private record User(String principal, BiPredicate<Right, String> rights) implements Caller {
+    @Override
+    public boolean may(Right right, String topic) {
+      return rights.test(right, topic);
+    }
+
+    @Override
+    public void require(Right right, String topic) {
+      if (!may(right, topic)) {
+        throw new SqlRefusal(SqlRefusal.Kind.FORBIDDEN, right + " " + topic);
+      }
+    }
+
+    @Override
+    public void changed(String what) {}
+  }
+
+  private static final class NotingEngine implements Engine {
+    private final Map<String, Job> jobs = new TreeMap<>();
+
+    @Override
+    public void start(Job job, Listener listener) {
+      jobs.put(job.id(), job);
+    }
+
+    @Override
+    public CompletableFuture<Void> stop(String id) {
+      return remove(id);
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(String id) {
+      jobs.remove(id);
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void close() {}
+  }
+}
