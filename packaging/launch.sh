@@ -23,7 +23,7 @@ broker_flags=("${common_flags[@]}" "${compiler_flags[@]}" -Xms48m -Xmx128m -XX:M
 # Jars in the order of their bytes, whatever the locale: the start-up cache is good for one order only.
 class_path() {
   local LC_ALL=C jar path=
-  for jar in "$lib"/*.jar; do path=$path${path:+:}$jar; done
+  for jar in "${1:-$lib}"/*.jar; do path=$path${path:+:}$jar; done
   printf '%s' "$path"
 }
 
@@ -37,6 +37,37 @@ make_cache() {
   return "$status"
 }
 
+# The same for the SQL server and for Flink, which rehearse side by side with a broker of their own. Leaves no cache of
+# one that fails.
+make_sql_caches() (
+  exec >"$1" 2>&1 </dev/null
+  local scratch address='' tries=0 status=0 server flink limit=()
+  scratch=$(mktemp -d)
+  # shellcheck disable=SC2046
+  trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$scratch"' EXIT
+  local own=(-Djava.library.path="$lib/native" -Djava.io.tmpdir="$scratch")
+  ! command -v timeout >/dev/null || limit=(timeout 180)
+  mkdir "$scratch/flink"
+  : >"$scratch/said"
+  # Without variables, which may hold the settings of another broker.
+  env -i LC_ALL=C.UTF-8 "$java" "${broker_flags[@]}" -XX:AOTCache="$lib/broker.aot" -XX:TieredStopAtLevel=1 -cp "$(class_path)" \
+    barnabas.host.Main --override listeners=PLAINTEXT://127.0.0.1:0 --override log.dirs="$scratch/data" >"$scratch/said" &
+  until [ -n "$address" ]; do
+    [ $((tries += 1)) -le 300 ] || { cat "$scratch/said"; exit 1; }
+    sleep 0.1
+    address=$(sed -n 's|^ *listens at *PLAINTEXT://||p' "$scratch/said")
+  done
+  ${limit[@]+"${limit[@]}"} "$java" -XX:AOTCacheOutput="$lib/sql/server/server.aot" "${common_flags[@]}" -Xmx512m "${own[@]}" \
+    -cp "$(class_path "$lib/sql/server")" barnabas.sql.server.Rehearsal "$address" &
+  server=$!
+  ${limit[@]+"${limit[@]}"} "$java" "@$lib/sql/flink/jvm.options" -XX:AOTCacheOutput="$lib/sql/flink/flink.aot" "${own[@]}" \
+    -cp "$(class_path "$lib/sql/flink")" barnabas.sql.flink.Rehearsal "$scratch/flink" "$address" &
+  flink=$!
+  wait "$server" || { status=1; rm -f "$lib"/sql/server/server.aot*; }
+  wait "$flink" || { status=1; rm -f "$lib"/sql/flink/flink.aot*; }
+  exit "$status"
+)
+
 # What the checkout and the packages can do.
 usage() {
   cat <<USAGE
@@ -49,6 +80,7 @@ $(usage_of 'start --nodes 3' 'run a cluster on this machine, for trying out')
                                     work with a broker (each has --help with examples)
 USAGE
   usage_of 'connect ...' 'move data between topics and databases, with Kafka Connect'
+  usage_of 'sql ...' 'ask and transform topics with SQL'
   usage_of secure 'run a broker with TLS, logins and ACLs'
   usage_of 'users|acls ...' 'who may log in, and who may do what'
   usage_of 'log ...' 'read and check the files of a stopped broker'
@@ -116,7 +148,8 @@ launch() {
     shift
     # A node restarts itself by this path. Its symbolic links stay unresolved: an upgrade may point one elsewhere.
     [[ $launcher = /* ]] || launcher=$PWD/${launcher#./}
-    flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect")
+    flags+=("${broker_flags[@]}" -Dbarnabas.launcher="$launcher" -Dbarnabas.connect="$lib/connect"
+      -Dbarnabas.sql="$lib/sql")
     # Kafka's users set the heap by the first of these variables.
     add_options "${KAFKA_HEAP_OPTS:-}" "${BARNABAS_OPTS:-}"
     exec "$java" "${flags[@]}" -cp "$(class_path)" barnabas.host.Main "$@"

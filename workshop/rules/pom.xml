@@ -34,6 +34,18 @@
       <groupId>dev.barnabas</groupId><artifactId>connect-worker</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>dev.barnabas</groupId><artifactId>sql-core</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.barnabas</groupId><artifactId>sql-flink</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.barnabas</groupId><artifactId>sql-server</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><scope>test</scope></dependency>

@@ -8,6 +8,7 @@ import barnabas.connect.SqlOrders;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostNetwork;
 import barnabas.sql.remote.FlinkProcess;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,11 +28,19 @@ public final class Main {
     BrokerLog.begin(parent::tell);
     try {
       run(parent);
-    } catch (IOException | RuntimeException | LinkageError e) {
-      LoggerFactory.getLogger(Main.class).error("the start has failed", e);
-      parent.tell(Kind.PROBLEM, Causes.of(e));
-      System.exit(1);
+    } catch (SqlRefusal | IllegalArgumentException e) {
+      fail(parent, e.getMessage() == null ? Causes.of(e) : e.getMessage());
+    } catch (IOException e) {
+      fail(parent, Causes.of(e));
+    } catch (RuntimeException | LinkageError bug) {
+      LoggerFactory.getLogger(Main.class).error("a bug during the start", bug);
+      fail(parent, Causes.of(bug));
     }
+  }
+
+  private static void fail(Parent parent, String reason) {
+    parent.tell(Kind.PROBLEM, Pipe.shortened(reason));
+    System.exit(1);
   }
 
   private static void run(Parent parent) throws IOException {
