@@ -25,7 +25,7 @@ public final class JournalInlet {
   private static final int SYNCS_AT_ONCE = 2;
 
   /// Which part of the smallest ring a file may have before it is synced.
-  private static final int PIECES = 16;
+  private static final int PIECES = 8;
 
   private final Receiver journal;
   private final int entryBytesMax;

@@ -14,11 +14,11 @@ public record JournalSettings(
   /// The largest group that the format allows.
   static final int GROUP_BYTES_LIMIT = 16 << 20;
 
-  /// A ring of 16 MiB is zero-filled in some 15 ms, so that a first start is quick; at 256 MiB the
-  /// files of 1,000 partitions are synced every few seconds at full load. From 64 KiB up, syncing
-  /// one file costs less than writing its bytes twice.
+  /// A ring of 8 MiB is zero-filled while a first start elects its controller; at 256 MiB the files
+  /// of 1,000 partitions are synced every few seconds at full load. From 64 KiB up, syncing one
+  /// file costs less than writing its bytes twice.
   public static final JournalSettings DEFAULT =
-      new JournalSettings(16 << 20, 256 << 20, 1 << 20, 64 << 10);
+      new JournalSettings(8 << 20, 256 << 20, 1 << 20, 64 << 10);
 
   public JournalSettings {
     requireBlocks("ringBytesMin", ringBytesMin);
