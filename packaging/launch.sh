@@ -27,12 +27,14 @@ class_path() {
   printf '%s' "$path"
 }
 
-# Classes parsed, linked and profiled once at build time, so that a start takes a fraction of it.
+# Classes parsed and linked once at build time, so that a start takes a fraction of it. Without the methods' profiles:
+# the JVM would compile all of those during a start, which takes a quarter of its CPU time.
 make_cache() {
   local scratch status=0
   scratch=$(mktemp -d)
   "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${broker_flags[@]}" \
-    -cp "$(class_path)" barnabas.tools.Rehearsal "$scratch" >"$1" 2>&1 || status=$?
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" \
+    -cp "$(class_path)" barnabas.tools.Rehearsal "$scratch/data" >"$1" 2>&1 || status=$?
   rm -rf "$scratch"
   return "$status"
 }

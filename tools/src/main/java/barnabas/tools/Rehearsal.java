@@ -20,7 +20,7 @@ public final class Rehearsal {
           "groups list",
           "cluster describe");
 
-  /// Arguments: an empty folder.
+  /// Arguments: a folder for the data, which the broker makes.
   public static void main(String[] args) throws IOException {
     int port;
     try (var free = new ServerSocket(0)) {
