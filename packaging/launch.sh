@@ -33,7 +33,8 @@ make_cache() {
   local scratch status=0
   scratch=$(mktemp -d)
   "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${broker_flags[@]}" \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining \
+    -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
     -cp "$(class_path)" barnabas.tools.Rehearsal "$scratch/data" >"$1" 2>&1 || status=$?
   rm -rf "$scratch"
   return "$status"
