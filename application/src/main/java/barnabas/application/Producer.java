@@ -15,6 +15,7 @@ import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +93,18 @@ public final class Producer implements AutoCloseable {
         thread.ask(promise -> whenTaken(() -> offer(new Waiting(record, promise))));
     sent.whenComplete((_, _) -> budget.give(bytes));
     return sent;
+  }
+
+  /// Sends many records for much less work than [#send] has with each. It does not wait for room in
+  /// `buffer.memory`, so wait for its future before the next call.
+  ///
+  /// @return completes when the fate of all is known, and fails like the first that has failed
+  public CompletableFuture<@Nullable Void> sendAll(List<ProducerRecord> records) {
+    List<ProducerRecord> all = List.copyOf(records);
+    return all.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : thread.<@Nullable Void>ask(
+            promise -> whenTaken(() -> offerAll(all, 0, new Fates(all.size(), promise))));
   }
 
   /// Sends what was taken by now without lingering, and waits for its fate.
@@ -244,6 +257,18 @@ public final class Producer implements AutoCloseable {
     }
   }
 
+  private void offerAll(List<ProducerRecord> records, int first, Fates fates) {
+    for (int index = first; index < records.size(); index++) {
+      if (!producer.send(records.get(index), fates)) {
+        int refused = index;
+        held = true;
+        waiting.addFirst(() -> offerAll(records, refused, fates));
+        producer.onRoom(this::release);
+        return;
+      }
+    }
+  }
+
   private void release() {
     held = false;
     drain();
@@ -271,6 +296,40 @@ public final class Producer implements AutoCloseable {
     @Override
     public void failed(ErrorCode code, String words) {
       promise.completeExceptionally(new Refused(code, words));
+    }
+  }
+
+  /// Counts down the records of one [#sendAll]. Owned by the loop.
+  private static final class Fates implements Delivery {
+    private final CompletableFuture<@Nullable Void> promise;
+    private int open;
+    private @Nullable Refused first;
+
+    Fates(int count, CompletableFuture<@Nullable Void> promise) {
+      this.open = count;
+      this.promise = promise;
+    }
+
+    @Override
+    public void delivered(TopicPartition partition, long offset) {
+      settle();
+    }
+
+    @Override
+    public void failed(ErrorCode code, String words) {
+      first = first == null ? new Refused(code, words) : first;
+      settle();
+    }
+
+    private void settle() {
+      if (--open > 0) {
+        return;
+      }
+      if (first == null) {
+        promise.complete(null);
+      } else {
+        promise.completeExceptionally(first);
+      }
     }
   }
 }
