@@ -15,11 +15,10 @@
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>sql-core</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
-    <!-- What is excluded is never loaded. -->
+    <!-- What is excluded is never loaded. The ZooKeeper jar must stay: above parallelism 1 Flink uses a class of it. -->
     <dependency>
       <groupId>org.apache.flink</groupId><artifactId>flink-clients</artifactId>
       <exclusions>
-        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-shaded-zookeeper-3</artifactId></exclusion>
         <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-hadoop-fs</artifactId></exclusion>
         <exclusion><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId></exclusion>
       </exclusions>
@@ -27,7 +26,6 @@
     <dependency>
       <groupId>org.apache.flink</groupId><artifactId>flink-statebackend-rocksdb</artifactId>
       <exclusions>
-        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-shaded-zookeeper-3</artifactId></exclusion>
         <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-hadoop-fs</artifactId></exclusion>
         <exclusion><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId></exclusion>
       </exclusions>

@@ -26,6 +26,11 @@ record CheckpointFolder(Path path) {
   /// @throws IllegalArgumentException if the configuration names no folder of this machine
   static CheckpointFolder of(Configuration configuration, String id) {
     String root = configuration.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
+    if (root == null) {
+      throw new IllegalArgumentException(
+          "with rest.address, execution.checkpointing.dir must name a folder that both the Flink"
+              + " cluster and this machine see");
+    }
     URI uri = new org.apache.flink.core.fs.Path(root).toUri();
     if (uri.getScheme() != null && !uri.getScheme().equals("file")) {
       throw new IllegalArgumentException(

@@ -71,8 +71,8 @@ final class Configurations {
         .lines()
         .map(line -> line.split("=", 2))
         .forEach(pair -> all.put(pair[0], pair[1]));
-    all.put("execution.checkpointing.dir", "file://" + directory.resolve("checkpoints"));
     if (!isRemote(operators)) {
+      all.put("execution.checkpointing.dir", "file://" + directory.resolve("checkpoints"));
       int parallelism = Configuration.fromMap(operators).get(CoreOptions.DEFAULT_PARALLELISM);
       // It is taken at the start, and only a shuffle uses it.
       String network = parallelism == 1 ? "1 mb" : 64 * parallelism + " mb";

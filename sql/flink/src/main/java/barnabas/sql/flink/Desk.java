@@ -139,14 +139,14 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
       changed();
     }
     if (!look.hungry()) {
-      return now(new Reply(running, look.number(), new byte[0]));
+      return now(new Reply(running && !closed, look.number(), new byte[0]));
     }
     boolean news = closed || batch.length > 0 || running != look.running();
     return news ? now(sight()) : afterChange(this::sight);
   }
 
   private synchronized Reply sight() {
-    return new Reply(running, number, batch);
+    return new Reply(running && !closed, number, batch);
   }
 
   private CompletableFuture<CoordinationResponse> offer(byte[] offered) {

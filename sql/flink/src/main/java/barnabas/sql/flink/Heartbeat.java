@@ -10,11 +10,13 @@ import java.util.function.Consumer;
 /// by a thread of its own.
 final class Heartbeat {
   private static final int UNSOUND_SECONDS_MAX = 20;
+  private static final long HEAP_GROWTH_BYTES = 64L << 20;
 
   private final CompletableFuture<Flink> cluster;
   private final Consumer<Signal> server;
   private CompletableFuture<Boolean> sound = CompletableFuture.completedFuture(true);
   private int unsoundSeconds;
+  private long trimAtBytes = 3 * HEAP_GROWTH_BYTES;
 
   private Heartbeat(CompletableFuture<Flink> cluster, Consumer<Signal> server) {
     this.cluster = cluster;
@@ -36,6 +38,16 @@ final class Heartbeat {
     }
     if (sound.isDone() && cluster.isDone()) {
       sound = cluster.thenCompose(Flink::isSound).exceptionally(_ -> false);
+    }
+    trimHeap();
+  }
+
+  /// The serial collector lets old garbage fill the whole heap before it looks at it.
+  private void trimHeap() {
+    Runtime jvm = Runtime.getRuntime();
+    if (jvm.totalMemory() > trimAtBytes) {
+      System.gc();
+      trimAtBytes = jvm.totalMemory() + Math.max(HEAP_GROWTH_BYTES, jvm.totalMemory() / 2);
     }
   }
 }

@@ -144,6 +144,8 @@ final class Ledger {
       } else if (records.size() == 1) {
         culprits.removeIf(Culprit::isAlone);
         culprits.add(new Culprit(records.getFirst(), refusal));
+      } else if (records.isEmpty()) {
+        throw new IllegalStateException("its tally can't be written: " + refusal.reason());
       } else {
         step = part.size() / 2;
       }

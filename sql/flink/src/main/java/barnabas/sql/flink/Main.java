@@ -107,7 +107,7 @@ public final class Main {
       lock = file.lock();
     }
     FileUtils.cleanDirectory(temporary.toFile());
-    Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx------"));
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
   }
 
   /// Beside the start of the cluster, and not in that of the first job.

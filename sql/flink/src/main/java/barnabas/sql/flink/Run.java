@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.core.execution.RecoveryClaimMode;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
@@ -38,7 +39,9 @@ final class Run {
   /// Completes when the listener can take the next results.
   private volatile CompletableFuture<Boolean> hunger = CompletableFuture.completedFuture(true);
 
+  /// Whether the server has been told so, since the last failure.
   private boolean running;
+
   private long runningSinceNanos;
 
   /// Of the last batch of results.
@@ -132,33 +135,49 @@ final class Run {
     long slotsDueNanos = System.nanoTime() + SLOTS_WAIT_NANOS;
     long pauseMs = STARTING_PAUSE_MS;
     while (!stopped.isDone()) {
-      Desk.Reply reply = look(flink, id);
-      if (reply != null && reply.yes() != running) {
-        running = reply.yes();
-        if (running) {
-          runningSinceNanos = System.nanoTime();
-          runs.tell(Signal.of(Signal.Kind.RUNNING, ticket));
-        }
+      JobStatus status = Runs.await(flink.status(id));
+      if (status.isGloballyTerminalState()) {
+        return ending(Runs.await(flink.result(id)));
       }
-      if (reply != null && reply.batch().length > 0) {
-        number = reply.number();
-        hunger = new CompletableFuture<>();
-        runs.tell(Signal.of(Signal.Kind.RESULTS, ticket, ByteBuffer.wrap(reply.batch())));
-      } else if (reply == null || !running) {
-        if (Runs.await(flink.status(id)).isGloballyTerminalState()) {
-          return ending(Runs.await(flink.result(id)));
-        }
-        if (System.nanoTime() - slotsDueNanos > 0 && Runs.await(flink.lacksSlots(id))) {
-          return runs.where() + "it has no free slot for this query";
-        }
-        pause(pauseMs, stopped);
-        pauseMs = Math.min(PAUSE_MS_MAX, pauseMs + pauseMs / 10);
+      if (status == JobStatus.RESTARTING) {
+        return runs.where() + "it restarts the query, and its own log says why";
       }
+      if (status == JobStatus.RUNNING && relay(flink, id)) {
+        pauseMs = STARTING_PAUSE_MS;
+      } else if (System.nanoTime() - slotsDueNanos > 0 && Runs.await(flink.lacksSlots(id))) {
+        return runs.where() + "it has no free slot for this query";
+      }
+      pause(pauseMs, stopped);
+      pauseMs = Math.min(PAUSE_MS_MAX, pauseMs + pauseMs / 10);
     }
     return "it was stopped";
   }
 
-  /// @return null if the job's desk is not there yet, or not any more
+  /// Passes on what the desk says, as long as that is that the job runs or has results.
+  ///
+  /// @return whether it has said so at all
+  private boolean relay(Flink flink, JobID id)
+      throws IOException, InterruptedException, TimeoutException {
+    boolean any = false;
+    for (Desk.Reply reply = look(flink, id); reply != null; reply = look(flink, id)) {
+      if (reply.yes() && !running) {
+        running = true;
+        runningSinceNanos = System.nanoTime();
+        runs.tell(Signal.of(Signal.Kind.RUNNING, ticket));
+      }
+      if (reply.batch().length > 0) {
+        number = reply.number();
+        hunger = new CompletableFuture<>();
+        runs.tell(Signal.of(Signal.Kind.RESULTS, ticket, ByteBuffer.wrap(reply.batch())));
+      } else if (!reply.yes()) {
+        break;
+      }
+      any = true;
+    }
+    return any;
+  }
+
+  /// @return null if the job's desk is not there yet, or not any more, or this is stopped
   private Desk.@Nullable Reply look(Flink flink, JobID id)
       throws IOException, InterruptedException, TimeoutException {
     pause(PAUSE_MS_MAX, hunger);
@@ -166,7 +185,7 @@ final class Run {
         flink.ask(id, new Desk.Look(running, number, hunger.isDone()));
     try {
       Runs.await(CompletableFuture.anyOf(answer, stopped));
-      return answer.isDone() ? Desk.Reply.of(answer.get()) : null;
+      return stopped.isDone() ? null : Desk.Reply.of(answer.get());
     } catch (ExecutionException e) {
       LOG.trace("query {} has no desk", job.id(), e);
       return null;

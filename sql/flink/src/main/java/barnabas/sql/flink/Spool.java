@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// the heap, all others in temporary files. Owned by the task's thread.
 final class Spool implements AutoCloseable {
   /// A batch ends with the result that takes it over this, or at a checkpoint.
-  static final int BATCH_BYTES = 4 << 20;
+  static final int BATCH_BYTES = 1 << 20;
 
   private static final long NO_CHECKPOINT = Long.MAX_VALUE;
 

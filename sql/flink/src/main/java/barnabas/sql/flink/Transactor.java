@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,18 +103,14 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
   public @Nullable Refusal commit(List<ProducerRecord> records, Marker marker)
       throws InterruptedException {
     await(producer.begin());
-    var refused = new AtomicReference<@Nullable Throwable>();
-    for (ProducerRecord record : records) {
-      var _ =
-          producer.send(record).whenComplete((_, failure) -> refused.compareAndSet(null, failure));
-    }
+    CompletableFuture<@Nullable Throwable> failure =
+        producer.sendAll(records).<@Nullable Throwable>handle((_, first) -> first);
+    var _ = producer.send(marker.record(tallyKey));
     await(producer.flush());
-    if (refused.get() instanceof Refused why && FOR_GOOD.contains(why.code())) {
+    if (await(failure) instanceof Refused why && FOR_GOOD.contains(why.code())) {
       await(producer.abort());
       return new Refusal(why.code(), String.valueOf(why.getMessage()));
     }
-    var _ = producer.send(marker.record(tallyKey));
-    var _ = producer.flush();
     await(producer.sendOffsets(id, Map.of(Marker.PARTITION, marker.offset())));
     await(producer.commit());
     return null;
