@@ -86,6 +86,11 @@ final class Arithmetic {
     return value;
   }
 
+  private static BigDecimal divisor(BigDecimal value) {
+    var _ = divisor(value.signum());
+    return value;
+  }
+
   private static double doubles(Operator operator, double a, double b) {
     return switch (operator) {
       case PLUS -> a + b;
@@ -101,8 +106,8 @@ final class Arithmetic {
       case PLUS -> a.add(b);
       case MINUS -> a.subtract(b);
       case TIMES -> a.multiply(b);
-      case DIVIDE -> a.divide(b, type.scale(), RoundingMode.HALF_UP);
-      default -> a.remainder(b);
+      case DIVIDE -> a.divide(divisor(b), type.scale(), RoundingMode.HALF_UP);
+      default -> a.remainder(divisor(b));
     };
   }
 

@@ -48,6 +48,10 @@ final class Flow {
     lines.add(line);
   }
 
+  List<Input> inputs() {
+    return inputs;
+  }
+
   List<String> lines() {
     return lines;
   }

@@ -97,8 +97,11 @@ public final class Inserts {
               + target.fields(Place.KEY).stream().map(Field::name).toList()
               + " is required for tables.");
     }
-    return records.write(
-        key, row, row[row.length - 1] instanceof Long timeMs ? timeMs : System.currentTimeMillis());
+    long timeMs = row[row.length - 1] instanceof Long given ? given : System.currentTimeMillis();
+    ProducerRecord it = records.write(key, row, timeMs);
+    // With the old date of a TIMESTAMP column, retention would delete the record at once.
+    return new ProducerRecord(
+        it.topic(), it.partition(), Records.inRange(timeMs), it.key(), it.value(), it.headers());
   }
 
   private int indexOf(String name) {

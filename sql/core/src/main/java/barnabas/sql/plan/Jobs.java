@@ -39,12 +39,9 @@ public final class Jobs {
   }
 
   public static Dataflow plan(Job job, Cluster cluster) {
-    Parsed parsed = parse(job);
-    Planner planner = parsed.planner();
+    Flow flow = parse(job).flow();
     var topics = new Topics(cluster);
-    return parsed.sink == null
-        ? planner.toClient(topics, topics::close)
-        : planner.toTopic(parsed.sink, topics, topics::close);
+    return flow.on(topics, topics::close);
   }
 
   public static Parsed parse(Job job) {
@@ -77,6 +74,10 @@ public final class Jobs {
   public record Parsed(Select select, List<Source> sources, @Nullable Source sink) {
     public Planner planner() {
       return new Planner(select, sources, sink != null);
+    }
+
+    Flow flow() {
+      return sink == null ? planner().toClient() : planner().toTopic(sink);
     }
   }
 }

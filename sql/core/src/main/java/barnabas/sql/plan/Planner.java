@@ -114,6 +114,10 @@ public final class Planner {
 
   /// Its rows go to a client.
   public Dataflow toClient(Topics topics, Runnable atClose) {
+    return toClient().on(topics, atClose);
+  }
+
+  Flow toClient() {
     relation
         .end()
         .leadTo(
@@ -129,13 +133,13 @@ public final class Planner {
               }
               out.accept(Packet.done(new Result.Row(Arrays.asList(row), event.values() == null)));
             });
-    return flow.on(topics, atClose);
+    return flow;
   }
 
   /// Its rows go to a topic.
   ///
   /// @param sink has the columns of [#sinkColumns]
-  Dataflow toTopic(Source sink, Topics topics, Runnable atClose) {
+  Flow toTopic(Source sink) {
     var records = new Records(sink);
     List<Typed> laidOut = layOut(sink);
     relation
@@ -155,7 +159,7 @@ public final class Planner {
               }
               out.accept(Packet.done(new Result.Write(record, false)));
             });
-    return flow.on(topics, atClose);
+    return flow;
   }
 
   /// The columns of the stream or table that it gives, keys first.

@@ -71,7 +71,10 @@ final class Records {
   Records(Source source) {
     this.source = source;
     keys = codec(source.keyFormat(), source.fields(Place.KEY));
-    values = codec(source.valueFormat(), source.fields(Place.VALUE));
+    values =
+        Texts.isOf(source.keyFormat()) && source.valueFormat().name().equals("JSON")
+            ? new GuessedJson(source.valueFormat(), source.fields(Place.VALUE))
+            : codec(source.valueFormat(), source.fields(Place.VALUE));
     keyIndexes = indexes(column -> column.place() == Place.KEY);
     valueIndexes = indexes(column -> column.place() == Place.VALUE);
     Source.TimestampColumn timestamp = source.timestamp();
@@ -209,6 +212,10 @@ final class Records {
               case null, default ->
                   throw SqlRefusal.invalid("The timestamp column " + column.name() + " is NULL.");
             };
+    return inRange(timeMs);
+  }
+
+  static long inRange(long timeMs) {
     if (timeMs < 0 || timeMs > TIME_MS_MAX) {
       throw SqlRefusal.invalid("The timestamp " + timeMs + " is out of range.");
     }

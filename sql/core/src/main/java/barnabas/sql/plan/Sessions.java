@@ -24,9 +24,13 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
     long timeMs = event.timeMs();
     Map<Long, Long> near = new TreeMap<>(index.ends.headMap(timeMs + gapMs, true));
     near.values().removeIf(endMs -> endMs < timeMs - gapMs);
+    long clockMs = Groups.clockMs(event, state);
+    // The watermark lags by chance, and the sessions must not depend on that.
+    Map<Long, Long> closed = new TreeMap<>(near);
+    closed.values().removeIf(endMs -> closesMs(endMs) > clockMs);
+    near.keySet().removeAll(closed.keySet());
     long startMs = near.keySet().stream().reduce(timeMs, Math::min);
     long endMs = near.values().stream().reduce(timeMs, Math::max);
-    long clockMs = Groups.clockMs(event, state);
     if (closesMs(endMs) <= clockMs) {
       event.drop(
           "Its session had closed: ROWTIME is %s, and the stream was at %s."
@@ -34,6 +38,7 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
           out);
       return;
     }
+    closed.forEach((start, end) -> close(index, start, end, state, out));
     Grouping.Group group = groups.grouping().empty();
     boolean wasShown = false;
     for (Map.Entry<Long, Long> session : near.entrySet()) {
@@ -68,18 +73,22 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
     Index index = Index.of(state);
     while (!index.ends.isEmpty() && closesMs(index.ends.firstEntry().getValue()) <= timeMs) {
       Map.Entry<Long, Long> session = index.ends.firstEntry();
-      Grouping.Group group = take(index, session.getKey(), state);
-      if (!groups.changes()) {
-        List<@Nullable Object> key =
-            Groups.windowed(
-                Arrays.asList(Packed.values(state.key())), session.getKey(), session.getValue());
-        groups.give(group, false, new Event(key, null, timeMs, Event.Origin.ofClock(timeMs)), out);
-      }
+      close(index, session.getKey(), session.getValue(), state, out);
     }
     if (!index.ends.isEmpty()) {
       state.wakeAt(closesMs(index.ends.firstEntry().getValue()));
     }
     index.store(state);
+  }
+
+  private void close(Index index, long startMs, long endMs, State state, Packet.Output out) {
+    Grouping.Group group = take(index, startMs, state);
+    if (!groups.changes()) {
+      List<@Nullable Object> key =
+          Groups.windowed(Arrays.asList(Packed.values(state.key())), startMs, endMs);
+      groups.give(
+          group, false, new Event(key, null, endMs, Event.Origin.ofClock(closesMs(endMs))), out);
+    }
   }
 
   private long closesMs(long endMs) {

@@ -93,7 +93,12 @@ final class TopicIntake implements Intake {
       for (int i = 0; i < inputs.size(); i++) {
         Records.Read read = next.reads.get(i);
         if (read != null) {
-          pass(inputs.get(i), read, out);
+          pass(
+              inputs.get(i),
+              read,
+              clock(read.record().partition()),
+              follower.merge().polledMs(),
+              out);
         }
       }
     }
@@ -167,7 +172,11 @@ final class TopicIntake implements Intake {
     return new Reads(reads, timeMs);
   }
 
-  private void pass(Flow.Input input, Records.Read read, Packet.Output out) {
+  /// Gives a record to the steps of an input.
+  ///
+  /// @param clock of its partition
+  static void pass(
+      Flow.Input input, Records.Read read, Clock clock, long readMs, Packet.Output out) {
     Source source = input.records().source();
     Received record = read.record();
     Problem problem = read.problem();
@@ -178,7 +187,7 @@ final class TopicIntake implements Intake {
             Packet.done(new Result.Write(deadLetter(source.deadLetters(), record, problem), true)));
       }
     } else if (read.row() != null || source.table()) {
-      Clock clock = clock(record.partition());
+
       clock.timeMs = read.row() == null ? clock.timeMs : Math.max(clock.timeMs, read.timeMs());
       clock.moved = true;
       var origin =
@@ -187,7 +196,7 @@ final class TopicIntake implements Intake {
               record.partition().partition(),
               record.offset(),
               clock.timeMs,
-              follower.merge().polledMs());
+              readMs);
       input.next().accept(new Event(read.key(), read.row(), read.timeMs(), origin), out);
     }
   }
@@ -230,8 +239,12 @@ final class TopicIntake implements Intake {
   }
 
   /// The stream time of a partition.
-  private static final class Clock {
+  static final class Clock {
     private long timeMs = Long.MIN_VALUE;
     private boolean moved;
+
+    long timeMs() {
+      return timeMs;
+    }
   }
 }

@@ -52,6 +52,9 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
       return all;
     }
     Expression value = expressions.expression();
+    if (tokens.sees("OVER", "(")) {
+      throw tokens.expected("FROM");
+    }
     return tokens.accept("->", "*")
         ? new Select.AllFields(value)
         : new Select.Single(value, alias());
@@ -75,7 +78,11 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
     if (tokens.sees("(")) {
       throw SqlRefusal.unsupported("The function " + name + " behind FROM");
     }
-    var from = new Select.From(name, topic, Objects.requireNonNullElse(alias(), name));
+    boolean foreign =
+        tokens.sees("MATCH_RECOGNIZE", "(")
+            || (tokens.sees("OFFSET") && tokens.peek(1).kind() == Token.Kind.NUMBER);
+    var from =
+        new Select.From(name, topic, foreign ? name : Objects.requireNonNullElse(alias(), name));
     if (tokens.sees(",")) {
       throw SqlRefusal.unsupported("A join without JOIN and ON");
     }

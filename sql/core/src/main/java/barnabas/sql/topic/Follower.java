@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -29,10 +30,13 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
   private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> missed = new TreeMap<>();
   private final Merge<T> merge;
-  private @Nullable CompletableFuture<Survey> survey;
-  private long surveyedNanos = System.nanoTime();
+  private @Nullable CompletableFuture<SortedMap<String, Topics.Topic>> description;
 
-  private record Survey(Map<String, Topics.Topic> topics, Map<TopicPartition, Long> ends) {}
+  /// The question for a topic that has just been deleted stays open for long, so no description
+  /// waits for it.
+  private @Nullable CompletableFuture<SortedMap<TopicPartition, Long>> survey;
+
+  private long surveyedNanos = System.nanoTime();
 
   /// @param starts where to begin in a partition of a topic; null for its start
   /// @throws SqlRefusal if a topic does not exist
@@ -83,22 +87,23 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
   /// @return whether an answer has come
   /// @throws SqlRefusal if a topic was deleted
   public boolean keepUp() {
-    if (survey == null && System.nanoTime() - surveyedNanos >= SURVEY_INTERVAL_NANOS) {
-      survey =
-          topics
-              .describe(List.copyOf(known.keySet()))
-              .thenCompose(
-                  now ->
-                      topics
-                          .ends(partitions(now.values()))
-                          .thenApply(ends -> new Survey(now, ends)));
+    if (description == null && System.nanoTime() - surveyedNanos >= SURVEY_INTERVAL_NANOS) {
+      description = topics.describe(List.copyOf(known.keySet()));
     }
-    CompletableFuture<Survey> answer = survey;
+    if (description != null && description.isDone()) {
+      Map<String, Topics.Topic> now = Topics.await(description);
+      description = null;
+      surveyedNanos = System.nanoTime();
+      requireSame(now);
+      if (survey == null) {
+        survey = topics.ends(partitions(now.values()));
+      }
+    }
+    CompletableFuture<SortedMap<TopicPartition, Long>> answer = survey;
     if (answer == null || !answer.isDone()) {
       return false;
     }
     survey = null;
-    surveyedNanos = System.nanoTime();
     learn(Topics.await(answer));
     return true;
   }
@@ -108,22 +113,25 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
     merge.close();
   }
 
-  private void learn(Survey now) {
+  private void requireSame(Map<String, Topics.Topic> now) {
     for (Topics.Topic before : known.values()) {
-      Topics.Topic topic = now.topics.get(before.name());
+      Topics.Topic topic = now.get(before.name());
       if (topic == null || !topic.id().equals(before.id())) {
         throw SqlRefusal.unknown("The topic '" + before.name() + "' was deleted.");
       }
     }
+  }
+
+  private void learn(Map<TopicPartition, Long> now) {
     Map<TopicPartition, Long> added = new TreeMap<>();
-    now.ends.keySet().stream()
+    now.keySet().stream()
         .filter(each -> !ends.containsKey(each))
         .forEach(each -> added.put(each, 0L));
     if (!added.isEmpty()) {
       merge.add(added);
     }
-    ends.putAll(now.ends);
-    merge.expect(now.ends);
+    ends.putAll(now);
+    merge.expect(now);
   }
 
   private List<TopicPartition> partitions(Collection<Topics.Topic> of) {

@@ -178,11 +178,16 @@ public final class TableView implements AutoCloseable {
       waiters.add(new Waiter(Map.copyOf(follower.ends()), loaded));
       follow(follower);
     } catch (SqlRefusal e) {
-      LOG.warn("the view of topic {} has ended: {}", topic, e.getMessage());
-      failure = e;
+      // Once it is closed, the cluster's clients may be too.
+      if (failure == null) {
+        LOG.warn("the view of topic {} has ended: {}", topic, e.getMessage());
+        failure = e;
+      }
     } catch (RuntimeException e) {
-      LOG.error("the view of topic {} has ended by a bug", topic, e);
-      failure = SqlRefusal.invalid("The view of the topic '" + topic + "' has failed: " + e);
+      if (failure == null) {
+        LOG.error("the view of topic {} has ended by a bug", topic, e);
+        failure = SqlRefusal.invalid("The view of the topic '" + topic + "' has failed: " + e);
+      }
     } finally {
       rows.clear();
       ALL_BYTES.addAndGet(-bytes);

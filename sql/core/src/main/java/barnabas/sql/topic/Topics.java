@@ -159,7 +159,14 @@ public final class Topics implements AutoCloseable {
 
   @Override
   public void close() {
-    admin.close();
+    try {
+      admin.close();
+    } catch (CompletionException e) {
+      // The cluster's clients were all closed before.
+      if (!(e.getCause() instanceof IllegalStateException)) {
+        throw e;
+      }
+    }
   }
 
   private CompletableFuture<Topology> topology(@Nullable List<String> names) {

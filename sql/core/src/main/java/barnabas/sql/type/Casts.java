@@ -92,7 +92,7 @@ public final class Casts {
         case Simple.STRING -> text;
         case Simple.INTEGER -> Integer.valueOf(plain);
         case Simple.BIGINT -> Long.valueOf(plain);
-        case Simple.DOUBLE -> Double.valueOf(plain);
+        case Simple.DOUBLE -> real(plain);
         case Simple.BOOLEAN -> truth(plain.toLowerCase(Locale.ROOT));
         case Simple.TIMESTAMP -> timestamp(plain);
         case Simple.DATE -> LocalDate.ofInstant(timestamp(plain), ZoneOffset.UTC);
@@ -128,14 +128,37 @@ public final class Casts {
 
   private static Object number(Number number, SqlType to) {
     return switch (to) {
-      case Simple.INTEGER -> Integer.valueOf(number.intValue());
-      case Simple.BIGINT -> Long.valueOf(number.longValue());
+      case Simple.INTEGER -> Integer.valueOf((int) whole(number, Integer.SIZE, to));
+      case Simple.BIGINT -> Long.valueOf(whole(number, Long.SIZE, to));
       case Simple.DOUBLE -> Double.valueOf(number.doubleValue());
       default ->
           number instanceof BigDecimal exact
               ? fit(exact, (Decimal) to)
               : parse(number.toString(), to);
     };
+  }
+
+  /// Drops a fraction. A number that is too large is a failure, not another number.
+  private static long whole(Number number, int bits, SqlType to) {
+    boolean fits =
+        switch (number) {
+          case BigDecimal exact -> exact.toBigInteger().bitLength() < bits;
+          case Double real ->
+              Double.isFinite(real) && new BigDecimal(real).toBigInteger().bitLength() < bits;
+          default -> bits == Long.SIZE || number.longValue() == number.intValue();
+        };
+    if (!fits) {
+      throw SqlRefusal.invalid("Numeric field overflow: " + number + " does not fit " + to + ".");
+    }
+    return number.longValue();
+  }
+
+  /// Java would also take its own literals, such as `1d`.
+  private static Double real(String text) {
+    if ("dDfF".indexOf(text.isEmpty() ? ' ' : text.charAt(text.length() - 1)) >= 0) {
+      throw new IllegalArgumentException();
+    }
+    return Double.valueOf(text);
   }
 
   private static boolean truth(String text) {

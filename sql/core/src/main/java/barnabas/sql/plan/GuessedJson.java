@@ -1,0 +1,90 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.format.Codec;
+import barnabas.sql.format.Codecs;
+import barnabas.sql.format.Format;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.ArrayOf;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.SqlType.Struct;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads JSON whose columns were guessed from samples. A declared BIGINT drops a fraction, as in
+/// ksqlDB. A guessed one refuses the record, because nobody has asked for whole numbers.
+final class GuessedJson implements Codec {
+  private static final int NUMBER_LETTERS_MAX = 60;
+
+  private final List<Field> columns;
+
+  /// Gives each BIGINT as its text.
+  private final Codec texts;
+
+  GuessedJson(Format format, List<Field> columns) {
+    this.columns = columns;
+    texts = Codecs.of(format, withTexts(columns));
+  }
+
+  @Override
+  public @Nullable Object[] read(ByteBuffer bytes) {
+    return withNumbers(texts.read(bytes), columns);
+  }
+
+  @Override
+  public @Nullable ByteBuffer write(@Nullable Object[] values) {
+    throw SqlRefusal.invalid("A topic can only be written as a stream or table. CREATE one first.");
+  }
+
+  private static List<Field> withTexts(List<Field> fields) {
+    return fields.stream().map(each -> new Field(each.name(), withTexts(each.type()))).toList();
+  }
+
+  private static SqlType withTexts(SqlType type) {
+    return switch (type) {
+      case Simple.BIGINT -> Simple.STRING;
+      case ArrayOf(SqlType element) -> new ArrayOf(withTexts(element));
+      case Struct(List<Field> fields) -> new Struct(withTexts(fields));
+      default -> type;
+    };
+  }
+
+  private static @Nullable Object[] withNumbers(@Nullable Object[] values, List<Field> fields) {
+    for (int i = 0; i < values.length; i++) {
+      values[i] = withNumbers(values[i], fields.get(i).type(), fields.get(i).name());
+    }
+    return values;
+  }
+
+  private static @Nullable Object withNumbers(@Nullable Object value, SqlType type, String name) {
+    return switch (value) {
+      case String text when type == Simple.BIGINT -> whole(text, name);
+      case List<?> list when type instanceof ArrayOf(SqlType element) ->
+          list.stream().map(each -> withNumbers(each, element, name)).toList();
+      case List<?> list when type instanceof Struct(List<Field> fields) ->
+          Arrays.asList(withNumbers(list.toArray(), fields));
+      case null, default -> value;
+    };
+  }
+
+  private static long whole(String text, String name) {
+    if (text.length() > NUMBER_LETTERS_MAX) {
+      throw misfit(text.substring(0, NUMBER_LETTERS_MAX) + "…", name);
+    }
+    try {
+      return new BigDecimal(text).longValueExact();
+    } catch (NumberFormatException | ArithmeticException _) {
+      throw misfit(text, name);
+    }
+  }
+
+  private static SqlRefusal misfit(String text, String name) {
+    return SqlRefusal.invalid(
+        "%s is %s, but the topic's samples showed a BIGINT. Give its type with CREATE STREAM."
+            .formatted(Field.shown(name), text));
+  }
+}

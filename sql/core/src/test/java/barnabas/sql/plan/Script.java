@@ -1,0 +1,46 @@
+package barnabas.sql.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.sql.engine.Job;
+import barnabas.sql.syntax.Parser;
+import barnabas.sql.syntax.Select;
+import barnabas.sql.syntax.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Plans queries as the server does, on a few streams and tables whose topics have their names.
+final class Script {
+  private static final String SOURCES =
+      """
+      CREATE STREAM s (k STRING KEY, n INT, f STRING) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+      CREATE STREAM r (k STRING KEY, n INT, f STRING) WITH (KAFKA_TOPIC='r', VALUE_FORMAT='JSON');
+      CREATE TABLE t (k STRING PRIMARY KEY, n INT, f STRING) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');
+      CREATE TABLE u (k STRING PRIMARY KEY, n INT, f STRING) WITH (KAFKA_TOPIC='u', VALUE_FORMAT='JSON');
+      """;
+
+  private Script() {}
+
+  /// @param script further declarations, and then a query
+  static Jobs.Parsed job(String script) {
+    List<String> statements = Parser.split(SOURCES + script);
+    String last = statements.removeLast();
+    Map<String, Source> known = new HashMap<>();
+    statements.stream().map(Sources::parse).forEach(each -> known.put(each.name(), each));
+    Statement statement = Parser.parse(last, Map.of());
+    Select select = requireNonNull(Jobs.queryOf(statement));
+    List<Source> sources = new ArrayList<>();
+    select.sources().forEach(from -> sources.add(requireNonNull(known.get(from.name()))));
+    if (statement instanceof Statement.Create create) {
+      sources.add(Sources.derived(create, new Planner(select, List.copyOf(sources), true)));
+    }
+    List<String> texts = Jobs.statements(last, Map.of(), sources);
+    return Jobs.parse(new Job("Q", texts, statement instanceof Statement.Create, List.of()));
+  }
+
+  static Select select(String text) {
+    return (Select) Parser.parse(text, Map.of());
+  }
+}
