@@ -65,7 +65,9 @@ public final class Producer {
         wanted == null
             ? null
             : new Transactions(new TransactionCalls(cluster, wanted, settings.maxBlockMs()), this);
-    cluster.createTopics();
+    if (settings.createsTopics()) {
+      cluster.createTopics();
+    }
     cluster.onUpdate(this::topologyChanged);
     cluster.onDenial(this::denied);
   }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param deliveryTimeoutMs `delivery.timeout.ms`
 /// @param maxBlockMs `max.block.ms`: how long a record waits for its topic to be known
 /// @param idempotent `enable.idempotence`
+/// @param createsTopics `allow.auto.create.topics`, which Kafka has only for consumers
 /// @param transactional null without a `transactional.id`
 public record ProducerSettings(
     ClientSettings client,
@@ -33,6 +34,7 @@ public record ProducerSettings(
     long deliveryTimeoutMs,
     long maxBlockMs,
     boolean idempotent,
+    boolean createsTopics,
     @Nullable Transactional transactional) {
 
   /// What a producer with transactions needs to know besides.
@@ -81,6 +83,7 @@ public record ProducerSettings(
         map.number("delivery.timeout.ms", 120_000, 1),
         map.number("max.block.ms", 60_000, 0, Long.MAX_VALUE),
         idempotent,
+        map.flag("allow.auto.create.topics", true),
         transactional(map, idempotent));
   }
 

@@ -28,7 +28,6 @@ class SqlTutorialsTest {
     broker =
         BuiltBroker.start(
             "log.retention.ms=-1",
-            "auto.create.topics.enable=false",
             "sql.node=1",
             "sql.listener=127.0.0.1:" + port,
             "sql.postgres.listener=off");

@@ -17,6 +17,10 @@ public record Tally(
   /// under the key `ID/WRITER`.
   public static final String TOPIC = "_barnabas_sql_progress";
 
+  /// Tallies are in partition 0. The other stays empty, so that groups with an offset there have no
+  /// lag.
+  public static final int PARTITIONS = 2;
+
   public static final Tally NONE = new Tally(0, 0, 0, 0, List.of());
   private static final int LATEST_MAX = 10;
 

@@ -1,5 +1,8 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.engine.Packet;
+import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Tally;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Name;
 import barnabas.sql.syntax.Expression.Operation;
@@ -31,6 +34,9 @@ final class JoinPlanner {
   private final Typed rightKey;
   private final Relation.Link end = new Relation.Link();
   private final Joined joined;
+
+  /// Of the table in a join with a stream.
+  private long toldProblems;
 
   /// @param source the right side
   JoinPlanner(Flow flow, Relation left, Select.Join join, Source source) {
@@ -144,6 +150,7 @@ final class JoinPlanner {
                   view.awaitCurrent(event.origin().readMs());
                   byte[] partner = view.get(Records.viewKey(event.key()));
                   view.requireAlive();
+                  tellOfSkipped(view.tally(), out);
                   Event result =
                       joined.with(event, false, partner == null ? null : Packed.values(partner), 0);
                   if (result.values() != null) {
@@ -151,6 +158,16 @@ final class JoinPlanner {
                   }
                 }));
     return result(false, false);
+  }
+
+  /// A view keeps only its last problems, and finds them again after a restart.
+  private void tellOfSkipped(Tally skipped, Packet.Output out) {
+    List<Result.Problem> latest = skipped.latest();
+    int untold = (int) Math.min(latest.size(), skipped.problems() - toldProblems);
+    latest
+        .subList(latest.size() - untold, latest.size())
+        .forEach(each -> out.accept(Packet.done(each)));
+    toldProblems = skipped.problems();
   }
 
   private Relation ofTables() {

@@ -149,6 +149,11 @@ public final class Topics implements AutoCloseable {
     }
   }
 
+  /// `retention.ms`: -1 for ever.
+  public long retentionMs(String name) {
+    return Long.parseLong(String.valueOf(await(admin.topicConfigs(name)).get("retention.ms")));
+  }
+
   public void delete(String name) {
     await(admin.deleteTopic(name));
   }

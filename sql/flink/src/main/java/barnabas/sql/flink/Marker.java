@@ -14,36 +14,43 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// How far a writer has come. It is committed with the records that it counts: as an offset of the
-/// writer's group, and beside its tally in [Tally#TOPIC], where it outlives that offset.
+/// How far a writer has come. It is committed with the records that it counts: beside an offset of
+/// the writer's group, and beside its tally in [Tally#TOPIC], where it outlives that offset.
 ///
 /// @param count of all results that the writer has dealt with, problems among them
 record Marker(long count, Tally tally) {
   static final Marker NONE = new Marker(0, Tally.NONE);
 
-  /// An offset needs a partition that exists. It says nothing about this one.
-  static final TopicPartition PARTITION = new TopicPartition(Tally.TOPIC, 0);
+  /// An offset needs a partition that exists. This one is empty, and the offset always 0.
+  static final TopicPartition PARTITION = new TopicPartition(Tally.TOPIC, 1);
 
   private static final String HEADER = "marker";
 
   /// The tally's problems are left out, because the metadata of an offset has little room.
   CommittedOffset offset() {
     String counts =
-        tally.rows() + " " + tally.unreadable() + " " + tally.failed() + " " + tally.dropped();
-    return new CommittedOffset(count, -1, counts);
+        count
+            + " "
+            + tally.rows()
+            + " "
+            + tally.unreadable()
+            + " "
+            + tally.failed()
+            + " "
+            + tally.dropped();
+    return new CommittedOffset(0, -1, counts);
   }
 
   static Marker of(CommittedOffset offset) {
     long[] counts =
         Stream.of(offset.metadata().split(" ", -1)).mapToLong(Long::parseLong).toArray();
-    return new Marker(
-        offset.offset(), new Tally(counts[0], counts[1], counts[2], counts[3], List.of()));
+    return new Marker(counts[0], new Tally(counts[1], counts[2], counts[3], counts[4], List.of()));
   }
 
   ProducerRecord record(String key) {
     return new ProducerRecord(
         Tally.TOPIC,
-        ProducerRecord.ANY,
+        0,
         ProducerRecord.NOW,
         UTF_8.encode(key),
         ByteBuffer.wrap(tally.bytes()),

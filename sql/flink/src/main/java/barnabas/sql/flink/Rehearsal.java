@@ -119,7 +119,7 @@ public final class Rehearsal {
         Producer producer = cluster.producer()) {
       // Somebody else may have made them.
       admin
-          .createTopic(Tally.TOPIC, 1, Map.of("cleanup.policy", "compact"))
+          .createTopic(Tally.TOPIC, Tally.PARTITIONS, Map.of("cleanup.policy", "compact"))
           .handle((_, _) -> 0)
           .join();
       for (String name : List.of("orders", "users", "totals")) {

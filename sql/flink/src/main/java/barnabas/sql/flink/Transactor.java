@@ -56,11 +56,20 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
             .cluster()
             .producer(
                 Map.of(
-                    "transactional.id", id,
-                    "batch.size", Integer.toString(128 << 10),
-                    "buffer.memory", BUFFER_BYTES,
-                    "max.request.size", BUFFER_BYTES,
-                    "delivery.timeout.ms", "60000"));
+                    "transactional.id",
+                    id,
+                    "allow.auto.create.topics",
+                    "false",
+                    "max.block.ms",
+                    "15000",
+                    "batch.size",
+                    Integer.toString(128 << 10),
+                    "buffer.memory",
+                    BUFFER_BYTES,
+                    "max.request.size",
+                    BUFFER_BYTES,
+                    "delivery.timeout.ms",
+                    "60000"));
   }
 
   @Override

@@ -113,15 +113,15 @@ final class Catalog implements AutoCloseable {
   Catalog(Cluster cluster, Topics topics) {
     this.cluster = cluster;
     this.topics = topics;
-    createCompacted(topics, TOPIC);
+    createCompacted(topics, TOPIC, 1);
     producer();
   }
 
-  static void createCompacted(Topics topics, String name) {
+  static void createCompacted(Topics topics, String name, int partitions) {
     if (topics.find(name) == null) {
       topics.create(
           name,
-          1,
+          partitions,
           Math.min(3, topics.brokerCount()),
           Map.of("cleanup.policy", "compact", "segment.bytes", Integer.toString(16 << 20)));
     }
@@ -216,7 +216,14 @@ final class Catalog implements AutoCloseable {
   private Producer producer() {
     if (producer == null) {
       Producer fresh =
-          cluster.producer(Map.of("transactional.id", TOPIC + "_catalog", "linger.ms", "0"));
+          cluster.producer(
+              Map.of(
+                  "transactional.id",
+                  TOPIC + "_catalog",
+                  "linger.ms",
+                  "0",
+                  "allow.auto.create.topics",
+                  "false"));
       try {
         Topics.await(fresh.initTransactions());
         load();

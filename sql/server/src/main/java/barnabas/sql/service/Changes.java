@@ -290,7 +290,7 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
     List<String> statements =
         Jobs.statements(
             text, catalog.types(), Stream.concat(sources.stream(), Stream.of(sink)).toList());
-    Catalog.createCompacted(topics, Tally.TOPIC);
+    Catalog.createCompacted(topics, Tally.TOPIC, Tally.PARTITIONS);
     Job job =
         replaced != null
             ? new Job(id, statements, true, replaced.job().starts())

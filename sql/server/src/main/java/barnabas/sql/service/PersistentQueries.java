@@ -145,8 +145,13 @@ final class PersistentQueries implements AutoCloseable {
             each ->
                 producer
                     .send(
-                        ProducerRecord.of(
-                            Tally.TOPIC, Packed.at(Packed.values(each), 0, ByteBuffer.class), null))
+                        new ProducerRecord(
+                            Tally.TOPIC,
+                            0,
+                            ProducerRecord.NOW,
+                            Packed.at(Packed.values(each), 0, ByteBuffer.class),
+                            null,
+                            List.of()))
                     .exceptionally(
                         e -> {
                           LOG.warn(

@@ -4,14 +4,12 @@ import barnabas.sql.plan.Source;
 import barnabas.sql.service.Caller.Right;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Checks and creates the topics that a CREATE statement names.
 record SourceTopics(Topics topics, Caller caller) {
-  private static final long USUAL_RETENTION_MS = Duration.ofDays(7).toMillis();
 
   /// The catalogue's topics and the broker's own are never written by a statement.
   static void requireWritable(Caller caller, Right right, String topic) {
@@ -23,7 +21,8 @@ record SourceTopics(Topics topics, Caller caller) {
     caller.require(right, topic);
   }
 
-  /// @param like the topic whose partitions and replicas a new one gets; null if it must be told
+  /// @param like the topic whose partitions, replicas and retention a new one gets; null if it must
+  ///   be told
   /// @param windowRetentionMs -1 without one
   void prepare(
       Source source,
@@ -49,7 +48,7 @@ record SourceTopics(Topics topics, Caller caller) {
           source.topic(),
           partitions < 0 && like != null ? like.replicas().size() : partitions,
           replicas < 0 && like != null ? like.replicas().getFirst() : replicas,
-          configs(source, properties, windowRetentionMs));
+          configs(source, properties, like, windowRetentionMs));
     } else if (partitions >= 0 && partitions != topic.replicas().size()) {
       throw SqlRefusal.invalid(
           "The topic '%s' exists with %d partitions, not %d. Leave PARTITIONS out."
@@ -69,21 +68,27 @@ record SourceTopics(Topics topics, Caller caller) {
         .orElse("");
   }
 
-  private static Map<String, String> configs(
-      Source source, Map<String, String> properties, long windowRetentionMs) {
+  /// Rows keep their timestamps, so a result with a shorter retention than its source could lose
+  /// them at once.
+  private Map<String, String> configs(
+      Source source,
+      Map<String, String> properties,
+      Topics.@Nullable Topic like,
+      long windowRetentionMs) {
     Map<String, String> configs = new TreeMap<>();
     String policy =
         !source.table() ? "delete" : source.window() == null ? "compact" : "compact,delete";
     configs.put("cleanup.policy", properties.getOrDefault("CLEANUP_POLICY", policy));
     if (properties.containsKey("RETENTION_MS")) {
       configs.put("retention.ms", properties.get("RETENTION_MS"));
-    } else if (source.window() != null) {
+    } else if (windowRetentionMs >= 0) {
+      configs.put("retention.ms", Long.toString(windowRetentionMs));
+    } else if (like != null && !policy.equals("compact")) {
+      long inheritedMs = topics.retentionMs(like.name());
+      long windowMs = source.window() == null ? 0 : source.window().sizeMs();
       configs.put(
           "retention.ms",
-          Long.toString(
-              windowRetentionMs >= 0
-                  ? windowRetentionMs
-                  : USUAL_RETENTION_MS + source.window().sizeMs()));
+          Long.toString(inheritedMs < 0 ? -1 : Math.max(inheritedMs, inheritedMs + windowMs)));
     }
     return configs;
   }

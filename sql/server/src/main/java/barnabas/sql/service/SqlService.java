@@ -41,7 +41,9 @@ public final class SqlService implements Sql, AutoCloseable {
   private SqlService(Cluster cluster, Engine engine, String release) {
     topics = new Topics(cluster);
     catalog = new Catalog(cluster, topics);
-    producer = cluster.producer(Map.of("linger.ms", "0", "max.block.ms", "15000"));
+    producer =
+        cluster.producer(
+            Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
     views = new Views(cluster);
     persistent = new PersistentQueries(cluster, catalog, engine, producer);
     clients = new ClientQueries(topics, catalog, engine, views);

@@ -10,7 +10,9 @@ import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Result;
+import barnabas.sql.engine.Tally;
 import barnabas.sql.plan.Source;
+import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.testkit.Barnabas;
 import java.time.Duration;
@@ -67,6 +69,7 @@ class SqlServiceTest {
     String stream =
         "CREATE STREAM `S` (`N` INTEGER) WITH (KAFKA_TOPIC='s', KEY_FORMAT='KAFKA', VALUE_FORMAT='JSON')";
     String copy = stream.replace("`S`", "`C`").replace("'s'", "'c'");
+    Catalog.createCompacted(new Topics(cluster), Tally.TOPIC, Tally.PARTITIONS);
     write(Catalog.TOPIC, "source/BAD", "{{");
     write(
         Catalog.TOPIC,
@@ -95,6 +98,18 @@ class SqlServiceTest {
     assertThat(engine.jobs.get("CTAS_SUMS_1").starts())
         .extracting(each -> each.split(" ", -1)[3])
         .containsExactlyInAnyOrder("0", "0", "2");
+  }
+
+  @Test
+  void aResultIsKeptAsLongAsItsSource() {
+    run(
+        admin,
+        ORDERS.replace("PARTITIONS=3", "PARTITIONS=3, RETENTION_MS=-1")
+            + SUMS.replace("GROUP", "WINDOW TUMBLING (SIZE 1 HOUR) GROUP"));
+
+    assertThat(cluster.admin().topicConfigs("SUMS").join())
+        .containsEntry("retention.ms", "-1")
+        .containsEntry("cleanup.policy", "compact,delete");
   }
 
   @Test
