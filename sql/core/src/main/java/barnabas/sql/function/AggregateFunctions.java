@@ -20,8 +20,8 @@ final class AggregateFunctions {
             "COUNT_DISTINCT",
             "The number of distinct values; an estimate from 2,048 on. For streams only.")
         .folded("(value ANY) -> BIGINT", DistinctCount::new);
-    c.aggregate("SUM", "The sum; 0 without values.").folded("(x NUMBER) -> NUMBER", Sums.Sum::new);
-    c.aggregate("AVG", "The mean; 0 without values.").folded(OF_REALS, Sums.Mean::new);
+    c.aggregate("SUM", "The sum; 0 without values.").folded("(x NUMBER) -> NUMBER", Sums::sum);
+    c.aggregate("AVG", "The mean; 0 without values.").folded(OF_REALS, Sums::mean);
     c.aggregate("STDDEV_SAMPLE", "The sample standard deviation; 0 with fewer than two values.")
         .folded(OF_REALS, Moments::new);
     c.synonym("STDDEV_SAMP", "STDDEV_SAMPLE");

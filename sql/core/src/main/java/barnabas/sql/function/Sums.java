@@ -3,7 +3,9 @@ package barnabas.sql.function;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.type.Casts;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType.Decimal;
+import barnabas.sql.type.SqlType.Simple;
 import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// Aggregates that add.
 final class Sums {
   private Sums() {}
+
+  static Aggregate sum(Binding binding) {
+    return binding.type() == Simple.DOUBLE ? new OfDoubles(binding, false) : new Exact(binding);
+  }
+
+  static Aggregate mean(Binding binding) {
+    return new OfDoubles(binding, true);
+  }
 
   /// The state is the count.
   static final class Count extends Fold implements Aggregate.Reversible {
@@ -47,81 +57,91 @@ final class Sums {
     }
   }
 
-  /// The state is the sum. Whole numbers wrap around, as in ksqlDB.
-  static final class Sum extends Fold implements Aggregate.Reversible {
-    private final Object zero;
-
-    Sum(Binding binding) {
+  /// The state is the sum, as a long or a decimal of any size. Only the result can overflow, so it
+  /// is right again when later rows bring the sum back.
+  private static final class Exact extends Fold implements Aggregate.Reversible {
+    Exact(Binding binding) {
       super(binding);
-      zero = Casts.parse("0", binding.type());
     }
 
     @Override
     public @Nullable Object add(
         @Nullable Object state, @Nullable Object[] arguments, long sequence) {
-      return plus(state, arguments[0], 1);
+      return merge(state, arguments[0]);
     }
 
     @Override
     public @Nullable Object remove(@Nullable Object state, @Nullable Object[] arguments) {
-      return plus(state, arguments[0], -1);
+      return arguments[0] == null ? state : decimal(state).subtract(decimal(arguments[0]));
     }
 
     @Override
     public @Nullable Object merge(@Nullable Object state, @Nullable Object other) {
-      return plus(state, other, 1);
+      if (other == null) {
+        return state;
+      } else if (state instanceof BigDecimal || other instanceof BigDecimal) {
+        return decimal(state).add(decimal(other));
+      }
+      try {
+        return Math.addExact(state == null ? 0 : (Long) state, ((Number) other).longValue());
+      } catch (ArithmeticException _) {
+        return decimal(state).add(decimal(other));
+      }
     }
 
     @Override
     public Object result(@Nullable Object state) {
-      return state == null ? zero : state;
+      BigDecimal sum = decimal(state);
+      if (type() instanceof Decimal decimal) {
+        return Casts.fit(sum, decimal);
+      }
+      try {
+        if (type() == Simple.BIGINT) {
+          return sum.longValueExact();
+        }
+        return sum.intValueExact();
+      } catch (ArithmeticException _) {
+        throw SqlRefusal.invalid(
+            "Numeric field overflow: the SUM %s does not fit %s. Cast its argument to a wider type."
+                .formatted(sum, type()));
+      }
     }
 
-    private @Nullable Object plus(@Nullable Object state, @Nullable Object value, int sign) {
-      Object sum = result(state);
-      if (value instanceof Double x) {
-        return (Double) sum + sign * x;
-      } else if (value instanceof Long x) {
-        return (Long) sum + sign * x;
-      } else if (value instanceof Integer x) {
-        return (Integer) sum + sign * x;
-      } else if (value instanceof BigDecimal x) {
-        return Casts.fit(((BigDecimal) sum).add(sign < 0 ? x.negate() : x), (Decimal) type());
-      }
-      return state;
+    private static BigDecimal decimal(@Nullable Object number) {
+      return number instanceof BigDecimal decimal
+          ? decimal
+          : BigDecimal.valueOf(number == null ? 0 : ((Number) number).longValue());
     }
   }
 
-  /// The state is the count and the sum.
-  static final class Mean extends Fold implements Aggregate.Reversible {
-    Mean(Binding binding) {
+  /// The state is that of a [DoubleSum].
+  private static final class OfDoubles extends Fold implements Aggregate.Reversible {
+    private final boolean mean;
+
+    OfDoubles(Binding binding, boolean mean) {
       super(binding);
+      this.mean = mean;
     }
 
     @Override
     public @Nullable Object add(
         @Nullable Object state, @Nullable Object[] arguments, long sequence) {
-      return arguments[0] instanceof Double x ? plus(state, 1, x) : state;
+      return arguments[0] instanceof Double x ? DoubleSum.of(state).add(x).state() : state;
     }
 
     @Override
     public @Nullable Object remove(@Nullable Object state, @Nullable Object[] arguments) {
-      return arguments[0] instanceof Double x ? plus(state, -1, -x) : state;
+      return arguments[0] instanceof Double x ? DoubleSum.of(state).remove(x).state() : state;
     }
 
     @Override
     public @Nullable Object merge(@Nullable Object state, @Nullable Object other) {
-      return plus(state, part(other, 0), part(other, 1));
+      return DoubleSum.of(state).merge(DoubleSum.of(other)).state();
     }
 
     @Override
     public Object result(@Nullable Object state) {
-      return state == null ? 0.0 : part(state, 1) / part(state, 0);
-    }
-
-    private static @Nullable Object plus(@Nullable Object state, double count, double sum) {
-      double total = part(state, 0) + count;
-      return total <= 0 ? null : List.of(total, part(state, 1) + sum);
+      return mean ? DoubleSum.of(state).mean() : DoubleSum.of(state).sum();
     }
   }
 

@@ -2,35 +2,31 @@ package barnabas.sql.plan;
 
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.plan.Timeline.Mark;
 import barnabas.sql.type.Packed;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// GROUP BY in sessions. A session goes from its first row's time to its last one's, and a row
-/// within the gap of several joins them. Slots: the empty list, with a count of rows and each
-/// session's start and end; and each start, with its group.
+/// within the gap of several joins them. Slots: a [Timeline], with each session's end as the time
+/// and its start as the tag; and each start, with its group. Sessions don't overlap, so their
+/// starts are in order too.
 record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
-  private static final byte[] INDEX = Packed.of();
+  private static final String ENDS = "ends";
 
   @Override
   public void process(Packet packet, State state, Packet.Output out) {
     Event event = Event.Sent.of(packet).event();
-    Index index = Index.of(state);
+    var ends = new Timeline(state, ENDS);
     long timeMs = event.timeMs();
-    Map<Long, Long> near = new TreeMap<>(index.ends.headMap(timeMs + gapMs, true));
-    near.values().removeIf(endMs -> endMs < timeMs - gapMs);
+    List<Mark> reached = ends.from(timeMs - gapMs, each -> each.tag() <= timeMs + gapMs);
     long clockMs = Groups.clockMs(event, state);
     // The watermark lags by chance, and the sessions must not depend on that.
-    Map<Long, Long> closed = new TreeMap<>(near);
-    closed.values().removeIf(endMs -> closesMs(endMs) > clockMs);
-    near.keySet().removeAll(closed.keySet());
-    long startMs = near.keySet().stream().reduce(timeMs, Math::min);
-    long endMs = near.values().stream().reduce(timeMs, Math::max);
+    List<Mark> near = reached.stream().filter(each -> closesMs(each.timeMs()) > clockMs).toList();
+    long startMs = near.isEmpty() ? timeMs : Math.min(timeMs, near.getFirst().tag());
+    long endMs = near.isEmpty() ? timeMs : Math.max(timeMs, near.getLast().timeMs());
     if (closesMs(endMs) <= clockMs) {
       event.drop(
           "Its session had closed: ROWTIME is %s, and the stream was at %s."
@@ -38,13 +34,12 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
           out);
       return;
     }
-    closed.forEach((start, end) -> close(index, start, end, state, out));
+    reached.subList(0, reached.size() - near.size()).forEach(each -> close(ends, each, state, out));
     Grouping.Group group = groups.grouping().empty();
     boolean wasShown = false;
-    for (Map.Entry<Long, Long> session : near.entrySet()) {
-      Grouping.Group old = take(index, session.getKey(), state);
-      List<@Nullable Object> key =
-          Groups.windowed(event.key(), session.getKey(), session.getValue());
+    for (Mark session : near) {
+      Grouping.Group old = take(ends, session, state);
+      List<@Nullable Object> key = Groups.windowed(event.key(), session.tag(), session.timeMs());
       wasShown = groups.isShown(old, key);
       // As in Kafka Streams, a session is replaced even if its bounds stay, unless it is one
       // instant.
@@ -54,9 +49,8 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
       }
       group.merge(old, event.failures(out));
     }
-    group.add(event.row(), timeMs, index.rows++, event.failures(out));
-    index.ends.put(startMs, endMs);
-    index.store(state);
+    group.add(event.row(), timeMs, ends.nextNumber(), event.failures(out));
+    ends.add(new Mark(endMs, startMs));
     state.put(Packed.of(startMs), group.bytes());
     if (near.isEmpty()) {
       state.wakeAt(closesMs(endMs));
@@ -70,22 +64,21 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
   /// A session has one timer from its first row on. If it has grown since, the timer is set again.
   @Override
   public void wake(long timeMs, State state, Packet.Output out) {
-    Index index = Index.of(state);
-    while (!index.ends.isEmpty() && closesMs(index.ends.firstEntry().getValue()) <= timeMs) {
-      Map.Entry<Long, Long> session = index.ends.firstEntry();
-      close(index, session.getKey(), session.getValue(), state, out);
+    var ends = new Timeline(state, ENDS);
+    ends.from(Long.MIN_VALUE, each -> closesMs(each.timeMs()) <= timeMs)
+        .forEach(each -> close(ends, each, state, out));
+    Mark first = ends.first();
+    if (first != null) {
+      state.wakeAt(closesMs(first.timeMs()));
     }
-    if (!index.ends.isEmpty()) {
-      state.wakeAt(closesMs(index.ends.firstEntry().getValue()));
-    }
-    index.store(state);
   }
 
-  private void close(Index index, long startMs, long endMs, State state, Packet.Output out) {
-    Grouping.Group group = take(index, startMs, state);
+  private void close(Timeline ends, Mark session, State state, Packet.Output out) {
+    Grouping.Group group = take(ends, session, state);
+    long endMs = session.timeMs();
     if (!groups.changes()) {
       List<@Nullable Object> key =
-          Groups.windowed(Arrays.asList(Packed.values(state.key())), startMs, endMs);
+          Groups.windowed(Arrays.asList(Packed.values(state.key())), session.tag(), endMs);
       groups.give(
           group, false, new Event(key, null, endMs, Event.Origin.ofClock(closesMs(endMs))), out);
     }
@@ -95,36 +88,11 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
     return endMs + gapMs + graceMs + 1;
   }
 
-  private Grouping.Group take(Index index, long startMs, State state) {
-    Grouping.Group group = groups.load(state, Packed.of(startMs));
-    state.remove(Packed.of(startMs));
-    index.ends.remove(startMs);
+  private Grouping.Group take(Timeline ends, Mark session, State state) {
+    byte[] slot = Packed.of(session.tag());
+    Grouping.Group group = groups.load(state, slot);
+    state.remove(slot);
+    ends.remove(session);
     return group;
-  }
-
-  /// The open sessions of a key.
-  private static final class Index {
-    private final NavigableMap<Long, Long> ends = new TreeMap<>();
-    private long rows;
-
-    static Index of(State state) {
-      var index = new Index();
-      byte[] bytes = state.get(INDEX);
-      if (bytes != null) {
-        @Nullable Object[] all = Packed.values(bytes);
-        index.rows = Packed.at(all, 0, Long.class);
-        ((Map<?, ?>) Packed.at(all, 1, Map.class))
-            .forEach((start, end) -> index.ends.put((Long) start, (Long) end));
-      }
-      return index;
-    }
-
-    void store(State state) {
-      if (ends.isEmpty()) {
-        state.remove(INDEX);
-      } else {
-        state.put(INDEX, Packed.of(rows, ends));
-      }
-    }
   }
 }

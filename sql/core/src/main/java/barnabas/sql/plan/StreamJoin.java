@@ -4,20 +4,23 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.plan.Timeline.Mark;
 import barnabas.sql.type.Packed;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Joins two streams within a span of time. Slots: a side and a span's number, with its rows. Each
-/// is a list of its time, its values, and whether it needs no result of its own any more.
+/// Joins two streams within a span of time. Slots: each side's [Timeline], which has the times and
+/// numbers of its rows; and a side and a number, with the row's values and whether it needs no
+/// result of its own any more.
 ///
 /// @param eager whether a row without a partner is given at once, as in ksqlDB without GRACE
 ///   PERIOD, or else when no partner can come
 record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, boolean eager)
     implements Stage {
+  /// A key's rows that expire within this time share a timer.
+  private static final long SWEEP_MS = 1_000;
 
   @Override
   public void process(Packet packet, State state, Packet.Output out) {
@@ -40,13 +43,14 @@ record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, bool
     } else if (!settled) {
       state.wakeAt(timeMs + patienceMs(right));
     }
-    long span = timeMs / spanMs();
-    List<Row> rows = load(state, right, span);
-    if (rows.isEmpty()) {
-      state.wakeAt(span * spanMs() + keptMs());
+    Timeline rows = rows(state, right);
+    Mark first = rows.first();
+    if (first == null || expiresMs(timeMs) < expiresMs(first.timeMs())) {
+      state.wakeAt(expiresMs(timeMs));
     }
-    rows.add(new Row(timeMs, event.row(), settled));
-    store(state, right, span, rows);
+    var mark = new Mark(timeMs, rows.nextNumber());
+    rows.add(mark);
+    state.put(slot(right, mark), Packed.of(Event.list(event.row()), settled));
   }
 
   @Override
@@ -55,50 +59,48 @@ record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, bool
       if (joined.keeps(right) && !eager) {
         giveLonely(right, timeMs - patienceMs(right), timeMs, state, out);
       }
-      if ((timeMs - keptMs()) % spanMs() == 0) {
-        state.remove(Packed.of(right, (timeMs - keptMs()) / spanMs()));
-      }
+      sweep(right, timeMs, state);
     }
   }
 
   /// @return whether it has a partner
   private boolean match(Event event, boolean right, State state, Packet.Output out) {
-    long fromMs = Math.max(0, event.timeMs() - (right ? afterMs : beforeMs));
+    long fromMs = event.timeMs() - (right ? afterMs : beforeMs);
     long toMs = event.timeMs() + (right ? beforeMs : afterMs);
-    boolean found = false;
-    for (long span = fromMs / spanMs(); span <= toMs / spanMs(); span++) {
-      List<Row> rows = load(state, !right, span);
-      boolean changed = false;
-      for (Row row : rows) {
-        if (row.timeMs >= fromMs && row.timeMs <= toMs) {
-          joined.next().accept(joined.with(event, right, row.values, row.timeMs), out);
-          changed |= !row.settled;
-          row.settled = true;
-          found = true;
-        }
-      }
-      if (changed) {
-        store(state, !right, span, rows);
-      }
+    List<Mark> partners = rows(state, !right).from(fromMs, mark -> mark.timeMs() <= toMs);
+    for (Mark mark : partners) {
+      Row partner = settle(state, !right, mark);
+      joined.next().accept(joined.with(event, right, partner.values, mark.timeMs()), out);
     }
-    return found;
+    return !partners.isEmpty();
   }
 
   private void giveLonely(boolean right, long rowMs, long nowMs, State state, Packet.Output out) {
-    List<Row> rows = load(state, right, rowMs / spanMs());
-    List<Row> lonely = rows.stream().filter(row -> row.timeMs == rowMs && !row.settled).toList();
-    for (Row row : lonely) {
-      row.settled = true;
-      var event =
-          new Event(
-              Arrays.asList(Packed.values(state.key())),
-              row.values,
-              rowMs,
-              Event.Origin.ofClock(nowMs));
-      joined.next().accept(joined.with(event, right, null, 0), out);
+    for (Mark mark : rows(state, right).from(rowMs, each -> each.timeMs() == rowMs)) {
+      Row row = settle(state, right, mark);
+      if (!row.settled) {
+        var event =
+            new Event(
+                Arrays.asList(Packed.values(state.key())),
+                row.values,
+                rowMs,
+                Event.Origin.ofClock(nowMs));
+        joined.next().accept(joined.with(event, right, null, 0), out);
+      }
     }
-    if (!lonely.isEmpty()) {
-      store(state, right, rowMs / spanMs(), rows);
+  }
+
+  /// Forgets the rows that have expired. A side's oldest row always has a timer for that.
+  private void sweep(boolean right, long nowMs, State state) {
+    Timeline rows = rows(state, right);
+    List<Mark> expired = rows.from(Long.MIN_VALUE, mark -> expiresMs(mark.timeMs()) <= nowMs);
+    for (Mark mark : expired) {
+      rows.remove(mark);
+      state.remove(slot(right, mark));
+    }
+    Mark first = expired.isEmpty() ? null : rows.first();
+    if (first != null) {
+      state.wakeAt(expiresMs(first.timeMs()));
     }
   }
 
@@ -107,48 +109,31 @@ record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, bool
     return (right ? beforeMs : afterMs) + graceMs + 1;
   }
 
-  /// A row's partners lie in at most three spans.
-  private long spanMs() {
-    return Math.max(1, Math.max(beforeMs, afterMs));
+  /// By then the last partner of a row would be dropped.
+  private long expiresMs(long rowMs) {
+    long keptMs = Math.max(beforeMs, afterMs) + beforeMs + afterMs + graceMs + 1;
+    return Math.ceilDiv(rowMs + keptMs, SWEEP_MS) * SWEEP_MS;
   }
 
-  /// From the start of a span until the last partner of its last row would be dropped.
-  private long keptMs() {
-    return 2 * spanMs() + beforeMs + afterMs + graceMs + 1;
-  }
-
-  private static List<Row> load(State state, boolean right, long span) {
-    List<Row> rows = new ArrayList<>();
-    byte[] bytes = state.get(Packed.of(right, span));
-    for (Object each : bytes == null ? new Object[0] : Packed.values(bytes)) {
-      @Nullable Object[] row = requireNonNull(Event.row(each));
-      rows.add(
-          new Row(
-              Packed.at(row, 0, Long.class),
-              requireNonNull(Event.row(row[1])),
-              Packed.at(row, 2, Boolean.class)));
+  /// @return the row as it was before
+  private static Row settle(State state, boolean right, Mark mark) {
+    byte[] slot = slot(right, mark);
+    @Nullable Object[] all = Packed.values(requireNonNull(state.get(slot)));
+    var row = new Row(requireNonNull(Event.row(all[0])), Packed.at(all, 1, Boolean.class));
+    if (!row.settled) {
+      state.put(slot, Packed.of(all[0], true));
     }
-    return rows;
+    return row;
   }
 
-  private static void store(State state, boolean right, long span, List<Row> rows) {
-    state.put(
-        Packed.of(right, span),
-        Packed.of(
-            rows.stream()
-                .map(row -> List.of(row.timeMs, Arrays.asList(row.values), row.settled))
-                .toArray()));
+  private static Timeline rows(State state, boolean right) {
+    return new Timeline(state, right ? "right" : "left");
   }
 
-  private static final class Row {
-    private final long timeMs;
-    private final @Nullable Object[] values;
-    private boolean settled;
-
-    Row(long timeMs, @Nullable Object[] values, boolean settled) {
-      this.timeMs = timeMs;
-      this.values = values;
-      this.settled = settled;
-    }
+  private static byte[] slot(boolean right, Mark mark) {
+    return Packed.of(right, mark.tag());
   }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Row(@Nullable Object[] values, boolean settled) {}
 }
