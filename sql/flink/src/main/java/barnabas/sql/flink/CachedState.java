@@ -30,6 +30,10 @@ final class CachedState implements Stage.State {
 
   private final Store store;
   private final LinkedHashMap<String, Key> keys = new LinkedHashMap<>(16, 0.75f, true);
+
+  /// The keys with changes, each once. One that had to make room since has none any more.
+  private final List<Key> changed = new ArrayList<>();
+
   private Key current = new Key("");
   private long bytes;
   private int borrowed;
@@ -71,7 +75,8 @@ final class CachedState implements Stage.State {
 
   /// Brings the store up to date.
   void flush() {
-    keys.values().forEach(this::write);
+    changed.forEach(this::write);
+    changed.clear();
     if (!used) {
       release();
     }
@@ -81,6 +86,7 @@ final class CachedState implements Stage.State {
   /// Forgets all, written or not.
   void release() {
     keys.clear();
+    changed.clear();
     bytes = 0;
     SHARES.release(borrowed);
     borrowed = 0;
@@ -153,7 +159,10 @@ final class CachedState implements Stage.State {
 
   private void change(byte[] slot, byte @Nullable [] value) {
     keep(StageOperator.text(slot), value).changed = true;
-    current.changed = true;
+    if (!current.changed) {
+      current.changed = true;
+      changed.add(current);
+    }
   }
 
   private Slot keep(String name, byte @Nullable [] value) {
@@ -181,6 +190,11 @@ final class CachedState implements Stage.State {
         Key eldest = requireNonNull(keys.pollFirstEntry()).getValue();
         write(eldest);
         bytes -= eldest.bytes;
+        eldest.slots.clear();
+        // A push query has no checkpoints that would empty the list.
+        if (changed.size() > 2 * keys.size()) {
+          changed.removeIf(key -> !key.changed);
+        }
       }
     }
   }

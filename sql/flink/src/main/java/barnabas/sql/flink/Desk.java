@@ -80,8 +80,9 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
         changed();
         yield now(Reply.YES);
       }
-      case Checkpoint _ -> {
-        checkpointIn(checkpointNanos + intervalNanos - System.nanoTime());
+      case Checkpoint(boolean urgent) -> {
+        checkpointDue &= !urgent;
+        checkpointIn(urgent ? 0 : checkpointNanos + intervalNanos - System.nanoTime());
         yield now(Reply.YES);
       }
     };
@@ -250,7 +251,9 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
   record Begun() implements Request {}
 
   /// From the sink of a persistent job: something has happened since the last checkpoint.
-  record Checkpoint() implements Request {}
+  ///
+  /// @param urgent whether so much waits that the interval does not count
+  record Checkpoint(boolean urgent) implements Request {}
 
   /// It travels in a class of Flink's, because a cluster reads replies without a job's jars.
   ///

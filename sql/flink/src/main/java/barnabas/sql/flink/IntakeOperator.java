@@ -88,12 +88,14 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
   @Override
   public void notifyCheckpointComplete(long checkpointId) throws Exception {
     super.notifyCheckpointComplete(checkpointId);
-    group.completed(checkpointId);
+    // The sink writes in this same mail. If it fails, the task ends and the next is never read.
+    mailbox.execute(() -> group.completed(checkpointId), "commit offsets");
   }
 
   @Override
   public void close() throws Exception {
     closed = true;
+    group.close();
     try (clients;
         Dataflow _ = dataflow;
         Intake _ = intake) {
@@ -117,7 +119,8 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
       markIdle(false);
       output.emitWatermark(new Watermark(watermarkMs));
     }
-    if (any || !begun) {
+    // Offsets also move without a record, over the end of a transaction.
+    if (any || !begun || (!progressTold && group.isBehind(reader.offsets()))) {
       begun = true;
       tellProgress();
     }

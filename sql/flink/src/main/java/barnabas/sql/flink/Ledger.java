@@ -1,5 +1,7 @@
 package barnabas.sql.flink;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import barnabas.client.ProducerRecord;
 import barnabas.record.BatchBuilder;
 import barnabas.sql.engine.Result;
@@ -9,8 +11,10 @@ import barnabas.wire.Refusal;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// in the checkpoint are still to be written. No transaction has to outlive its process, so an
 /// outage of any length loses nothing.
 final class Ledger {
+  /// Smaller results are not worth reading twice. If a topic refuses them, [#write] finds them.
+  private static final int MEASURED_BYTES_MIN = 16 << 10;
+
+  private static final int SHOWN_KEY_BYTES_MAX = 64;
+
   private final String writer;
   private final Spool spool;
 
@@ -45,8 +54,23 @@ final class Ledger {
     return writer;
   }
 
-  void add(byte[] result) throws IOException {
+  /// Of a record that is too large for its topic, only the problem is kept.
+  void add(byte[] result, Topics topics) throws IOException, InterruptedException {
+    if (result.length >= MEASURED_BYTES_MIN && Result.of(result) instanceof Result.Write write) {
+      int bytes = Culprit.bytes(write.record());
+      int bytesMax = topics.recordBytesMax(write.record().topic());
+      if (bytes > bytesMax) {
+        String why = "it has %d bytes, and max.message.bytes allows %d".formatted(bytes, bytesMax);
+        spool.add(dropped(write.record(), why).bytes());
+        return;
+      }
+    }
     spool.add(result);
+  }
+
+  /// Of the results that were added since the last snapshot.
+  long freshBytes() {
+    return spool.freshBytes();
   }
 
   void snapshot(long checkpointId, DataOutputStream out) throws IOException {
@@ -64,7 +88,7 @@ final class Ledger {
   void recover(long checkpointId, Topics topics) throws IOException, InterruptedException {
     Marker found = topics.takeOver();
     if (found == null) {
-      found = spool.has(checkpointId) ? topics.search() : Marker.NONE;
+      found = topics.search();
     }
     while (marker.count() < found.count()) {
       if (!spool.has(checkpointId)) {
@@ -156,13 +180,27 @@ final class Ledger {
     if (result instanceof Result.Write write) {
       for (Culprit culprit : culprits) {
         if (culprit.isLike(write.record())) {
-          String reason =
-              "topic " + write.record().topic() + " refuses it: " + culprit.refusal().reason();
-          return new Result.Problem(Result.Problem.Kind.DROPPED, "", -1, -1, reason);
+          return dropped(write.record(), culprit.refusal().reason());
         }
       }
     }
     return result;
+  }
+
+  private static Result dropped(ProducerRecord record, String why) {
+    String key = record.key() == null ? "" : " (key " + shown(record.key()) + ")";
+    String reason = "topic " + record.topic() + " refuses it: " + why + key;
+    return new Result.Problem(Result.Problem.Kind.DROPPED, "", -1, -1, reason);
+  }
+
+  /// The key's format is not known here, so what is not text is given in hexadecimal.
+  private static String shown(ByteBuffer key) {
+    byte[] start = new byte[Math.min(key.remaining(), SHOWN_KEY_BYTES_MAX)];
+    key.duplicate().get(start);
+    String text = new String(start, UTF_8);
+    boolean binary = text.chars().anyMatch(each -> Character.isISOControl(each) || each == 0xFFFD);
+    return (binary ? "0x" + HexFormat.of().formatHex(start) : "'" + text + "'")
+        + (start.length < key.remaining() ? "..." : "");
   }
 
   /// Where a writer's transactions go. Each method throws if the brokers fail.
@@ -174,6 +212,9 @@ final class Ledger {
 
     /// The last marker, by the slow way that does not expire.
     Marker search() throws InterruptedException;
+
+    /// A record above this is sure to be refused.
+    int recordBytesMax(String topic) throws InterruptedException;
 
     /// Writes all or nothing.
     ///

@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -106,8 +107,20 @@ public final class Main {
       LOG.warn("queries wait, because another Flink process uses {}", directory);
       lock = file.lock();
     }
-    FileUtils.cleanDirectory(temporary.toFile());
+    empty(temporary);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /// A flight recording that the JVM's options have begun is in a folder that ends with its pid.
+  private static void empty(Path temporary) throws IOException {
+    String recording = "\\d{4}(_\\d\\d){5}_" + ProcessHandle.current().pid();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(temporary)) {
+      for (Path file : files) {
+        if (!file.getFileName().toString().matches(recording)) {
+          FileUtils.deleteFileOrDirectory(file.toFile());
+        }
+      }
+    }
   }
 
   /// Beside the start of the cluster, and not in that of the first job.

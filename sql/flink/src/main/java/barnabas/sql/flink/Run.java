@@ -57,6 +57,10 @@ final class Run {
     return job.id();
   }
 
+  boolean isPersistent() {
+    return job.persistent();
+  }
+
   void more() {
     hunger.complete(true);
   }

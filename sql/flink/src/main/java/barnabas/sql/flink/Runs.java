@@ -6,7 +6,7 @@ import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Signal;
 import barnabas.sql.plan.Jobs;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -122,12 +122,15 @@ final class Runs {
 
   private void end(Signal order) {
     String id = order.text(0);
-    byTicket.values().stream().filter(run -> run.id().equals(id)).forEach(Run::stop);
+    List<Run> known = byTicket.values().stream().filter(run -> run.id().equals(id)).toList();
+    known.forEach(Run::stop);
+    boolean forGood =
+        order.kind() == Signal.Kind.REMOVE && known.stream().allMatch(Run::isPersistent);
     inTurn(
         id,
         () -> {
           var backoff = new Backoff();
-          while (!end(id, order.kind() == Signal.Kind.REMOVE)) {
+          while (!end(id, forGood)) {
             Run.waitFor(new CompletableFuture<>(), backoff.nextMs());
           }
           tell(Signal.of(Signal.Kind.ENDED, order.ticket()));
@@ -144,18 +147,19 @@ final class Runs {
         await(flink().cancel(alive.get()).handle((_, _) -> true));
         await(flink().result(alive.get()));
       }
-      if (forGood && Files.exists(folder.path())) {
+      if (forGood) {
         folder.delete();
-        forgetGroups(id);
       }
-      return true;
     } catch (IllegalArgumentException e) {
       LOG.debug("query {} has never run", id, e);
-      return true;
     } catch (IOException | ExecutionException | TimeoutException e) {
       LOG.warn("query {} can't be ended yet: {}", id, Reasons.of(e));
       return false;
     }
+    if (forGood) {
+      forgetGroups(id);
+    }
+    return true;
   }
 
   /// What is left expires by itself.

@@ -26,6 +26,7 @@ final class Spool implements AutoCloseable {
   private final Path folder;
   private final ResultBatch growing = new ResultBatch();
   private final Deque<Batch> batches = new ArrayDeque<>();
+  private long freshBytes;
 
   Spool(Path folder) {
     this.folder = folder;
@@ -33,9 +34,15 @@ final class Spool implements AutoCloseable {
 
   void add(byte[] result) throws IOException {
     growing.add(result);
+    freshBytes += result.length;
     if (growing.bytes() >= BATCH_BYTES) {
       keep(growing.take());
     }
+  }
+
+  /// Of the results that were added since the last snapshot.
+  long freshBytes() {
+    return freshBytes;
   }
 
   /// Writes all into a checkpoint: the count of batches, and each behind its length.
@@ -43,6 +50,7 @@ final class Spool implements AutoCloseable {
     if (growing.bytes() > 0) {
       keep(growing.take());
     }
+    freshBytes = 0;
     out.writeInt(batches.size());
     for (Batch batch : batches) {
       batch.checkpointId = Math.min(batch.checkpointId, checkpointId);

@@ -27,6 +27,9 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {
   private static final long RENEW_NANOS = TimeUnit.HOURS.toNanos(1);
 
+  /// With more results than this, a checkpoint does not wait for its time.
+  private static final long FRESH_BYTES_MAX = 64L << 20;
+
   private final Recipe recipe;
 
   /// Results go to the first. Others are left over from a higher parallelism, until [#open].
@@ -36,6 +39,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   private long restoredId;
   private long renewedNanos = System.nanoTime() - RENEW_NANOS;
   private boolean checkpointAsked;
+  private boolean checkpointUrged;
 
   TopicSink(StreamOperatorParameters<Packet> parameters, Recipe recipe) {
     super(parameters);
@@ -73,13 +77,18 @@ final class TopicSink extends AbstractStreamOperator<Packet>
   }
 
   @Override
-  public void processElement(StreamRecord<Packet> element) throws IOException {
+  public void processElement(StreamRecord<Packet> element)
+      throws IOException, InterruptedException {
     if (element.getValue().stage() == Packet.DONE) {
-      ledgers.getFirst().add(element.getValue().payload());
+      ledgers.getFirst().add(element.getValue().payload(), requireNonNull(transactor));
     }
     if (!checkpointAsked) {
       checkpointAsked = true;
-      var _ = Desk.ask(this, new Desk.Checkpoint());
+      var _ = Desk.ask(this, new Desk.Checkpoint(false));
+    }
+    if (!checkpointUrged && ledgers.getFirst().freshBytes() > FRESH_BYTES_MAX) {
+      checkpointUrged = true;
+      var _ = Desk.ask(this, new Desk.Checkpoint(true));
     }
   }
 
@@ -89,6 +98,7 @@ final class TopicSink extends AbstractStreamOperator<Packet>
     out.startNewPartition();
     ledgers.getFirst().snapshot(context.getCheckpointId(), new DataOutputStream(out));
     checkpointAsked = false;
+    checkpointUrged = false;
   }
 
   @Override

@@ -2,7 +2,6 @@ package barnabas.sql.flink;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.application.Admin;
 import barnabas.application.Consumer;
 import barnabas.application.Producer;
 import barnabas.application.Received;
@@ -10,17 +9,20 @@ import barnabas.application.Refused;
 import barnabas.client.CommittedOffset;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
 import barnabas.sql.engine.Tally;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +31,14 @@ import org.slf4j.LoggerFactory;
 /// answer or the task is cancelled.
 final class Transactor implements Ledger.Topics, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Transactor.class);
-  private static final String BUFFER_BYTES = Integer.toString(16 << 20);
+  private static final int BUFFER_BYTES = 16 << 20;
   private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final int EMPTY_POLLS_MAX = 1_200;
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final int EMPTY_POLLS_MAX = 6_000;
+  private static final long LIMITS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// For an answer that one can do without, and between two looks at why a write takes long.
+  private static final long PATIENCE_MS = 1_000;
 
   /// What a broker says of a record that it will never take.
   private static final Set<ErrorCode> FOR_GOOD =
@@ -46,10 +52,19 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
   private final String id;
   private final String tallyKey;
   private final Producer producer;
+  private final boolean compresses;
+
+  /// What each topic takes. It is forgotten now and then, since an operator may change it.
+  private final Map<String, Integer> limits = new HashMap<>();
+
+  private long limitsNanos = System.nanoTime();
+  private boolean hasWritten;
+  private boolean lacksTopic;
 
   Transactor(Recipe recipe, String writer) {
     clients = Clients.open(recipe.client());
     id = Recipe.writerId(recipe.job().id(), writer);
+    compresses = !recipe.client().getOrDefault("compression.type", "none").equals("none");
     tallyKey = recipe.job().id() + "/" + writer;
     producer =
         clients
@@ -65,9 +80,9 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
                     "batch.size",
                     Integer.toString(128 << 10),
                     "buffer.memory",
-                    BUFFER_BYTES,
+                    Integer.toString(BUFFER_BYTES),
                     "max.request.size",
-                    BUFFER_BYTES,
+                    Integer.toString(BUFFER_BYTES),
                     "delivery.timeout.ms",
                     "60000"));
   }
@@ -81,16 +96,73 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
     return offset == null || offset.offset() < 0 ? null : Marker.of(offset);
   }
 
+  /// A new query has no tally at all, and so does not wait for the open transactions of others.
   @Override
   public Marker search() throws InterruptedException {
-    Admin.TopicFacts topic = await(clients.admin().topics()).get(Tally.TOPIC);
-    List<TopicPartition> partitions =
-        IntStream.range(0, topic == null ? 1 : topic.partitions())
-            .mapToObj(number -> new TopicPartition(Tally.TOPIC, number))
-            .toList();
+    Marker last = search("read_uncommitted");
+    return last.count() == 0 ? last : search("read_committed");
+  }
+
+  @Override
+  public int recordBytesMax(String topic) throws InterruptedException {
+    if (System.nanoTime() - limitsNanos > LIMITS_NANOS) {
+      limits.clear();
+      limitsNanos = System.nanoTime();
+    }
+    Integer limit = limits.get(topic);
+    if (limit == null) {
+      var configs = compresses ? null : soon(clients.admin().topicConfigs(topic));
+      String text = configs == null ? null : configs.get("max.message.bytes");
+      limit = text == null ? Integer.MAX_VALUE : Integer.parseInt(text);
+      limits.put(topic, limit);
+    }
+    return limit;
+  }
+
+  @Override
+  public @Nullable Refusal commit(List<ProducerRecord> records, Marker marker)
+      throws InterruptedException {
+    if (!hasWritten) {
+      requireTopics(records);
+    }
+    await(producer.begin());
+    CompletableFuture<@Nullable Throwable> failure =
+        producer.sendAll(records).<@Nullable Throwable>handle((_, first) -> first);
+    var _ = producer.send(marker.record(tallyKey));
+    CompletableFuture<Boolean> flushed = producer.flush().thenApply(_ -> true);
+    while (soon(flushed) == null && !flushed.isDone()) {
+      requireTopics(records);
+    }
+    await(flushed);
+    hasWritten |= !records.isEmpty();
+    if (await(failure) instanceof Refused why && FOR_GOOD.contains(why.code())) {
+      await(producer.abort());
+      return new Refusal(why.code(), String.valueOf(why.getMessage()));
+    }
+    await(producer.sendOffsets(id, Map.of(Marker.PARTITION, marker.offset())));
+    await(producer.commit());
+    return null;
+  }
+
+  /// A broker that is away must not keep a task from ending.
+  @Override
+  public void close() {
+    Thread closing = Thread.ofVirtual().start(this::disconnect);
+    try {
+      closing.join(lacksTopic ? Duration.ZERO : CLOSE_MAX);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Marker search(String isolation) throws InterruptedException {
+    List<TopicPartition> partitions = List.of(new TopicPartition(Tally.TOPIC, 0));
     Map<TopicPartition, Long> ends = await(clients.admin().endOffsets(partitions));
+    if (ends.values().stream().allMatch(end -> end == 0)) {
+      return Marker.NONE;
+    }
     Map<String, String> settings =
-        Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest");
+        Map.of("isolation.level", isolation, "auto.offset.reset", "earliest");
     try (Consumer consumer = clients.cluster().consumer(settings)) {
       consumer.assign(partitions);
       Marker last = Marker.NONE;
@@ -108,31 +180,28 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
     }
   }
 
-  @Override
-  public @Nullable Refusal commit(List<ProducerRecord> records, Marker marker)
-      throws InterruptedException {
-    await(producer.begin());
-    CompletableFuture<@Nullable Throwable> failure =
-        producer.sendAll(records).<@Nullable Throwable>handle((_, first) -> first);
-    var _ = producer.send(marker.record(tallyKey));
-    await(producer.flush());
-    if (await(failure) instanceof Refused why && FOR_GOOD.contains(why.code())) {
-      await(producer.abort());
-      return new Refusal(why.code(), String.valueOf(why.getMessage()));
+  /// The producer would wait a minute for a topic that is gone.
+  private void requireTopics(List<ProducerRecord> records) throws InterruptedException {
+    List<String> names = records.stream().map(ProducerRecord::topic).distinct().toList();
+    Topology topology =
+        soon(clients.admin().<Topology>ask((admin, reply) -> admin.describe(names, reply)));
+    for (String name : names) {
+      Topology.Topic topic = topology == null ? null : topology.topics().get(name);
+      if (topic != null && topic.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        lacksTopic = true;
+        throw new IllegalStateException(
+            "its results can't be written: the topic '" + name + "' does not exist");
+      }
     }
-    await(producer.sendOffsets(id, Map.of(Marker.PARTITION, marker.offset())));
-    await(producer.commit());
-    return null;
   }
 
-  /// A broker that is away must not keep a task from ending.
-  @Override
-  public void close() {
-    Thread closing = Thread.ofVirtual().start(this::disconnect);
+  /// @return null if it fails or takes long
+  private <T> @Nullable T soon(CompletableFuture<T> answer) throws InterruptedException {
     try {
-      closing.join(CLOSE_MAX);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      return answer.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("{} has no answer", id, e);
+      return null;
     }
   }
 

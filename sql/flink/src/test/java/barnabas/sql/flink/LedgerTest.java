@@ -12,7 +12,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +86,27 @@ class LedgerTest {
   }
 
   @Test
+  void nothingIsWrittenTwiceWhenBothOffsetAndCheckpointAreGone() throws Exception {
+    checkpoint(1, "a");
+    ledger.writeUpTo(1, brokers);
+    brokers.expired = true;
+
+    assertThatThrownBy(() -> new Ledger("0", folder).recover(0, brokers))
+        .hasMessageStartingWith("its checkpoint is missing");
+  }
+
+  @Test
+  void recordThatIsTooLargeWaitsOnlyAsAProblemWithItsKey() throws Exception {
+    byte[] state = checkpoint(1, "x".repeat(3 * Spool.BATCH_BYTES), "a");
+
+    ledger.writeUpTo(1, brokers);
+
+    assertThat(state).hasSizeLessThan(1_000);
+    assertThat(brokers.values).containsExactly("a");
+    assertThat(brokers.marker.tally().latest().getFirst().reason()).endsWith("(key 'key')");
+  }
+
+  @Test
   void refusedRecordsAreProblemsAlsoAfterARestart() throws Exception {
     byte[] state = checkpoint(1, "a", "bad 1", "b", "c", "bad 2", "bad 1", "d");
     ledger.writeUpTo(1, brokers);
@@ -113,12 +133,13 @@ class LedgerTest {
     assertThat(folder).isEmptyDirectory();
   }
 
-  private byte[] checkpoint(long id, String... values) throws IOException {
+  private byte[] checkpoint(long id, String... values) throws Exception {
     for (String value : values) {
       ledger.add(
           new Result.Write(
                   ProducerRecord.of("out", UTF_8.encode("key"), UTF_8.encode(value)), false)
-              .bytes());
+              .bytes(),
+          brokers);
     }
     var state = new ByteArrayOutputStream();
     ledger.snapshot(id, new DataOutputStream(state));
@@ -145,6 +166,11 @@ class LedgerTest {
     @Override
     public Marker search() {
       return marker;
+    }
+
+    @Override
+    public int recordBytesMax(String topic) {
+      return 2 * Spool.BATCH_BYTES;
     }
 
     @Override

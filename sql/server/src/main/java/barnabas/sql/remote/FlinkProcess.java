@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +33,15 @@ public final class FlinkProcess implements Engine {
   private static final int IDLE_SECONDS_MAX = 300;
   private static final long CLOSE_MS_MAX = 5_000;
 
+  /// By SIGKILL or SIGTERM, which is no query's doing.
+  private static final Pattern KILLED = Pattern.compile("has ended with status (137|143)\\b");
+
   private final Settings settings;
   private final ScheduledExecutorService loop =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("flink").daemon().factory());
   private final Backoff backoff = new Backoff();
+  private final Triage triage = new Triage();
 
   /// What a new process must be told, by ticket and so in the order in which it was asked for.
   private final SortedMap<Long, Order> orders = new TreeMap<>();
@@ -48,6 +53,9 @@ public final class FlinkProcess implements Engine {
   private @Nullable String trouble;
 
   private boolean closed;
+
+  /// Whether the process has said anything. If not, no query has kept it from starting.
+  private boolean spoke;
 
   // Counted, and not read off a clock, so that a machine that was asleep finds nothing overdue.
   private int aliveSeconds;
@@ -76,6 +84,7 @@ public final class FlinkProcess implements Engine {
     post(
         () -> {
           if (orders.values().stream().noneMatch(order -> order.runs(job.id()))) {
+            triage.add(job.id(), job.persistent());
             give(new Start(job, listener));
           }
         });
@@ -120,6 +129,7 @@ public final class FlinkProcess implements Engine {
     Runnable deed =
         () -> {
           orders.values().removeIf(order -> order.runs(end.id()));
+          triage.remove(end.id());
           if (closed) {
             end.refuse();
           } else if (child == null && endsWithProcess(end)) {
@@ -141,8 +151,10 @@ public final class FlinkProcess implements Engine {
   private void give(Order order) {
     long ticket = ++lastTicket;
     orders.put(ticket, order);
-    if (child != null) {
+    if (child != null && order instanceof End) {
       child.send(order.signal(ticket));
+    } else if (child != null) {
+      startDue(child);
     } else if (trouble != null) {
       fail(ticket, trouble);
     } else {
@@ -157,14 +169,32 @@ public final class FlinkProcess implements Engine {
     }
     aliveSeconds = 0;
     silentSeconds = 0;
+    spoke = false;
     try {
       var started = new Child(settings, (from, signal) -> post(() -> heard(from, signal)));
       child = started;
       LOG.info("the Flink process has started, as {}", started.pid());
       var _ = started.ended().thenAccept(how -> post(() -> ended(started, how)));
-      orders.forEach((ticket, order) -> started.send(order.signal(ticket)));
+      orders.forEach(
+          (ticket, order) -> {
+            if (order instanceof End) {
+              started.send(order.signal(ticket));
+            }
+          });
+      startDue(started);
     } catch (IOException e) {
       lost("can't be started: " + Causes.of(e));
+    }
+  }
+
+  private void startDue(Child process) {
+    for (String id : triage.takeDue()) {
+      orders.forEach(
+          (ticket, order) -> {
+            if (order.runs(id)) {
+              process.send(order.signal(ticket));
+            }
+          });
     }
   }
 
@@ -173,12 +203,14 @@ public final class FlinkProcess implements Engine {
       return;
     }
     silentSeconds = 0;
+    spoke = true;
     long ticket = signal.ticket();
     Order order = orders.get(ticket);
     if (order instanceof End end) {
       orders.remove(ticket);
       end.done().complete(null);
     } else if (order instanceof Start start) {
+      triage.answered(start.job().id());
       if (signal.kind() == Kind.RUNNING) {
         start.listener().running();
       } else if (signal.kind() == Kind.FAILED) {
@@ -208,8 +240,9 @@ public final class FlinkProcess implements Engine {
   }
 
   private void lost(String how) {
+    String culprit = spoke && !KILLED.matcher(how).lookingAt() ? triage.died() : null;
     dismiss();
-    if (aliveSeconds * 1_000L >= Backoff.PAUSE_MS_MAX) {
+    if (culprit != null || aliveSeconds * 1_000L >= Backoff.PAUSE_MS_MAX) {
       backoff.reset();
     }
     String reason = "the Flink process " + how;
@@ -217,6 +250,21 @@ public final class FlinkProcess implements Engine {
     LOG.warn("{}", reason);
     var _ = loop.schedule(() -> guarded(this::retry), backoff.nextMs(), TimeUnit.MILLISECONDS);
     List.copyOf(orders.keySet()).forEach(ticket -> guarded(() -> fail(ticket, reason)));
+    if (culprit != null) {
+      holdBack(culprit, how);
+    }
+  }
+
+  private void holdBack(String id, String how) {
+    String reason =
+        ("it is held back, because the Flink process dies with it. It is tried again in %d minutes,"
+                + " or by PAUSE and RESUME. The process %s")
+            .formatted(Triage.HELD_SECONDS / 60, how);
+    for (Order order : orders.values()) {
+      if (order instanceof Start start && start.runs(id)) {
+        start.listener().failed(reason);
+      }
+    }
   }
 
   private void retry() {
@@ -228,9 +276,10 @@ public final class FlinkProcess implements Engine {
 
   private void fail(long ticket, String reason) {
     Order order = orders.get(ticket);
-    if (order instanceof Start start) {
+    if (order instanceof Start start && !triage.holds(start.job().id())) {
       if (!start.job().persistent()) {
         orders.remove(ticket);
+        triage.remove(start.job().id());
       }
       start.listener().failed(reason);
     } else if (order instanceof End end && endsWithProcess(end)) {
@@ -244,6 +293,8 @@ public final class FlinkProcess implements Engine {
       return;
     }
     aliveSeconds++;
+    triage.tick();
+    startDue(child);
     idleSeconds = orders.isEmpty() ? idleSeconds + 1 : 0;
     if (++silentSeconds > SILENT_SECONDS_MAX) {
       lost("has not answered for " + SILENT_SECONDS_MAX + " s, and was killed");
@@ -254,6 +305,7 @@ public final class FlinkProcess implements Engine {
   }
 
   private void dismiss() {
+    triage.ended();
     if (child != null) {
       child.kill();
       child = null;
