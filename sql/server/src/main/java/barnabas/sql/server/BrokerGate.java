@@ -55,16 +55,24 @@ final class BrokerGate implements Gate {
       return null;
     }
     String principal = broker.login(from, user, password);
-    return principal == null ? null : new User(from, principal);
+    return principal == null ? null : new User(from, principal, user, password);
   }
 
+  /// It keeps the password, since only the broker can tell whether that still holds.
   private final class User implements Caller {
     private final InetSocketAddress from;
     private final String principal;
+    private final String name;
+    private final String password;
 
-    User(InetSocketAddress from, String principal) {
+    /// For good, so that the audit log has one failed login, and not one for each question.
+    private volatile boolean withdrawn;
+
+    User(InetSocketAddress from, String principal, String name, String password) {
       this.from = from;
       this.principal = principal;
+      this.name = name;
+      this.password = password;
     }
 
     @Override
@@ -74,12 +82,14 @@ final class BrokerGate implements Gate {
 
     @Override
     public boolean may(Right right, String topic) {
+      requireLogin();
       return !hasAcls
           || (topic.length() <= TOPIC_LETTERS_MAX && broker.may(from, principal, right, topic));
     }
 
     @Override
     public void require(Right right, String topic) {
+      requireLogin();
       if (topic.length() > TOPIC_LETTERS_MAX) {
         throw SqlRefusal.invalid("A topic's name has at most " + TOPIC_LETTERS_MAX + " letters.");
       }
@@ -93,6 +103,15 @@ final class BrokerGate implements Gate {
     @Override
     public void changed(String what) {
       broker.changed(from, principal, what);
+    }
+
+    private void requireLogin() {
+      if (withdrawn || !principal.equals(broker.loginAgain(from, name, password))) {
+        withdrawn = true;
+        throw new SqlRefusal(
+            SqlRefusal.Kind.FORBIDDEN,
+            "The login of %s no longer holds. Connect again.".formatted(principal));
+      }
     }
   }
 

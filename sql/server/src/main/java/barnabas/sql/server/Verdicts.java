@@ -47,12 +47,20 @@ final class Verdicts {
   ///
   /// @return the principal; null if they are wrong
   @Nullable String login(InetSocketAddress from, String user, String password) {
-    var question = new Login(host(from), user, digest(password));
-    Verdict verdict = recall(question, () -> ask(Kind.LOGIN, from, user, password));
-    if (!verdict.allows()) {
-      remembered.remove(question);
+    return principal(new Login(host(from), user, digest(password), true), from, password);
+  }
+
+  /// The same for a session that has logged in. A success is no new login for the audit log.
+  @Nullable String loginAgain(InetSocketAddress from, String user, String password) {
+    String digest = digest(password);
+    Memory first = remembered.get(new Login(host(from), user, digest, true));
+    if (first != null && first.isFresh(nanos.getAsLong())) {
+      Verdict verdict = first.verdict().getNow(Verdict.UNDECIDED);
+      if (verdict.allows()) {
+        return verdict.principal();
+      }
     }
-    return verdict.allows() ? verdict.principal() : null;
+    return principal(new Login(host(from), user, digest, false), from, password);
   }
 
   /// Asks silently.
@@ -85,10 +93,19 @@ final class Verdicts {
     }
   }
 
+  private @Nullable String principal(Login login, InetSocketAddress from, String password) {
+    Verdict verdict =
+        recall(login, () -> ask(Kind.LOGIN, from, login.user(), password, "" + login.audited()));
+    if (!verdict.allows()) {
+      remembered.remove(login);
+    }
+    return verdict.allows() ? verdict.principal() : null;
+  }
+
   private Verdict recall(Question question, Supplier<CompletableFuture<Verdict>> asking) {
     long now = nanos.getAsLong();
     Memory memory = remembered.get(question);
-    if (memory == null || now - memory.askedNanos() > TimeUnit.MILLISECONDS.toNanos(MEMORY_MS)) {
+    if (memory == null || !memory.isFresh(now)) {
       if (remembered.size() >= REMEMBERED_MAX) {
         remembered.clear();
       }
@@ -134,12 +151,17 @@ final class Verdicts {
   /// Each has the client's host, since ACLs may name one.
   private sealed interface Question {}
 
-  private record Login(String host, String user, String passwordDigest) implements Question {}
+  private record Login(String host, String user, String passwordDigest, boolean audited)
+      implements Question {}
 
   private record Use(String host, String principal, Right right, String topic)
       implements Question {}
 
-  private record Memory(CompletableFuture<Verdict> verdict, long askedNanos) {}
+  private record Memory(CompletableFuture<Verdict> verdict, long askedNanos) {
+    boolean isFresh(long nowNanos) {
+      return nowNanos - askedNanos <= TimeUnit.MILLISECONDS.toNanos(MEMORY_MS);
+    }
+  }
 
   /// As in [Kind#VERDICT].
   private record Verdict(String word, String principal) {

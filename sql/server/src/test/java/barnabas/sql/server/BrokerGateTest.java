@@ -50,8 +50,50 @@ class BrokerGateTest {
     assertThat(asked).hasSize(2);
     nanos += TimeUnit.MILLISECONDS.toNanos(Verdicts.MEMORY_MS + 1);
 
-    assertThat(alice.may(Right.READ, "orders")).isFalse();
     assertThat(gate.login(HERE, "alice", "a")).isNull();
+    verdict = "ALLOWED";
+    gate.login(HERE, "alice", "a");
+    verdict = "FORBIDDEN";
+    assertThat(alice.may(Right.READ, "orders")).isFalse();
+  }
+
+  @Test
+  void aSessionEndsForGoodWhenItsPasswordNoLongerHolds() {
+    Caller alice = new BrokerGate(null, verdicts, true, false).login(HERE, "alice", "a");
+
+    verdict = "UNKNOWN";
+    nanos += TimeUnit.MILLISECONDS.toNanos(Verdicts.MEMORY_MS + 1);
+
+    assertRefused(() -> alice.require(Right.READ, "orders"), SqlRefusal.Kind.FORBIDDEN);
+    assertRefused(() -> alice.may(Right.READ, "orders"), SqlRefusal.Kind.FORBIDDEN);
+    assertThat(asked).hasSize(2);
+  }
+
+  @Test
+  void aSessionOutlastsABrokerThatCantDecide() {
+    Caller alice = new BrokerGate(null, verdicts, true, false).login(HERE, "alice", "a");
+    verdict = "UNAVAILABLE";
+    nanos += TimeUnit.MILLISECONDS.toNanos(Verdicts.MEMORY_MS + 1);
+    assertRefused(() -> alice.require(Right.READ, "orders"), SqlRefusal.Kind.UNAVAILABLE);
+
+    verdict = "ALLOWED";
+
+    alice.require(Right.READ, "orders");
+  }
+
+  @Test
+  void sessionsOfOneUserShareTheChecksOfTheirLogin() {
+    var withoutAcls = new BrokerGate(null, verdicts, true, false);
+    List<Caller> sessions =
+        List.of(withoutAcls.login(HERE, "alice", "a"), withoutAcls.login(HERE, "alice", "a"));
+
+    for (int second = 1; second <= 60; second++) {
+      nanos += TimeUnit.SECONDS.toNanos(1);
+      sessions.forEach(each -> each.require(Right.READ, "orders"));
+    }
+
+    assertThat(asked).hasSize(1 + 10);
+    assertThat(asked).filteredOn(each -> each.fields().getLast().equals("true")).hasSize(1);
   }
 
   @Test
@@ -79,7 +121,9 @@ class BrokerGateTest {
       assertThatThrownBy(() -> alice.require(Right.READ, "wages"))
           .hasMessage("User:alice lacks the right READ on the topic wages.");
     }
-    assertThat(asked).filteredOn(each -> each.fields().getLast().equals("true")).hasSize(2);
+    assertThat(asked)
+        .filteredOn(each -> each.kind() == Kind.RIGHT && each.fields().getLast().equals("true"))
+        .hasSize(2);
     assertThat(alice.may(Right.READ, "wages")).isFalse();
     verdict = "ALLOWED";
 
@@ -109,6 +153,12 @@ class BrokerGateTest {
     alice.changed(endless);
 
     assertThat(asked).allMatch(each -> each.line().length() < 32 << 10);
+  }
+
+  private static void assertRefused(Runnable deed, SqlRefusal.Kind kind) {
+    assertThatThrownBy(deed::run)
+        .isInstanceOfSatisfying(
+            SqlRefusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(kind));
   }
 
   private void answer(Kind kind, String... fields) {
