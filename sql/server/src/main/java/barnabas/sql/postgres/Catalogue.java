@@ -22,11 +22,13 @@ final class Catalogue {
           pg_am pg_attrdef pg_collation pg_constraint pg_depend pg_description pg_enum pg_extension
           pg_foreign_table pg_index pg_indexes pg_inherits pg_matviews pg_partitioned_table
           pg_policy pg_publication pg_publication_namespace pg_publication_rel pg_range pg_rewrite
-          pg_sequence pg_shdescription pg_statistic_ext pg_trigger pg_views
+          pg_sequence pg_shdescription pg_statistic_ext pg_trigger pg_views pg_opclass
           information_schema.key_column_usage information_schema.referential_constraints
           information_schema.table_constraints information_schema.views\
           """
               .split("\\s+", -1));
+
+  static final Set<String> SCHEMAS = Set.of("pg_catalog", "information_schema");
 
   private static final long FIRST_OID = 16_384;
   private static final int OIDS = 1 << 30;
@@ -80,7 +82,7 @@ final class Catalogue {
   private static boolean isOwn(Token first, Token second) {
     String name = first.isName() ? first.text() : "";
     return second.is(".")
-        ? name.equals("pg_catalog") || name.equals("information_schema")
+        ? SCHEMAS.contains(name)
         : EMPTY.contains(name) || Relation.named(name) != null;
   }
 
@@ -97,6 +99,7 @@ final class Catalogue {
         out.add(database, "public", settings.user());
       }
       case PG_DATABASE -> out.add(database);
+      case PG_TABLESPACE -> out.add("pg_default");
       case PG_SETTINGS -> settings.all().forEach((name, value) -> out.add(name, value));
       case PG_TYPE -> {
         for (PgType type : PgType.values()) {

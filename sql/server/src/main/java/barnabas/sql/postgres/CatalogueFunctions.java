@@ -33,7 +33,14 @@ final class CatalogueFunctions {
           "current_catalog");
 
   private static final Set<String> OF_SESSION =
-      Set.of("version", "current_database", "current_schemas", "current_setting", "set_config");
+      Set.of(
+          "version",
+          "current_database",
+          "current_schemas",
+          "current_setting",
+          "set_config",
+          "to_regtype",
+          "to_regclass");
 
   /// Names that need quotes although their letters don't.
   private static final Set<String> RESERVED =
@@ -95,7 +102,11 @@ final class CatalogueFunctions {
     } else if (target != SqlType.Simple.NULL) {
       return CatalogueValues.as(target, value);
     } else if (type.equals("regclass") && value instanceof String name) {
-      return oid(name);
+      return found(tableOid(name), "42P01", "stream or table " + name);
+    } else if (type.equals("regtype")) {
+      return value instanceof Long oid
+          ? typeTitle(oid, -1)
+          : found(typeOid(text(value)), "42704", "type " + value);
     } else if (type.equals("regproc") && value instanceof String name) {
       return name.replace("pg_catalog.", "");
     }
@@ -110,7 +121,8 @@ final class CatalogueFunctions {
       case "format_type/2" -> all.getFirst() instanceof Long oid ? typeTitle(oid, -1) : null;
       case "in/2" -> List.of().equals(all.get(1)) ? false : null;
       default -> {
-        if (!signature.matches("(\\W+|not|i?like|lower|upper|unnest|array_\\w+|pg_\\w+)/\\d")) {
+        if (!signature.matches(
+            "(\\W+|not|i?like|lower|upper|unnest|array_\\w+|to_reg\\w+|pg_\\w+)/\\d")) {
           throw Refusal.notInCatalogue("NULL in the function " + name(signature));
         }
         yield null;
@@ -136,8 +148,9 @@ final class CatalogueFunctions {
               : joined(all, "");
       case "~/2", "!~/2", "~*/2", "!~*/2" ->
           finds((signature.contains("*") ? "(?i)" : "") + b, a) != signature.startsWith("!");
-      case "like/2", "~~/2" -> finds(like(text(b)), a);
-      case "ilike/2" -> finds("(?i)" + like(text(b)), a);
+      case "~~/2" -> finds(like(text(b), "\\"), a);
+      case "like/3" -> finds(like(text(b), text(all.get(2))), a);
+      case "ilike/3" -> finds("(?i)" + like(text(b), text(all.get(2))), a);
       case "nullif/2" -> compare(a, b) == 0 ? null : a;
       case "lower/1" -> text(a).toLowerCase(Locale.ROOT);
       case "upper/1" -> text(a).toUpperCase(Locale.ROOT);
@@ -185,6 +198,9 @@ final class CatalogueFunctions {
         yield settings.value(text(a));
       }
       case "pg_backend_pid/0" -> process;
+      case "pg_advisory_unlock_all/0" -> "";
+      case "to_regtype/1" -> typeOid(text(a));
+      case "to_regclass/1" -> tableOid(text(a));
       case "pg_is_in_recovery/0" -> false;
       case "pg_table_is_visible/1", "pg_type_is_visible/1" -> true;
       case "pg_relation_is_publishable/1" -> false;
@@ -268,16 +284,17 @@ final class CatalogueFunctions {
     }
   }
 
-  private static String like(String pattern) {
+  private static String like(String pattern, String escapeText) {
+    int escape = escapeText.codePoints().findFirst().orElse(-1);
     var expression = new StringBuilder("(?s)^");
     boolean escaped = false;
     for (int letter : pattern.codePoints().toArray()) {
-      if (!escaped && (letter == '%' || letter == '_')) {
+      if (!escaped && letter != escape && (letter == '%' || letter == '_')) {
         expression.append(letter == '%' ? ".*" : ".");
-      } else if (escaped || letter != '\\') {
+      } else if (escaped || letter != escape) {
         expression.append(Pattern.quote(Character.toString(letter)));
       }
-      escaped = !escaped && letter == '\\';
+      escaped = !escaped && letter == escape;
     }
     return expression.append('$').toString();
   }
@@ -297,7 +314,20 @@ final class CatalogueFunctions {
     return type == null ? "???" : type.title(modifier);
   }
 
-  private long oid(String table) {
+  private static long found(@Nullable Long oid, String state, String what) {
+    if (oid == null) {
+      throw new Refusal(state, "There is no " + what + ".");
+    }
+    return oid;
+  }
+
+  private static @Nullable Long typeOid(String given) {
+    String name = String.join(" ", parts(given)).replaceFirst("^pg_catalog ", "");
+    PgType type = PgType.named(name);
+    return type == null ? null : Long.valueOf(type.oid);
+  }
+
+  private @Nullable Long tableOid(String table) {
     List<String> parts = parts(table);
     String name = parts.isEmpty() ? "" : parts.getLast();
     if (name.equals("pg_class")) {
@@ -307,6 +337,6 @@ final class CatalogueFunctions {
         .filter(each -> Rows.shown(each.getValue().name()).equals(name))
         .map(Map.Entry::getKey)
         .findFirst()
-        .orElseThrow(() -> new Refusal("42P01", "There is no stream or table " + table + "."));
+        .orElse(null);
   }
 }

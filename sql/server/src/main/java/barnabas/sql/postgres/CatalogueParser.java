@@ -80,7 +80,10 @@ final class CatalogueParser {
     } while (in.take(","));
     List<From> from = in.take("from") ? from() : List.of();
     Term where = in.take("where") ? terms.term() : Term.TRUE;
-    if (!terms.found().aggregate.isEmpty()) {
+    if (from.stream().anyMatch(From::leavesNothing) && in.take("group", "by")) {
+      // No rows make no groups, so nothing is ever aggregated.
+      terms.terms();
+    } else if (!terms.found().aggregate.isEmpty()) {
       throw Refusal.notInCatalogue("the function " + terms.found().aggregate);
     }
     var none = new Term.Value(null);

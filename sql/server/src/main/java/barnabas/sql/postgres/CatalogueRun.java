@@ -78,7 +78,7 @@ final class CatalogueRun {
 
   /// Each condition of the WHERE is tested as soon as its tables are there.
   private List<Scope> joined(Select query, Scope outer) {
-    if (query.from().stream().anyMatch(CatalogueRun::leavesNothing)) {
+    if (query.from().stream().anyMatch(From::leavesNothing)) {
       return List.of();
     }
     List<Term> conditions = new ArrayList<>();
@@ -258,12 +258,6 @@ final class CatalogueRun {
     if (steps > STEPS_MAX) {
       throw tooLarge();
     }
-  }
-
-  private static boolean leavesNothing(From from) {
-    return !from.outer()
-        && from.origin() instanceof Term.Table(String name)
-        && Catalogue.EMPTY.contains(name);
   }
 
   private static void conjuncts(Term term, List<Term> into) {

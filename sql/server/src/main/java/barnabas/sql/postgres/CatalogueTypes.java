@@ -61,7 +61,7 @@ final class CatalogueTypes {
     return switch (type) {
       case "int", "int2", "int4", "int8", "integer", "smallint", "bigint", "oid" -> Simple.BIGINT;
       case "bool", "boolean" -> Simple.BOOLEAN;
-      case "text", "name", "varchar" -> Simple.STRING;
+      case "text", "name", "varchar", "char", "bpchar" -> Simple.STRING;
       default -> Simple.NULL;
     };
   }

@@ -70,6 +70,21 @@ enum PgType {
     return null;
   }
 
+  /// @param name in lower case
+  static @Nullable PgType named(String name) {
+    for (PgType type : values()) {
+      if (name.equals(type.shortName()) || name.equals(type.title)) {
+        return type;
+      }
+    }
+    return switch (name) {
+      case "int" -> INT4;
+      case "float", "double" -> FLOAT8;
+      case "decimal" -> NUMERIC;
+      default -> null;
+    };
+  }
+
   /// Precision and scale in one number; -1 for types without them.
   static int modifier(SqlType type) {
     return type instanceof SqlType.Decimal(int precision, int scale)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One statement with places for parameters.
 ///
@@ -14,6 +15,8 @@ record Prepared(String text, List<Integer> oids) {
   static final int LETTERS_MAX = 256 << 10;
 
   private static final int PARAMETERS_MAX = 10_000;
+
+  private static final String INTEGERS = "int[248]?|integer|smallint|bigint";
 
   /// Each costs some attempts to plan the statement.
   private static final int INFERRED_MAX = 64;
@@ -39,12 +42,14 @@ record Prepared(String text, List<Integer> oids) {
     List<Integer> oids = new ArrayList<>(declared);
     oids.replaceAll(oid -> oid == PgType.UNKNOWN.oid ? 0 : oid);
     boolean ofLimit = false;
-    for (Token token : Token.all(text)) {
+    for (var in = new Tokens(Token.all(text)); !in.atEnd(); ) {
+      Token token = in.next();
       if (token.kind() == Token.Kind.PARAMETER) {
         int index = index(token, PARAMETERS_MAX);
         oids.addAll(Collections.nCopies(Math.max(0, index + 1 - oids.size()), 0));
-        if (ofLimit && oids.get(index) == 0) {
-          oids.set(index, PgType.INT8.oid);
+        PgType type = ofLimit ? PgType.INT8 : castTarget(in);
+        if (type != null && oids.get(index) == 0) {
+          oids.set(index, type.oid);
         }
       }
       ofLimit = token.is("limit");
@@ -88,7 +93,7 @@ record Prepared(String text, List<Integer> oids) {
     var out = new StringBuilder();
     int at = 0;
     boolean ofLimit = false;
-    for (Token token : Token.all(text)) {
+    for (Token token : withPlainCasts(Token.all(text))) {
       for (; at < token.start(); at++) {
         out.append(text.charAt(at) == '\n' ? '\n' : ' ');
       }
@@ -109,6 +114,32 @@ record Prepared(String text, List<Integer> oids) {
       ofLimit = token.is("limit");
     }
     return out.toString();
+  }
+
+  /// As in PostgreSQL, `$1::BIGINT` tells the type of a parameter.
+  private static @Nullable PgType castTarget(Tokens in) {
+    if (!in.take("::") || in.peek(1).is("[")) {
+      return null;
+    }
+    return in.take("timestamp", "with") ? PgType.TIMESTAMPTZ : PgType.named(in.peek().text());
+  }
+
+  /// Drivers write `LIMIT $1::INTEGER` and `$1::TIMESTAMP WITH TIME ZONE`. Our dialect wants a
+  /// plain number, and has one sort of timestamp.
+  private static List<Token> withPlainCasts(List<Token> tokens) {
+    List<Token> kept = new ArrayList<>();
+    for (var in = new Tokens(tokens); !in.atEnd(); ) {
+      Token token = in.next();
+      kept.add(token);
+      if (token.is("limit") && in.peek(1).is("::") && in.peek(2).text().matches(INTEGERS)) {
+        kept.add(in.next());
+        in.next();
+        in.next();
+      } else if ((token.is("timestamp") || token.is("time")) && !in.take("with", "time", "zone")) {
+        in.take("without", "time", "zone");
+      }
+    }
+    return kept;
   }
 
   private Prepared with(int old, PgType type) {

@@ -39,8 +39,9 @@ enum Relation {
   PG_DATABASE(
       """
       datname oid#=1 datdba#=10 encoding#=6 datcollate=C datctype=C datlocprovider=c
-      datallowconn?=t datistemplate?=f datconnlimit#=-1 dattablespace#=0 daticulocale= datacl=
+      datallowconn?=t datistemplate?=f datconnlimit#=-1 dattablespace#=1663 daticulocale= datacl=
       """),
+  PG_TABLESPACE("spcname oid#=1663 spcowner#=10"),
   PG_SETTINGS("name setting"),
   PG_TABLES(
       """

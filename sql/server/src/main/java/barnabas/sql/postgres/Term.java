@@ -53,7 +53,18 @@ sealed interface Term {
   record Order(Term term, boolean descending) {}
 
   /// @param outer whether it is the right side of a LEFT JOIN
-  record From(Origin origin, String alias, boolean outer, Term on) {}
+  record From(Origin origin, String alias, boolean outer, Term on) {
+    /// Whether its query has no rows, whatever streams and tables there are.
+    boolean leavesNothing() {
+      return !outer
+          && switch (origin) {
+            case Table(String name) -> Catalogue.EMPTY.contains(name);
+            case Subquery(Select query) ->
+                query.union().isEmpty() && query.from().stream().anyMatch(From::leavesNothing);
+            case Generated _ -> false;
+          };
+    }
+  }
 
   /// Where rows come from.
   sealed interface Origin {}

@@ -67,7 +67,7 @@ final class TermParser {
     return order;
   }
 
-  private List<Term> terms() {
+  List<Term> terms() {
     List<Term> terms = new ArrayList<>();
     do {
       terms.add(term());
@@ -104,11 +104,16 @@ final class TermParser {
     if (in.take("in")) {
       return not(not, call("in", left, within(TermParser::array)));
     } else if (in.peek().is("like") || in.peek().is("ilike")) {
-      return not(not, call(in.next().text(), left, operation()));
+      return not(not, like(in.next().text(), left));
     } else if (not) {
       throw in.unexpected();
     }
     return left;
+  }
+
+  private Term like(String name, Term left) {
+    Term pattern = operation();
+    return call(name, left, pattern, in.take("escape") ? operation() : new Value("\\"));
   }
 
   private Term operation() {
@@ -196,6 +201,9 @@ final class TermParser {
     if (in.take(".")) {
       table = first;
       name = in.take("*") ? "*" : in.name();
+      if (Catalogue.SCHEMAS.contains(first) && in.peek().is(".")) {
+        return named(name);
+      }
     }
     return in.peek().is("(") ? function(name) : new Term.Name(table, name);
   }

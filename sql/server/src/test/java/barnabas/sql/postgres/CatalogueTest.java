@@ -43,6 +43,76 @@ final class CatalogueTest {
   }
 
   @Test
+  void aColumnMayBeNamedWithTheSchemaOfItsTable() {
+    assertThat(
+            rows(
+                """
+                SELECT information_schema.tables.table_type FROM information_schema.tables, pg_class
+                WHERE pg_catalog.pg_class.relname = 'orders' AND table_name = 'Mixed'
+                """))
+        .containsExactly("[BASE TABLE]");
+  }
+
+  @Test
+  void typesAndTablesAreFoundByName() {
+    assertThat(rows("SELECT to_regtype('hstore'), to_regclass('nowhere')"))
+        .containsExactly("[null, null]");
+    assertThat(rows("SELECT oid::regtype::text FROM pg_type WHERE oid = to_regtype('int8')"))
+        .containsExactly("[bigint]");
+    assertThat(rows("SELECT typname FROM pg_type WHERE oid = 'double precision'::regtype"))
+        .containsExactly("[float8]");
+    assertThat(rows("SELECT relname FROM pg_class WHERE oid = to_regclass('public.orders')"))
+        .containsExactly("[orders]");
+  }
+
+  @Test
+  void aPatternMayHaveItsOwnEscape() {
+    assertThat(rows("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'p_!_%' ESCAPE '!'"))
+        .containsExactly("[pg_catalog]");
+  }
+
+  @Test
+  void whatDoesNotExistHasNoGroups() {
+    assertThat(
+            rows(
+                """
+                SELECT relname, keys FROM pg_class LEFT JOIN (
+                  SELECT owner, array_agg(k ORDER BY k) AS keys
+                  FROM (SELECT indrelid AS owner, indkey AS k FROM pg_index) i GROUP BY owner
+                ) g ON g.owner = oid WHERE relname = 'orders'
+                """))
+        .containsExactly("[orders, null]");
+  }
+
+  @Test
+  void aPoolMayReleaseLocksThatNobodyCanTake() {
+    assertThat(rows("SELECT pg_advisory_unlock_all()")).hasSize(1);
+  }
+
+  @Test
+  void noParameterLooksLikeAVariableOrItsEscape() {
+    for (String text : List.of("${x}", "$${x}", "$$${x}'${y}", "$", "'$'{x}")) {
+      String literal = Literals.string(text);
+
+      assertThat(literal).doesNotContain("${");
+      assertThat(rows("SELECT " + literal + " FROM pg_database")).containsExactly("[" + text + "]");
+    }
+  }
+
+  @Test
+  void castsOfParametersTellTheirTypesAndFitOurDialect() {
+    Prepared query =
+        Prepared.of(
+            "SELECT $1::INT, $2::TIMESTAMP WITH TIME ZONE FROM orders LIMIT $3::INTEGER",
+            List.of());
+
+    assertThat(query.oids())
+        .containsExactly(PgType.INT4.oid, PgType.TIMESTAMPTZ.oid, PgType.INT8.oid);
+    assertThat(query.bound(List.of("1", "2", "3")))
+        .isEqualToIgnoringWhitespace("SELECT 1::INT, 2::TIMESTAMP FROM orders LIMIT 3");
+  }
+
+  @Test
   void nullIsNeitherTrueNorFalse() {
     assertThat(rows("SELECT 1 FROM pg_class WHERE relname NOT IN ('a', NULL)")).isEmpty();
     assertThat(rows("SELECT 1 FROM pg_class WHERE NOT relacl = 'a' OR relacl IS NOT NULL"))
