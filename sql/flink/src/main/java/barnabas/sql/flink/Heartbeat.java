@@ -1,19 +1,21 @@
 package barnabas.sql.flink;
 
+import barnabas.connect.GarbageWatch;
 import barnabas.sql.engine.Signal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Tells the SQL server each second that this process lives, and ends it if Flink does not. Owned
-/// by a thread of its own.
+/// Tells the SQL server each second that this process lives, and ends it if Flink does not or its
+/// heap is exhausted. Owned by a thread of its own.
 final class Heartbeat {
   private static final int UNSOUND_SECONDS_MAX = 20;
   private static final long HEAP_GROWTH_BYTES = 64L << 20;
 
   private final CompletableFuture<Flink> cluster;
   private final Consumer<Signal> server;
+  private final GarbageWatch garbage = GarbageWatch.ofThisProcess();
   private CompletableFuture<Boolean> sound = CompletableFuture.completedFuture(true);
   private int unsoundSeconds;
   private long trimAtBytes = 3 * HEAP_GROWTH_BYTES;
@@ -31,6 +33,9 @@ final class Heartbeat {
   }
 
   private void beat() {
+    if (garbage.chokes()) {
+      Main.giveUp(new IllegalStateException(GarbageWatch.reason("sql.flink.jvm.options")));
+    }
     server.accept(Signal.of(Signal.Kind.HEARTBEAT, 0));
     unsoundSeconds = sound.getNow(false) ? 0 : unsoundSeconds + 1;
     if (unsoundSeconds > UNSOUND_SECONDS_MAX) {

@@ -1,5 +1,6 @@
 package barnabas.sql.server;
 
+import barnabas.connect.GarbageWatch;
 import barnabas.connect.Message.Kind;
 import barnabas.sql.engine.Tally;
 import barnabas.sql.service.Answer.QueryFacts;
@@ -17,9 +18,19 @@ record Heartbeat(SqlService service, Pipe broker) {
 
   /// Its thread keeps the process alive.
   void start() {
+    var garbage = GarbageWatch.ofThisProcess();
     var _ =
         Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("heartbeat").factory())
-            .scheduleWithFixedDelay(this::beat, 0, 1, TimeUnit.SECONDS);
+            .scheduleWithFixedDelay(() -> beatOrEnd(garbage), 0, 1, TimeUnit.SECONDS);
+  }
+
+  private void beatOrEnd(GarbageWatch garbage) {
+    if (garbage.chokes()) {
+      broker.tell(Kind.PROBLEM, GarbageWatch.reason("sql.jvm.options"));
+      // An orderly stop needs memory, too.
+      Runtime.getRuntime().halt(1);
+    }
+    beat();
   }
 
   void beat() {

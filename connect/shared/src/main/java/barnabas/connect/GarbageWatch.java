@@ -1,0 +1,64 @@
+package barnabas.connect;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Finds out that a process does little but collect garbage. With a heap that is all but full, that
+/// can go on for hours without an `OutOfMemoryError`, and with a heartbeat now and then. Owned by
+/// the thread of the heartbeat.
+public final class GarbageWatch {
+  private static final long WINDOW_MS = 30_000;
+  private static final int PAUSED_PERCENT_MAX = 90;
+
+  private final LongSupplier nowMs;
+  private final LongSupplier pausedMs;
+
+  /// Those within the window, and the last before it.
+  private final List<Look> looks = new ArrayList<>();
+
+  GarbageWatch(LongSupplier nowMs, LongSupplier pausedMs) {
+    this.nowMs = nowMs;
+    this.pausedMs = pausedMs;
+  }
+
+  public static GarbageWatch ofThisProcess() {
+    return new GarbageWatch(
+        () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), GarbageWatch::pausedSinceStartMs);
+  }
+
+  /// What to say before the process ends.
+  ///
+  /// @param setting that has the options of its JVM
+  public static String reason(String setting) {
+    return ("its heap of %d MiB is too small: nearly all of the last %d s went into collecting"
+            + " garbage. Raise -Xmx in %s")
+        .formatted(Runtime.getRuntime().maxMemory() >> 20, WINDOW_MS / 1_000, setting);
+  }
+
+  /// To be asked about once a second.
+  public boolean chokes() {
+    var now = new Look(nowMs.getAsLong(), pausedMs.getAsLong());
+    looks.add(now);
+    while (looks.size() > 1 && now.atMs - looks.get(1).atMs >= WINDOW_MS) {
+      looks.removeFirst();
+    }
+    Look first = looks.getFirst();
+    long spanMs = now.atMs - first.atMs;
+    return spanMs >= WINDOW_MS
+        && 100 * (now.pausedMs - first.pausedMs) > PAUSED_PERCENT_MAX * spanMs;
+  }
+
+  /// The cycles of ZGC and Shenandoah run beside the program.
+  private static long pausedSinceStartMs() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .filter(collector -> !collector.getName().endsWith("Cycles"))
+        .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+        .sum();
+  }
+
+  private record Look(long atMs, long pausedMs) {}
+}

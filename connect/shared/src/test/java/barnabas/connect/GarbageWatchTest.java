@@ -1,0 +1,42 @@
+package barnabas.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class GarbageWatchTest {
+  private final GarbageWatch watch = new GarbageWatch(() -> this.nowMs, () -> this.pausedMs);
+  private long nowMs;
+  private long pausedMs;
+
+  @Test
+  void aProcessThatOnlyCollectsIsFoundAfterHalfAMinuteHoweverLongItWasWell() {
+    assertThat(chokesWithin(3_600, 1_000, 10)).isFalse();
+
+    assertThat(chokesWithin(6, 4_000, 3_950)).isFalse();
+    assertThat(chokesWithin(2, 4_000, 3_950)).isTrue();
+  }
+
+  @Test
+  void aBusyCollectorOrOneLongPauseIsNoReasonToEnd() {
+    assertThat(chokesWithin(1, 1_000, 0)).isFalse();
+    assertThat(chokesWithin(1, 20_000, 20_000)).isFalse();
+    assertThat(chokesWithin(60, 1_000, 0)).isFalse();
+    assertThat(chokesWithin(600, 1_000, 800)).isFalse();
+  }
+
+  @Test
+  void aMachineThatSleptHasNotCollected() {
+    assertThat(chokesWithin(3, 600_000, 0)).isFalse();
+  }
+
+  private boolean chokesWithin(int looks, long stepMs, long pauseMs) {
+    boolean chokes = false;
+    for (int i = 0; i < looks; i++) {
+      nowMs += stepMs;
+      pausedMs += pauseMs;
+      chokes |= watch.chokes();
+    }
+    return chokes;
+  }
+}
