@@ -2,6 +2,7 @@ package barnabas.host.child;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.connect.JavaCommands;
 import barnabas.connect.Message;
 import barnabas.world.Loop;
 import java.io.BufferedReader;
@@ -36,10 +37,6 @@ public final class ChildProcess implements Child {
   /// A process that the child has started may keep its output open.
   private static final long LAST_LINES_MS_MAX = 1_000;
 
-  /// They are meant for the broker's JVM. Those for the children are given as arguments.
-  private static final List<String> JVM_VARIABLES =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
   private final Process process;
   private final Loop loop;
   private final Listener listener;
@@ -67,7 +64,7 @@ public final class ChildProcess implements Child {
   public static ChildProcess start(
       List<String> command, List<Message> orders, Loop loop, Listener listener) throws IOException {
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().keySet().removeAll(JVM_VARIABLES);
+    builder.environment().keySet().removeAll(JavaCommands.JVM_VARIABLES);
     var child = new ChildProcess(builder.start(), loop, listener);
     var text = new StringBuilder();
     orders.forEach(order -> text.append(order.line()));

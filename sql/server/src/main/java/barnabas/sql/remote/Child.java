@@ -2,9 +2,9 @@ package barnabas.sql.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.connect.JavaCommands;
 import barnabas.sql.engine.Signal;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,16 +37,6 @@ final class Child {
   private static final Pattern LAST_WORDS =
       Pattern.compile("(Error|Terminating|Unrecognized|Invalid|Could not find|Ending)\\b.*");
 
-  /// They are meant for the broker's JVM.
-  private static final List<String> JVM_VARIABLES =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
-  /// The system properties that say how to reach and trust others, and where the codecs' native
-  /// parts are. Passwords stay off the command line.
-  private static final String INHERITED =
-      "(?!.*Password$)(javax\\.net\\.ssl\\.|java\\.net\\.prefer|java\\.security\\.(krb5|properties)"
-          + "|user\\.timezone|java\\.library\\.path|org\\.xerial\\.snappy\\.|ZstdNativePath).*";
-
   private final Process process;
   private final ExecutorService input = Executors.newSingleThreadExecutor(PIPES);
   private final CompletableFuture<String> ended;
@@ -58,7 +45,7 @@ final class Child {
   /// @param heard is called on the thread of a pipe
   Child(FlinkProcess.Settings settings, BiConsumer<Child, Signal> heard) throws IOException {
     var builder = new ProcessBuilder(command(settings));
-    builder.environment().keySet().removeAll(JVM_VARIABLES);
+    builder.environment().keySet().removeAll(JavaCommands.JVM_VARIABLES);
     process = builder.start();
     CompletableFuture<?> read =
         CompletableFuture.allOf(
@@ -106,34 +93,19 @@ final class Child {
     Path jars = settings.jars().toAbsolutePath();
     Path temporary = Files.createDirectories(settings.directory().toAbsolutePath().resolve("tmp"));
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(JavaCommands.java());
     command.add("@" + jars.resolve("jvm.options"));
     if (Files.exists(jars.resolve("flink.aot"))) {
       command.add("-XX:AOTCache=" + jars.resolve("flink.aot"));
     }
-    for (String name : new TreeSet<>(System.getProperties().stringPropertyNames())) {
-      if (name.matches(INHERITED)) {
-        command.add("-D" + name + "=" + System.getProperty(name));
-      }
-    }
+    command.addAll(JavaCommands.inherited());
     command.add("-Djava.io.tmpdir=" + temporary);
-    if (settings.jvmOptions().stream().anyMatch(flag -> flag.matches("-XX:\\+Use\\w+GC"))) {
+    if (JavaCommands.chooseCollector(settings.jvmOptions())) {
       command.add("-XX:-UseSerialGC");
     }
     command.addAll(settings.jvmOptions());
-    command.addAll(List.of("-cp", classPath(jars), "barnabas.sql.flink.Main"));
+    command.addAll(List.of("-cp", JavaCommands.classPath(jars), "barnabas.sql.flink.Main"));
     return command;
-  }
-
-  /// In the order that the AOT cache was made with.
-  private static String classPath(Path jars) throws IOException {
-    try (Stream<Path> files = Files.list(jars)) {
-      return files
-          .map(Path::toString)
-          .filter(name -> name.endsWith(".jar"))
-          .sorted()
-          .collect(Collectors.joining(File.pathSeparator));
-    }
   }
 
   private static CompletableFuture<?> follow(InputStream pipe, Consumer<String> lines) {
