@@ -136,6 +136,8 @@ final class ApiRights {
           "For a group on the group; for brokers and loggers on the cluster.";
       case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty answer.";
       case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
+      case DESCRIBE_NODE ->
+          "A user who has logged in needs nothing to ask for the SQL server's state and addresses alone.";
       default -> "";
     };
   }

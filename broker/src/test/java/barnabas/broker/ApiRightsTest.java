@@ -8,6 +8,7 @@ import barnabas.broker.api.AdminAudit;
 import barnabas.metadata.ClusterImage;
 import barnabas.wire.ApiKey;
 import barnabas.wire.DescribeLogDirsResponse;
+import barnabas.wire.DescribeNodeRequest;
 import barnabas.wire.DescribeTopicPartitionsRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsRequest;
@@ -139,6 +140,15 @@ class ApiRightsTest {
             .doesNotContain(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       }
     }
+  }
+
+  @Test
+  void withoutALoginTheSqlServerIsToldOnlyWithTheRight() {
+    guarded.grant("ALL TOPIC");
+
+    ResponseMessage answer = guarded.call(DescribeNodeRequest.DEFAULT.withOnlySqlServer(true));
+
+    assertThat(errors(answer)).containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   }
 
   @Test

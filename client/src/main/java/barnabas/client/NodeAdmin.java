@@ -40,7 +40,15 @@ public final class NodeAdmin {
 
   /// Its release, and when it was started.
   public void describe(Reply<DescribeNodeResponse> outcome) {
-    var request = DescribeNodeRequest.DEFAULT.withNodeId(nodeId);
+    describe(DescribeNodeRequest.DEFAULT.withNodeId(nodeId), outcome);
+  }
+
+  /// Its SQL server alone, for which a login is enough.
+  public void describeSqlServer(Reply<DescribeNodeResponse> outcome) {
+    describe(DescribeNodeRequest.DEFAULT.withNodeId(nodeId).withOnlySqlServer(true), outcome);
+  }
+
+  private void describe(DescribeNodeRequest request, Reply<DescribeNodeResponse> outcome) {
     once(
         Call.of(request, DescribeNodeResponse.class, ANSWER_MS_MAX),
         new Admin.Part<>(

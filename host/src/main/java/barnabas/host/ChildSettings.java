@@ -5,10 +5,12 @@ import barnabas.metadata.acl.AccessPolicy;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Network;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -148,6 +150,15 @@ record ChildSettings(
       return text(key).isEmpty() ? new TreeMap<>() : PropertiesText.read(Path.of(text(key)));
     } catch (IOException e) {
       throw new IOException(key + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// What a file has now, to notice a change. Empty if it can't be read, or only once as a pipe.
+  Map<String, String> watched(String key) {
+    try {
+      return Files.isRegularFile(Path.of(text(key))) ? file(key) : Map.of();
+    } catch (IOException _) {
+      return Map.of();
     }
   }
 

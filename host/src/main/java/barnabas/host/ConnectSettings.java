@@ -4,6 +4,7 @@ import barnabas.host.connect.Plans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -68,6 +69,11 @@ record ConnectSettings(ChildSettings keys) implements Plans {
           "connect.protocol must be sessioned, or anybody could pose as a worker");
     }
     return worker;
+  }
+
+  @Override
+  public Map<String, String> login() {
+    return keys.watched(CLIENT_CONFIG);
   }
 
   @Override

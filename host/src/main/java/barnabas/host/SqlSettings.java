@@ -43,6 +43,11 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
     }
   }
 
+  @Override
+  public Map<String, String> login() {
+    return keys.watched(CLIENT_CONFIG);
+  }
+
   /// It has the TLS and the logins of the REST API, and unless it is set also its host.
   private @Nullable ListenerSetting postgres(ListenerSetting rest)
       throws IOException, StartRefused {

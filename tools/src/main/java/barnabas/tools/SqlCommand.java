@@ -82,6 +82,7 @@ final class SqlCommand implements Callable<Integer> {
         > 1) {
       throw ToolFailure.usage("give one of STATEMENTS, -e, -f and --status");
     }
+    refuseMisplaced();
     if (status) {
       return SqlServers.status(connecting, terminal, url, json) ? 0 : ToolFailure.REFUSED;
     }
@@ -99,6 +100,27 @@ final class SqlCommand implements Callable<Integer> {
       run(new SqlScript("", terminal.in()));
     }
     return 0;
+  }
+
+  /// Says where something belongs, before a server is started for it.
+  private void refuseMisplaced() {
+    String word = Objects.requireNonNullElse(argument != null ? argument : statements, "").strip();
+    if (word.matches("(?i)https?://\\S*|[\\w.-]+:\\d+")) {
+      throw ToolFailure.usage(
+          "%s is no statement; --url names the SQL server, and -b a broker"
+              .formatted(SqlText.line(word)));
+    } else if (word.matches("(?i)[^\\s;'`]*\\.k?sql|\\.{0,2}/[^\\s;*]+")) {
+      throw ToolFailure.usage("to run the statements of a file, give -f " + SqlText.line(word));
+    }
+    connecting.properties.forEach(
+        (key, value) -> {
+          if (key.equals("auto.offset.reset") || key.startsWith("ksql.")) {
+            throw ToolFailure.usage(
+                SqlText.line(
+                    "-X is for the connection; for queries, begin with SET '%s'='%s';"
+                        .formatted(key, key.equals("auto.offset.reset") ? value : "...")));
+          }
+        });
   }
 
   private void run(SqlScript script) {

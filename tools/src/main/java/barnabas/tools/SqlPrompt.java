@@ -72,7 +72,7 @@ final class SqlPrompt {
             // `!` and `\` are SQL's.
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .option(LineReader.Option.HISTORY_REDUCE_BLANKS, false)
-            .variable(LineReader.SECONDARY_PROMPT_PATTERN, "...> ")
+            .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%M> ")
             .variable(LineReader.HISTORY_SIZE, HISTORY_LINES_MAX)
             .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES_MAX);
     String home = System.getenv("HOME");
@@ -100,12 +100,17 @@ final class SqlPrompt {
     }
   }
 
-  /// Enter begins another line as long as a statement is open.
+  /// Enter begins another line as long as a statement is open. That line's prompt shows an open
+  /// quote.
   private static ParsedLine parse(String text, int cursor, Parser.ParseContext context) {
     var splitter = new SqlSplitter();
     text.lines().forEach(splitter::add);
-    if (context == Parser.ParseContext.ACCEPT_LINE && !splitter.isBetween()) {
-      throw new EOFError(-1, cursor, "the statement has no ; yet");
+    boolean atLineEnd =
+        context == Parser.ParseContext.ACCEPT_LINE
+            || context == Parser.ParseContext.SECONDARY_PROMPT;
+    if (atLineEnd && !splitter.isBetween()) {
+      String missing = splitter.closer().isEmpty() ? "..." : "%3s".formatted(splitter.closer());
+      throw new EOFError(-1, cursor, "the statement has no ; yet", missing);
     }
     return new DefaultParser().parse(text, cursor, Parser.ParseContext.COMPLETE);
   }

@@ -35,6 +35,7 @@ final class SqlRest {
   private final String postgres;
   private final @Nullable PlainClient login;
   private final @Nullable TlsContext tls;
+  private volatile boolean hasAnswered;
 
   /// @param postgres where the same server speaks PostgreSQL's protocol; empty if that is unknown
   SqlRest(String url, String postgres, @Nullable PlainClient login, Map<String, String> client) {
@@ -93,6 +94,10 @@ final class SqlRest {
   }
 
   ToolFailure failure(IOException problem) {
+    String mistake = hasAnswered ? null : WrongPort.explain(url, problem);
+    if (mistake != null) {
+      return new ToolFailure(mistake);
+    }
     return new ToolFailure(
         switch (problem) {
           case HttpRetryException retry
@@ -110,6 +115,10 @@ final class SqlRest {
 
   private BufferedReader answer(HttpURLConnection http) throws IOException {
     int status = http.getResponseCode();
+    if (status < 0) {
+      throw new IOException("the answer is no HTTP");
+    }
+    hasAnswered = true;
     boolean ours = String.valueOf(http.getContentType()).matches(".*(json|ksql).*");
     if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
       throw new ToolFailure(needsLogin());

@@ -175,7 +175,10 @@ final class SqlServers {
               (one, reply) -> one.configs().describe(Resource.broker(at.broker().id()), reply));
     } catch (ToolFailure refused) {
       throw new ToolFailure(
-          "no broker runs the SQL server, and " + NODE + " can't be read: " + refused.getMessage());
+          "no broker that is up runs the SQL server; an administrator can start it with './barnabas sql'. "
+              + NODE
+              + " can't be read: "
+              + refused.getMessage());
     }
     return configs.configs().stream()
         .filter(one -> one.name().equals(NODE))
@@ -187,7 +190,9 @@ final class SqlServers {
   }
 
   private static String isDown(@Nullable Integer node) {
-    return "%s names node %d, which is not up; './barnabas configs set --all-brokers %1$s=ID' names another"
+    return ("%s names node %d, which is not up; start that node again. Only if it is gone for good,"
+            + " copy its sql.dir to another broker's machine and then name that one in %1$s:"
+            + " persistent queries can't go on without their checkpoints (docs/sql-operations.md)")
         .formatted(NODE, node);
   }
 
@@ -210,7 +215,9 @@ final class SqlServers {
       }
     }
     if (all.isEmpty()) {
-      throw failure;
+      throw new ToolFailure(
+          "no broker tells where the SQL server is (%s); that takes a login or DESCRIBE on the cluster, or give its address with --url"
+              .formatted(failure.getMessage()));
     }
     all.sort(
         Comparator.comparing((Told one) -> !one.isChosen())
@@ -222,7 +229,8 @@ final class SqlServers {
   private Told ask(Topology.Broker broker) {
     DescribeNodeResponse node =
         admin.probe(
-            (one, reply) -> new NodeAdmin(one, broker.id(), broker.address()).describe(reply));
+            (one, reply) ->
+                new NodeAdmin(one, broker.id(), broker.address()).describeSqlServer(reply));
     SqlServer server = node.sqlServer();
     return new Told(
         broker,

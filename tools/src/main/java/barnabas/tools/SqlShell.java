@@ -4,6 +4,7 @@ import barnabas.tools.SqlSplitter.Statement;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// by the main thread, which waits for a virtual one during each request; any may [#cancel].
 final class SqlShell {
   private static final Pattern QUERY = Pattern.compile("(?i)(SELECT|PRINT)\\b");
-  private static final Pattern EXIT = Pattern.compile("(?i)exit|quit");
+  private static final Pattern EXIT = Pattern.compile("(?i)exit|quit|\\\\q(uit)?\\s*;?");
+  private static final Pattern ASKS_HELP = Pattern.compile("(?i)help|\\\\[?h]\\s*;?");
+  private static final String CLEAR_SCREEN = "\033[H\033[2J";
   private static final Pattern RUN_SCRIPT = Pattern.compile("(?is)RUN\\s+SCRIPT\\b\\s*(.*)");
   private static final int SCRIPTS_DEEP_MAX = 16;
   private static final long HINT_SECONDS = 5;
@@ -131,8 +134,13 @@ final class SqlShell {
     Matcher script = RUN_SCRIPT.matcher(statement);
     if (EXIT.matcher(statement).matches()) {
       exited = true;
-    } else if (statement.equalsIgnoreCase("help")) {
+    } else if (ASKS_HELP.matcher(statement).matches()) {
       terminal.out().println(HELP);
+    } else if (statement.equalsIgnoreCase("clear")) {
+      terminal.out().print(prompt ? CLEAR_SCREEN : "");
+    } else if (statement.startsWith("\\")) {
+      throw new ToolFailure(
+          "psql's commands don't work here; try SHOW STREAMS; SHOW TABLES; SHOW TOPICS; DESCRIBE name; or help");
     } else if (script.matches()) {
       runScript(script.group(1));
     } else if (QUERY.matcher(statement).lookingAt()) {
@@ -169,6 +177,7 @@ final class SqlShell {
 
   private void execute(String statement) throws IOException {
     try (BufferedReader in = rest.post("/ksql", body("ksql", statement))) {
+      boolean silent = true;
       for (JsonValue entity : JsonValue.of(in.readAllAsString()).elements()) {
         if (entity.at("@type").text().equals("session")) {
           properties = entity.at("properties").texts();
@@ -176,9 +185,23 @@ final class SqlShell {
         } else {
           setApart(entity.at("commandStatus").value() == null);
           new SqlAnswers(terminal.out()).print(entity, json);
+          silent = false;
         }
       }
+      if (silent && prompt && depth == 1 && !json) {
+        setApart(false);
+        terminal.out().println(confirmation(statement));
+      }
     }
+  }
+
+  /// For a statement to which the server says nothing.
+  private static String confirmation(String statement) {
+    return switch (statement.split("\\W", 2)[0].toUpperCase(Locale.ROOT)) {
+      case "INSERT" -> "Inserted.";
+      case "SET", "DEFINE" -> "Set for this session.";
+      default -> "Done.";
+    };
   }
 
   /// Puts an empty line between a table and the answer before it.

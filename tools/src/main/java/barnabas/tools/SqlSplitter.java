@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Cuts lines into statements at each `;` outside of quotes and comments. Owned by who reads.
 final class SqlSplitter {
   /// Words to the shell, which need no `;`.
-  private static final Pattern ALONE = Pattern.compile("(?i)\\s*(exit|quit|help)\\s*");
+  private static final Pattern ALONE = Pattern.compile("(?i)\\s*(exit|quit|help|clear|\\\\.*)\\s*");
 
   private final StringBuilder text = new StringBuilder();
 
@@ -51,6 +51,11 @@ final class SqlSplitter {
   /// Whether no statement or comment is begun.
   boolean isBetween() {
     return text.isEmpty() && closer.isEmpty();
+  }
+
+  /// What ends the quote or comment that is open; empty if none is.
+  String closer() {
+    return closer;
   }
 
   int heldLetters() {

@@ -42,6 +42,13 @@ class SqlScriptTest {
   }
 
   @Test
+  void clearAndPsqlsCommandsEndWithTheirLine() {
+    assertThat(read("\\d it's\nclear\nA '\n\\q\n';\n\\q".getBytes(UTF_8)))
+        .extracting(Statement::text)
+        .containsExactly("\\d it's", "clear", "A '\n\\q\n'", "\\q");
+  }
+
+  @Test
   void anOpenQuoteIsToldWithItsLine() {
     assertThatThrownBy(() -> read("A;\nB\n'c;\nD;".getBytes(UTF_8)))
         .hasMessage("a.sql, line 3: the quote ' is not closed");

@@ -1,5 +1,6 @@
 package barnabas.broker.api;
 
+import barnabas.auth.Principal;
 import barnabas.broker.NodeProcess;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
@@ -10,6 +11,7 @@ import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import org.jspecify.annotations.Nullable;
 
 /// DescribeNode, key 1700, version 0: tells a node's release and when it was started (not in Apache
 /// Kafka).
@@ -25,7 +27,9 @@ final class DescribeNodeHandler implements Handler {
   @Override
   public void handle(RequestContext context) {
     DescribeNodeRequest request = DescribeNodeRequest.read(context.body(), context.version());
-    if (context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
+    boolean loginIsEnough =
+        request.onlySqlServer() && !context.session().principal().equals(Principal.ANONYMOUS);
+    if (!loginIsEnough && context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
       return;
     }
     if (request.nodeId() != nodeId) {
@@ -33,15 +37,32 @@ final class DescribeNodeHandler implements Handler {
       return;
     }
     boolean seesSettings = context.may(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
-    SqlServer sql = process.sqlServer();
-    context.answer(
+    DescribeNodeResponse answer =
         DescribeNodeResponse.DEFAULT
             .withErrorMessage(null)
-            .withRelease(process.release())
-            .withStartedMs(process.startedMs())
-            .withConnectWorker(seesSettings ? process.connectWorker() : null)
-            // Its users need its address. A reason may quote settings.
-            .withSqlServer(sql == null || seesSettings ? sql : sql.withReason("")));
+            .withSqlServer(sqlServer(context, seesSettings));
+    context.answer(
+        request.onlySqlServer()
+            ? answer
+            : answer
+                .withRelease(process.release())
+                .withStartedMs(process.startedMs())
+                .withConnectWorker(seesSettings ? process.connectWorker() : null));
+  }
+
+  /// Its users need its state and addresses. A reason may quote settings.
+  private @Nullable SqlServer sqlServer(RequestContext context, boolean seesSettings) {
+    SqlServer sql = process.sqlServer();
+    if (sql == null) {
+      return null;
+    }
+    if (!context.may(Operation.DESCRIBE, Resource.CLUSTER)) {
+      return SqlServer.DEFAULT
+          .withState(sql.state())
+          .withUrl(sql.url())
+          .withPostgres(sql.postgres());
+    }
+    return seesSettings ? sql : sql.withReason("");
   }
 
   @Override

@@ -27,6 +27,7 @@ final class JavaPrograms implements Programs {
   private final Node node;
   private final Loop loop;
   private @Nullable RestFront rest;
+  private Map<String, String> login = Map.of();
 
   /// @param jars has the folders `installer` and `worker`
   JavaPrograms(Path jars, Plans plans, Node node, Loop loop) {
@@ -48,6 +49,7 @@ final class JavaPrograms implements Programs {
 
   @Override
   public Child worker(Map<String, String> folders, Child.Listener listener) throws IOException {
+    login = plans.login();
     SortedMap<String, String> settings = plans.worker();
     if (rest == null) {
       rest = RestFront.open(plans.rest(), node);
@@ -62,6 +64,12 @@ final class JavaPrograms implements Programs {
     settings.forEach((key, value) -> orders.add(Message.of(Kind.SETTING, key, value)));
     List<String> flags = Jvm.lasting(plans.jvmOptions());
     return ChildProcess.start(command("worker", flags), orders, loop, listener);
+  }
+
+  @Override
+  public boolean hasNewLogin() {
+    Map<String, String> now = plans.login();
+    return !now.isEmpty() && !now.equals(login);
   }
 
   @Override

@@ -4,6 +4,7 @@ import barnabas.host.ListenerSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /// What the operator has set for Connect. Methods may block, and throw a line for the user.
@@ -19,6 +20,9 @@ public interface Plans {
 
   /// Settings of Kafka Connect.
   SortedMap<String, String> worker() throws IOException;
+
+  /// What `connect.client.config` has now; empty if that is not known.
+  Map<String, String> login();
 
   /// Where the REST API listens. Of the advertised address only the host counts.
   ListenerSetting rest() throws IOException;

@@ -17,6 +17,9 @@ interface Programs {
   /// @param folders by their plugins
   Child worker(Map<String, String> folders, Child.Listener listener) throws IOException;
 
+  /// Whether the file with the login has changed since the last worker was started.
+  boolean hasNewLogin();
+
   /// Has requests passed on to the worker at this port, or refused if it is 0.
   void route(int port);
 

@@ -105,6 +105,8 @@ final class Supervisor {
         worker.stop("the broker stops");
       } else if (!needed || !loaded.equals(folders)) {
         worker.stop(needed ? "its plugins have changed" : "there is no plugin left");
+      } else if (programs.hasNewLogin()) {
+        worker.stop("the file of connect.client.config has changed");
       }
     } else if (!needed) {
       programs.closeRest();

@@ -9,6 +9,9 @@ interface Program extends Child.Starter {
   /// Where clients reach the process that was started last, and has said this.
   Places places(Message ready);
 
+  /// Whether the file with the login has changed since the last process was started.
+  boolean hasNewLogin();
+
   /// Has a question about a login or a right decided, and the answer told to the child.
   ///
   /// @return false if it is no such question

@@ -36,5 +36,8 @@ public record SqlPlan(
   /// Reads the settings. It may block, and throws a line for the user.
   public interface Source {
     SqlPlan read() throws IOException;
+
+    /// What `sql.client.config` has now; empty if that is not known.
+    Map<String, String> login();
   }
 }

@@ -2,6 +2,7 @@ package barnabas.host.sql;
 
 import barnabas.broker.HttpAccess;
 import barnabas.broker.Node;
+import barnabas.connect.JavaCommands;
 import barnabas.connect.Message;
 import barnabas.connect.Message.Kind;
 import barnabas.connect.Parent;
@@ -14,7 +15,6 @@ import barnabas.security.ServerSecurity;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Loop;
 import barnabas.world.Network.Address;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -23,8 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the SQL server with the broker's own Java. Owned by the supervisor's loop.
@@ -38,11 +36,7 @@ final class SqlProgram implements Program {
   private final Loop loop;
   private @Nullable SqlPlan plan;
   private @Nullable Questions questions;
-
-  /// Those of the last process that came up; 0 if there was none.
-  private int restPort;
-
-  private int postgresPort;
+  private Map<String, String> login = Map.of();
 
   /// @param jars has the folders `server` and `flink`
   SqlProgram(Path jars, SqlPlan.Source plans, String release, Node node, Loop loop) {
@@ -55,6 +49,7 @@ final class SqlProgram implements Program {
 
   @Override
   public Child start(Child.Listener listener) throws IOException {
+    login = plans.login();
     SqlPlan next = plans.read();
     ServerSecurity security = next.rest().security();
     plan = next;
@@ -68,13 +63,27 @@ final class SqlProgram implements Program {
   @Override
   public Places places(Message ready) {
     SqlPlan started = Objects.requireNonNull(plan);
-    restPort = Integer.parseInt(ready.field(0));
-    postgresPort = Integer.parseInt(ready.field(1));
+    int restPort = Integer.parseInt(ready.field(0));
+    int postgresPort = Integer.parseInt(ready.field(1));
     ListenerSetting postgres = started.postgres();
+    ChosenPorts last = ChosenPorts.read(started.directory());
+    var chosen =
+        new ChosenPorts(
+            started.rest().bind().port() == 0 ? restPort : last.rest(),
+            postgres != null && postgres.bind().port() == 0 ? postgresPort : last.postgres());
+    if (!chosen.equals(last)) {
+      chosen.write(started.directory());
+    }
     return new Places(
         (started.tls().isEmpty() ? "http://" : "https://")
             + new Address(started.rest().advertised().host(), restPort),
         postgres == null ? "" : new Address(postgres.advertised().host(), postgresPort).toString());
+  }
+
+  @Override
+  public boolean hasNewLogin() {
+    Map<String, String> now = plans.login();
+    return !now.isEmpty() && !now.equals(login);
   }
 
   @Override
@@ -86,21 +95,12 @@ final class SqlProgram implements Program {
     Path folder = jars.resolve("server");
     Path cache = folder.resolve("server.aot");
     List<String> flags = new ArrayList<>();
-    if (Files.exists(cache) && !Jvm.chooseCollector(options)) {
+    if (Files.exists(cache) && !JavaCommands.chooseCollector(options)) {
       flags.addAll(List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=auto"));
     }
     flags.addAll(Jvm.lasting(options));
-    return Jvm.command(flags, classPath(folder), MAIN_CLASS);
-  }
-
-  /// The start-up cache is good for one order of the jars only.
-  private static String classPath(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .map(Path::toString)
-          .filter(name -> name.endsWith(".jar"))
-          .sorted()
-          .collect(Collectors.joining(File.pathSeparator));
+    try {
+      return Jvm.command(flags, JavaCommands.classPath(folder), MAIN_CLASS);
     } catch (NoSuchFileException e) {
       throw new IOException("SQL is not installed: there is no folder " + folder, e);
     }
@@ -113,9 +113,10 @@ final class SqlProgram implements Program {
     orders.add(Message.of(Kind.OPTION, SqlOrders.RELEASE, release));
     orders.add(Message.of(Kind.OPTION, SqlOrders.LOGINS, "" + (questions != null)));
     orders.add(Message.of(Kind.OPTION, SqlOrders.ACLS, "" + next.hasAcls()));
-    orders.add(listen(SqlOrders.REST, next.rest().bind(), restPort));
+    ChosenPorts last = ChosenPorts.read(next.directory());
+    orders.add(listen(SqlOrders.REST, next.rest().bind(), last.rest()));
     if (next.postgres() != null) {
-      orders.add(listen(SqlOrders.POSTGRES, next.postgres().bind(), postgresPort));
+      orders.add(listen(SqlOrders.POSTGRES, next.postgres().bind(), last.postgres()));
     }
     add(orders, SqlOrders.CLIENT, next.client());
     add(orders, SqlOrders.TLS, next.tls());

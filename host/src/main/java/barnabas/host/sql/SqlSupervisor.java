@@ -84,6 +84,9 @@ final class SqlSupervisor implements Upkeep.Owner {
   public void changed() {
     if (stopped != null) {
       server.stop("the broker stops");
+    } else if (wanted && server.hasProcess() && program.hasNewLogin()) {
+      // Each heartbeat comes here.
+      server.stop("the file of sql.client.config has changed");
     } else if (wanted) {
       server.start(program);
     } else {

@@ -30,6 +30,7 @@ class SupervisorTest {
   private ConnectWorker told;
   private int routed;
   private boolean restIsOpen;
+  private boolean newLogin;
   private String refusal = "";
 
   @Test
@@ -73,6 +74,18 @@ class SupervisorTest {
     workers.getLast().end(143);
 
     assertThat(workers.getLast().folders).containsOnlyKeys(A, B);
+  }
+
+  @Test
+  void aNewLoginHasTheWorkerReplaced() {
+    running(A);
+
+    newLogin = true;
+    workers.getLast().say(Kind.HEARTBEAT);
+    assertThat(workers.getLast().stopped).isTrue();
+    workers.getLast().end(143);
+
+    assertThat(workers).hasSize(2);
   }
 
   @Test
@@ -268,6 +281,11 @@ class SupervisorTest {
       restIsOpen = true;
       workers.add(new Played(folders, listener));
       return workers.getLast();
+    }
+
+    @Override
+    public boolean hasNewLogin() {
+      return newLogin;
     }
 
     @Override

@@ -24,6 +24,7 @@ class SqlSupervisorTest {
       new SqlSupervisor(loop, new PlayedProgram(), Meter.NONE, next -> told = next);
   private SqlSupervisor.Status told;
   private String refusal = "";
+  private boolean newLogin;
 
   @Test
   void theServerRunsWhileThisBrokerIsNamed() {
@@ -53,6 +54,20 @@ class SqlSupervisorTest {
     servers.getLast().end(143);
 
     assertThat(servers).hasSize(2);
+  }
+
+  @Test
+  void aNewLoginHasTheServerReplaced() {
+    running();
+
+    newLogin = true;
+    servers.getLast().say(Kind.HEARTBEAT);
+    assertThat(servers.getLast().stopped).isTrue();
+    assertThat(told.server().state()).isEqualTo("starting");
+    servers.getLast().end(143);
+
+    assertThat(servers).hasSize(2);
+    assertThat(servers.getLast().stopped).isFalse();
   }
 
   @Test
@@ -110,7 +125,7 @@ class SqlSupervisorTest {
     var stopped = new AtomicBoolean();
 
     on(() -> supervisor.stop(() -> stopped.set(true)));
-    servers.getLast().say(Kind.LOGIN, "127.0.0.1", "1", "1", "alice", "secret");
+    servers.getLast().say(Kind.LOGIN, "127.0.0.1", "1", "1", "alice", "secret", "true");
     assertThat(servers.getLast().heard).hasSize(1);
     assertThat(stopped).isFalse();
     servers.getLast().end(143);
@@ -175,8 +190,14 @@ class SqlSupervisorTest {
       if (!refusal.isEmpty()) {
         throw new IOException(refusal);
       }
+      newLogin = false;
       servers.add(new Played(listener));
       return servers.getLast();
+    }
+
+    @Override
+    public boolean hasNewLogin() {
+      return newLogin;
     }
 
     @Override
