@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// byte, so that one body serves them and STRING.
 final class Call {
   /// Of a STRING or BYTES that a function makes longer.
-  static final int TEXT_LENGTH_MAX = 4 << 20;
+  static final int TEXT_LENGTH_MAX = Values.TEXT_LENGTH_MAX;
 
   /// Of an ARRAY that a function makes from less, and of the rows of CUBE_EXPLODE.
   static final int ELEMENTS_MAX = 100_000;
@@ -108,6 +108,17 @@ final class Call {
 
   void boundLength(long length) {
     bound(length, TEXT_LENGTH_MAX, "characters or bytes");
+  }
+
+  /// Refuses a text that is too long, unless an argument was as large.
+  void boundGrowth(@Nullable Object result) {
+    int length =
+        result instanceof String text
+            ? text.length()
+            : result instanceof ByteBuffer bytes ? bytes.remaining() : 0;
+    if (length > TEXT_LENGTH_MAX && from(0).stream().allMatch(each -> Values.size(each) < length)) {
+      boundLength(length);
+    }
   }
 
   void boundElements(long count) {

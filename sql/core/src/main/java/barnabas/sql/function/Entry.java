@@ -114,7 +114,10 @@ final class Entry {
           return null;
         }
       }
-      return body.apply(new Call(binding, values));
+      var call = new Call(binding, values);
+      Object result = body.apply(call);
+      call.boundGrowth(result);
+      return result;
     }
   }
 

@@ -11,12 +11,19 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.TemporalAccessor;
+import java.util.Map;
 
 /// Functions of dates and times. Without a zone they are in UTC, on every machine.
 final class TimeFunctions {
   static final Catalog CATALOG = new Catalog("DATE / TIME");
 
   private static final long DAY_MS = 86_400_000;
+
+  /// Abbreviations that Java lacks. Each is one offset all year.
+  private static final Map<String, String> OFFSETS =
+      Map.of(
+          "PDT", "-07:00", "MDT", "-06:00", "CDT", "-05:00", "EDT", "-04:00", "AKST", "-09:00",
+          "AKDT", "-08:00", "CEST", "+02:00", "EEST", "+03:00", "AEST", "+10:00", "AEDT", "+11:00");
 
   static {
     texts(CATALOG);
@@ -28,7 +35,7 @@ final class TimeFunctions {
 
   static ZoneId zone(String name) {
     try {
-      return ZoneId.of(name, ZoneId.SHORT_IDS);
+      return ZoneId.of(OFFSETS.getOrDefault(name, name), ZoneId.SHORT_IDS);
     } catch (DateTimeException _) {
       throw SqlRefusal.invalid("'" + name + "' is no time zone, as 'UTC' or 'Europe/Paris' is.");
     }
@@ -58,7 +65,11 @@ final class TimeFunctions {
     c.scalar("FORMAT_DATE", "A date as text.")
         .strict("(date DATE, pattern STRING) -> STRING", local);
     c.scalar("FORMAT_TIME", "A time of day as text.")
-        .strict("(time TIME, pattern STRING) -> STRING", local);
+        .strict(
+            "(time TIME, pattern STRING) -> STRING",
+            a ->
+                TimePatterns.formatter(a.text(1))
+                    .format(((LocalTime) a.value(0)).atOffset(ZoneOffset.UTC)));
     c.scalar(
             "PARSE_TIMESTAMP",
             "The timestamp in a text. What the pattern lacks is from 1970-01-01T00:00.")

@@ -7,6 +7,7 @@ import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Decimal;
 import barnabas.sql.type.SqlType.Simple;
 import barnabas.sql.type.Types;
+import barnabas.sql.type.Values;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.function.BinaryOperator;
@@ -20,7 +21,7 @@ final class Arithmetic {
   static Typed of(Operator operator, Typed left, Typed right) {
     SqlType common = Types.common(left.type(), right.type());
     if (common == Simple.STRING && operator == Operator.PLUS) {
-      return both(common, left, right, (a, b) -> (String) a + b);
+      return both(common, left, right, (a, b) -> joined((String) a, (String) b));
     } else if (common == null || !common.isNumber()) {
       throw SqlRefusal.invalid(
           "Unsupported arithmetic types: "
@@ -66,6 +67,14 @@ final class Arithmetic {
           Object b = right.of(row);
           return a == null || b == null ? null : operation.apply(a, b);
         });
+  }
+
+  private static String joined(String one, String other) {
+    if ((long) one.length() + other.length() > Values.TEXT_LENGTH_MAX) {
+      throw SqlRefusal.limit(
+          "Joined texts may have " + Values.TEXT_LENGTH_MAX + " characters at most.");
+    }
+    return one + other;
   }
 
   private static long longs(Operator operator, long a, long b) {

@@ -128,11 +128,12 @@ final class Bounds {
                         && call.function().matches("RANDOM|UUID")))) {
       return null;
     }
-    var compiler = new Compiler(Scope.EMPTY);
     Typed typed =
-        expression instanceof Expression.Literal(String _, var _)
-            ? compiler.compileAs(expression, type, "WHERE")
-            : compiler.compile(expression);
+        new Compiler(Scope.EMPTY)
+            .compile(
+                expression instanceof Expression.Literal literal
+                    ? Coercion.beside(literal, type)
+                    : expression);
     if (typed.type() == SqlType.Simple.TIMESTAMP && type == SqlType.Simple.BIGINT) {
       typed = typed.then(type, time -> ((Instant) time).toEpochMilli());
     }

@@ -14,6 +14,7 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
 import barnabas.sql.type.Types;
+import barnabas.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,13 +26,23 @@ import org.jspecify.annotations.Nullable;
 /// Checks the types of an expression, and turns it into closures.
 ///
 /// @param parameters of the lambdas around it
-record Compiler(Scope scope, Map<String, Typed> parameters) {
+/// @param work of those lambdas; null outside of any
+record Compiler(Scope scope, Map<String, Typed> parameters, @Nullable Work work) {
+  /// Functions whose arguments are a list of one type.
+  private static final Set<String> OF_ALIKE =
+      Set.of("COALESCE", "IFNULL", "NULLIF", "GREATEST", "LEAST");
 
   Compiler(Scope scope) {
-    this(scope, Map.of());
+    this(scope, Map.of(), null);
   }
 
   Typed compile(Expression expression) {
+    Typed typed = translate(expression);
+    Types.requireBounded(typed.type());
+    return work == null ? typed : work.counted(typed);
+  }
+
+  private Typed translate(Expression expression) {
     if (expression instanceof Name name
         && name.source().isEmpty()
         && parameters.containsKey(name.name())) {
@@ -85,6 +96,9 @@ record Compiler(Scope scope, Map<String, Typed> parameters) {
                   : " is an aggregate. It can only stand behind SELECT or HAVING, and not in another one."));
     }
     List<Typed> given = compile(call.arguments());
+    if (OF_ALIKE.contains(call.function())) {
+      given = Coercion.follow(call.arguments(), given, Coercion.lead(call.arguments(), given));
+    }
     Scalar scalar = Functions.scalar(call.function(), arguments(call, given));
     List<Typed> arguments = cast(given, scalar.parameters());
     return new Typed(
@@ -99,11 +113,9 @@ record Compiler(Scope scope, Map<String, Typed> parameters) {
         });
   }
 
-  /// An expression as a value of a type. A text in quotes is read as one.
+  /// An expression as a value of a type, which its literals take if they can.
   Typed compileAs(Expression expression, SqlType type, String what) {
-    return expression instanceof Literal(String text, var _) && Types.isOrdered(type)
-        ? compile(new Literal(Operators.read(text, type), type))
-        : compile(expression).require(type, what);
+    return compile(Coercion.into(expression, type)).require(type, what);
   }
 
   static List<Argument> arguments(Call call, List<Typed> given) {
@@ -135,8 +147,11 @@ record Compiler(Scope scope, Map<String, Typed> parameters) {
 
   static @Nullable Object[] values(List<Typed> values, @Nullable Object[] row) {
     @Nullable Object[] result = new Object[values.size()];
+    long bytes = 0;
     for (int i = 0; i < result.length; i++) {
       result[i] = values.get(i).of(row);
+      // One value alone is no larger than it was.
+      bytes = result.length == 1 ? 0 : Work.requireSmall(bytes + Values.size(result[i]));
     }
     return result;
   }

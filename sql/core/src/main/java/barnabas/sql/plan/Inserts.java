@@ -128,11 +128,11 @@ public final class Inserts {
   private static @Nullable Object value(Expression expression, Column column) {
     var compiler = new Compiler(Scope.EMPTY);
     String what = "The column " + Field.shown(column.name());
-    Typed typed = compiler.compile(expression);
+    Typed typed = compiler.compile(Coercion.into(expression, column.type()));
     typed =
         fits(typed.type(), column.type())
             ? typed.as(column.type())
-            : compiler.compileAs(expression, column.type(), what);
+            : typed.require(column.type(), what);
     return typed.orNull(
         new Object[0],
         reason -> {

@@ -10,6 +10,7 @@ import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.ArrayOf;
 import barnabas.sql.type.SqlType.MapOf;
 import barnabas.sql.type.Types;
+import barnabas.sql.type.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ final class Lambdas {
   private final Compiler compiler;
   private final Expression.Call call;
   private final Typed collection;
+  private final Work work;
 
   /// Of an element, or of a key and a value.
   private final List<SqlType> types;
@@ -33,6 +35,7 @@ final class Lambdas {
   Lambdas(Compiler compiler, Expression.Call call) {
     this.compiler = compiler;
     this.call = call;
+    work = Objects.requireNonNullElseGet(compiler.work(), Work::new);
     collection = compiler.compile(call.arguments().getFirst());
     types =
         switch (collection.type()) {
@@ -43,6 +46,10 @@ final class Lambdas {
   }
 
   Typed compile() {
+    return compiler.work() == null ? work.outermost(translate()) : translate();
+  }
+
+  private Typed translate() {
     int count = call.arguments().size();
     return switch (call.function()) {
       case String name when name.equals("FILTER") && count == 2 ->
@@ -73,14 +80,20 @@ final class Lambdas {
           List<@Nullable Object> list = new ArrayList<>();
           Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
           Object all = collection.of(row);
+          long[] bytes = {0};
           forEach(
               all,
               () -> {
                 if (Boolean.TRUE.equals(test.of(row))) {
-                  var _ =
-                      all instanceof List
-                          ? list.add(first.of(row))
-                          : map.put(first.of(row), second.of(row));
+                  Object one = first.of(row);
+                  bytes[0] = Work.requireSmall(bytes[0] + Values.size(one));
+                  if (all instanceof List) {
+                    list.add(one);
+                  } else {
+                    Object other = second.of(row);
+                    bytes[0] = Work.requireSmall(bytes[0] + Values.size(other));
+                    map.put(one, other);
+                  }
                 }
               });
           return all == null ? null : all instanceof List ? list : map;
@@ -99,7 +112,12 @@ final class Lambdas {
         row -> {
           current[0] = start.of(row);
           if (current[0] != null) {
-            forEach(collection.of(row), () -> current[0] = step.of(row));
+            forEach(
+                collection.of(row),
+                () -> {
+                  current[0] = step.of(row);
+                  Work.requireSmall(Values.size(current[0]));
+                });
           }
           return current[0];
         });
@@ -137,7 +155,7 @@ final class Lambdas {
           new Typed(
               index == 0 ? requireNonNull(state) : types.get(index - 1), _ -> current[index]));
     }
-    return new Compiler(compiler.scope(), parameters).compile(lambda.body());
+    return new Compiler(compiler.scope(), parameters, work).compile(lambda.body());
   }
 
   private SqlRefusal misuse() {

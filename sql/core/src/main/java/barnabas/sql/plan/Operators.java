@@ -3,7 +3,6 @@ package barnabas.sql.plan;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Literal;
 import barnabas.sql.syntax.Expression.Operator;
-import barnabas.sql.type.Casts;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
@@ -37,8 +36,8 @@ record Operators(Compiler compiler, List<Expression> operands) {
       case GREATER -> comparison(true, order -> order > 0);
       case AT_LEAST -> comparison(true, order -> order >= 0);
       case IS_NULL -> isNull(operand(0));
-      case IS_DISTINCT -> isDistinct(comparable());
-      case IN -> in(comparable());
+      case IS_DISTINCT -> isDistinct(comparable(false));
+      case IN -> in(comparable(true));
       case LIKE -> like();
       case PLUS, MINUS, TIMES, DIVIDE, MODULO -> Arithmetic.of(operator, operand(0), operand(1));
       case NEGATE -> Arithmetic.negated(operand(0));
@@ -55,14 +54,6 @@ record Operators(Compiler compiler, List<Expression> operands) {
                   .as(Simple.TIMESTAMP)
                   .then(Simple.DOUBLE, time -> ((Instant) time).toEpochMilli() / 1000.0);
     };
-  }
-
-  /// A text in quotes beside a value of a type. Beside a BIGINT such as ROWTIME, a time is its
-  /// milliseconds.
-  static Object read(String text, SqlType type) {
-    return type == Simple.BIGINT && text.indexOf('-') > 0
-        ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
-        : Casts.parse(text, type);
   }
 
   private Typed operand(int index) {
@@ -89,7 +80,7 @@ record Operators(Compiler compiler, List<Expression> operands) {
   }
 
   private Typed comparison(boolean ordering, IntPredicate test) {
-    List<Typed> both = comparable();
+    List<Typed> both = comparable(false);
     Typed left = both.get(0);
     Typed right = both.get(1);
     if (ordering && !Types.isOrdered(left.type())) {
@@ -130,25 +121,27 @@ record Operators(Compiler compiler, List<Expression> operands) {
         });
   }
 
-  /// All operands in one type. Texts in quotes take the type of the others.
-  private List<Typed> comparable() {
-    List<Typed> all = new ArrayList<>(compiler.compile(operands));
+  /// All operands in one type. Any text beside a time is read as one.
+  ///
+  /// @param list whether a first text in quotes makes texts of the other literals
+  private List<Typed> comparable(boolean list) {
+    List<Typed> given = compiler.compile(operands);
+    boolean literals = !list && operands.stream().allMatch(Literal.class::isInstance);
+    SqlType lead = Coercion.lead(operands, given);
     SqlType type =
-        all.stream()
+        given.stream()
             .map(Typed::type)
-            .filter(each -> each != Simple.STRING && each != Simple.NULL)
+            .filter(each -> lead == Simple.STRING && each != Simple.STRING && each != Simple.NULL)
+            .filter(each -> literals || isTime(each))
             .findFirst()
-            .orElse(Simple.STRING);
+            .orElse(lead);
+    List<Typed> all = new ArrayList<>(Coercion.follow(operands, given, type));
     boolean timestamps = all.stream().anyMatch(each -> each.type() == Simple.TIMESTAMP);
     for (int i = 0; i < all.size(); i++) {
       Typed one = all.get(i);
-      if (operands.get(i) instanceof Literal(String _, var _)) {
-        one = compiler.compileAs(operands.get(i), type, "The comparison");
-      }
-      boolean time = type == Simple.TIMESTAMP || type == Simple.DATE || type == Simple.TIME;
       if (timestamps && one.type() == Simple.BIGINT) {
         one = one.then(Simple.TIMESTAMP, ms -> Instant.ofEpochMilli((Long) ms));
-      } else if (time && (one.type() == Simple.STRING || one.type() == Simple.DATE)) {
+      } else if (isTime(type) && (one.type() == Simple.STRING || one.type() == Simple.DATE)) {
         one = one.as(timestamps ? Simple.TIMESTAMP : type);
       }
       all.set(i, one);
@@ -156,14 +149,20 @@ record Operators(Compiler compiler, List<Expression> operands) {
     return inCommonType(all, "A comparison");
   }
 
+  private static boolean isTime(SqlType type) {
+    return type == Simple.TIMESTAMP || type == Simple.DATE || type == Simple.TIME;
+  }
+
   private List<Typed> alike(List<Expression> expressions, String what) {
-    return inCommonType(compiler.compile(expressions), what);
+    List<Typed> given = compiler.compile(expressions);
+    return inCommonType(
+        Coercion.follow(expressions, given, Coercion.lead(expressions, given)), what);
   }
 
   private static List<Typed> inCommonType(List<Typed> values, String what) {
     SqlType type = Simple.NULL;
     for (Typed value : values) {
-      SqlType common = Types.common(type, value.type());
+      SqlType common = Types.merged(type, value.type());
       if (common == null) {
         throw SqlRefusal.invalid(
             what + " can't have both " + type + " and " + value.type() + ". Use CAST.");
@@ -251,8 +250,10 @@ record Operators(Compiler compiler, List<Expression> operands) {
         new SqlType.MapOf(typeOf(keys), typeOf(values)),
         row -> {
           Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
-          for (int i = 0; i < keys.size(); i++) {
-            map.put(keys.get(i).of(row), values.get(i).of(row));
+          @Nullable Object[] names = Compiler.values(keys, row);
+          @Nullable Object[] contents = Compiler.values(values, row);
+          for (int i = 0; i < names.length; i++) {
+            map.put(names[i], contents[i]);
           }
           return map;
         });

@@ -8,11 +8,15 @@ import barnabas.sql.type.Values;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Shows any bytes as one STRING, for topics whose format nobody has declared.
 public final class Texts implements Codec {
   public static final Format FORMAT = new Format("TEXT", ',', false);
+
+  /// A window's bounds are below this, which is in the year 2527.
+  private static final long TIME_MS_MAX = 1L << 44;
 
   static boolean isOf(Format format) {
     return format.name().equals(FORMAT.name());
@@ -20,15 +24,22 @@ public final class Texts implements Codec {
 
   /// UTF-8 as it is, and anything else in hexadecimal.
   public static @Nullable String of(@Nullable ByteBuffer bytes) {
+    return bytes == null
+        ? null
+        : Objects.requireNonNullElseGet(text(bytes), () -> hexadecimal(bytes));
+  }
+
+  /// A key as PRINT shows it: a text, a number of 4 or 8 bytes, or one of them as
+  /// `[key@start/end]`. Only a session's key has its end.
+  public static @Nullable String ofKey(@Nullable ByteBuffer bytes) {
     if (bytes == null) {
       return null;
     }
-    try {
-      String text = UTF_8.newDecoder().decode(bytes.duplicate()).toString();
-      return text.chars().anyMatch(letter -> letter < '\t') ? hexadecimal(bytes) : text;
-    } catch (CharacterCodingException _) {
-      return hexadecimal(bytes);
+    String shown = plainKey(bytes);
+    for (int times = 2; shown == null && times > 0; times--) {
+      shown = windowedKey(bytes.slice(), times);
     }
+    return shown == null ? hexadecimal(bytes) : shown;
   }
 
   @Override
@@ -39,6 +50,45 @@ public final class Texts implements Codec {
   @Override
   public @Nullable ByteBuffer write(@Nullable Object[] values) {
     return values[0] instanceof String text ? UTF_8.encode(text) : null;
+  }
+
+  /// @param times behind the key: its start, or its end and its start
+  private static @Nullable String windowedKey(ByteBuffer bytes, int times) {
+    int length = bytes.limit() - times * Long.BYTES;
+    if (length <= 0) {
+      return null;
+    }
+    long startMs = bytes.getLong(bytes.limit() - Long.BYTES);
+    long endMs = bytes.getLong(length);
+    String key = plainKey(bytes.slice(0, length));
+    return key == null || startMs < 0 || endMs < startMs || endMs >= TIME_MS_MAX
+        ? null
+        : "[" + key + "@" + startMs + "/" + (times == 1 ? "-" : Long.toString(endMs)) + "]";
+  }
+
+  private static @Nullable String plainKey(ByteBuffer bytes) {
+    String text = text(bytes);
+    if (text != null) {
+      return text;
+    } else if (bytes.remaining() == Integer.BYTES) {
+      return Integer.toString(bytes.getInt(bytes.position()));
+    } else if (bytes.remaining() != Long.BYTES) {
+      return null;
+    }
+    // The bits of a DOUBLE of everyday size would be a BIGINT beyond 4e18.
+    double real = bytes.getDouble(bytes.position());
+    return Math.abs(real) > 1e-9 && Math.abs(real) < 1e15
+        ? Double.toString(real)
+        : Long.toString(bytes.getLong(bytes.position()));
+  }
+
+  private static @Nullable String text(ByteBuffer bytes) {
+    try {
+      String text = UTF_8.newDecoder().decode(bytes.duplicate()).toString();
+      return text.chars().anyMatch(letter -> letter < '\t') ? null : text;
+    } catch (CharacterCodingException _) {
+      return null;
+    }
   }
 
   private static String hexadecimal(ByteBuffer bytes) {

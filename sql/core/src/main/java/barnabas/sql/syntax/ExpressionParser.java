@@ -89,7 +89,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
       return Operation.of(
           Operator.AND,
           Operation.of(Operator.AT_LEAST, left, low),
-          Operation.of(Operator.AT_MOST, left, sum()));
+          Operation.of(Operator.AT_MOST, again(left), sum()));
     } else if (tokens.accept("IN", "(")) {
       List<Expression> operands = new ArrayList<>(List.of(left));
       operands.addAll(tokens.list(this::expression));
@@ -100,8 +100,24 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
       return tokens.accept("ESCAPE")
           ? Operation.of(Operator.LIKE, left, pattern, text(tokens.string()))
           : Operation.of(Operator.LIKE, left, pattern);
+    } else if (tokens.accept("ILIKE")) {
+      Expression pattern = sum();
+      if (tokens.sees("ESCAPE")) {
+        throw SqlRefusal.unsupported("ILIKE with ESCAPE");
+      }
+      return Operation.of(Operator.LIKE, lowered(left), lowered(pattern));
     }
     return null;
+  }
+
+  /// An operand that stands in the tree once more than in the text.
+  private Expression again(Expression operand) {
+    tokens.expand(operand.tree().size());
+    return operand;
+  }
+
+  private static Expression lowered(Expression text) {
+    return new Expression.Call("LCASE", List.of(text));
   }
 
   private Expression sum() {
@@ -171,6 +187,10 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
       return NULL;
     } else if (tokens.accept("TRUE") || tokens.accept("FALSE")) {
       return new Literal(word.equals("TRUE"), Simple.BOOLEAN);
+    } else if (tokens.acceptAny("CURRENT_TIMESTAMP", "CURRENT_DATE") != null) {
+      tokens.accept("(", ")");
+      var now = new Expression.Call("NOW", List.of());
+      return word.equals("CURRENT_DATE") ? new Expression.Cast(now, Simple.DATE) : now;
     } else if (tokens.accept("CASE")) {
       return cases();
     } else if (tokens.accept("CAST", "(")) {
@@ -216,7 +236,9 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
     tokens.expect("WHEN");
     do {
       operands.add(
-          subject == null ? expression() : Operation.of(Operator.EQUAL, subject, expression()));
+          subject == null
+              ? expression()
+              : Operation.of(Operator.EQUAL, again(subject), expression()));
       tokens.expect("THEN");
       operands.add(expression());
     } while (tokens.accept("WHEN"));
@@ -229,10 +251,14 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
     if (tokens.accept("DISTINCT")) {
       if (!function.equals("COUNT")) {
         throw SqlRefusal.unsupported("DISTINCT in " + function);
+      } else if (tokens.sees("*")) {
+        throw tokens.expected("an expression");
       }
       return call("COUNT_DISTINCT");
-    } else if (function.equals("COUNT") && tokens.accept("*", ")")) {
-      return new Expression.Call(function, List.of());
+    } else if (tokens.accept("*", ")")) {
+      return new Expression.Call(
+          function,
+          function.equals("COUNT") ? List.of() : List.of(new Expression.Name("", "ROWTIME")));
     }
     List<Expression> arguments = new ArrayList<>();
     String unit = Durations.unit(tokens.peek(0));

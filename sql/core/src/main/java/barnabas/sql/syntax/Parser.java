@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /// Reads statements. Every fault is a [SqlRefusal].
 public final class Parser {
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
+  private static final Pattern VARIABLE = Pattern.compile("\\$(\\$)?\\{(\\w+)}");
   private static final int STATEMENT_LETTERS_MAX = 512 << 10;
 
   private final Tokens tokens;
@@ -57,13 +57,16 @@ public final class Parser {
     return statements;
   }
 
-  /// Replaces each `${name}` that is defined, also in quotes.
+  /// Replaces each `${name}` that is defined, also in quotes. `$${name}` gives `${name}`.
   public static String substitute(String text, Map<String, String> variables) {
     Matcher found = VARIABLE.matcher(text);
     var result = new StringBuilder();
     while (found.find()) {
-      found.appendReplacement(
-          result, Matcher.quoteReplacement(variables.getOrDefault(found.group(1), found.group())));
+      String value =
+          found.group(1) != null
+              ? found.group().substring(1)
+              : variables.getOrDefault(found.group(2), found.group());
+      found.appendReplacement(result, Matcher.quoteReplacement(value));
       requireShort(result.length());
     }
     return found.appendTail(result).toString();
@@ -219,15 +222,15 @@ public final class Parser {
     if (tokens.sees("SYSTEM")) {
       throw SqlRefusal.unsupported("ALTER SYSTEM");
     }
-    return new Statement.Alter(
-        isTable(),
-        tokens.name(),
-        tokens.list(
-            () -> {
-              tokens.expect("ADD");
-              tokens.accept("COLUMN");
-              return new Field(tokens.name(), types.type());
-            }));
+    boolean table = isTable();
+    String name = tokens.name();
+    List<Field> added = new ArrayList<>();
+    do {
+      tokens.expect("ADD");
+      tokens.accept("COLUMN");
+      added.add(new Field(tokens.name(), types.type()));
+    } while (tokens.accept(",") || tokens.sees("ADD"));
+    return new Statement.Alter(table, name, List.copyOf(added));
   }
 
   private Statement show() {

@@ -61,7 +61,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
   }
 
   private @Nullable String alias() {
-    return tokens.accept("AS") || tokens.seesName() ? tokens.name() : null;
+    return tokens.accept("AS") || tokens.seesAlias() ? tokens.name() : null;
   }
 
   private Select.From from() {
@@ -92,7 +92,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
   private List<Select.Join> joins() {
     List<Select.Join> joins = new ArrayList<>();
     while (true) {
-      String side = tokens.acceptAny("INNER", "LEFT", "RIGHT", "FULL");
+      String side = tokens.acceptAny("INNER", "LEFT", "RIGHT", "FULL", "OUTER");
       if (side == null && !tokens.sees("JOIN")) {
         return joins;
       } else if (joins.size() == JOINS_MAX) {
@@ -103,7 +103,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
       Select.From right = from();
       Select.Within within = tokens.accept("WITHIN") ? within() : null;
       tokens.expect("ON");
-      boolean full = "FULL".equals(side);
+      boolean full = "FULL".equals(side) || "OUTER".equals(side);
       joins.add(
           new Select.Join(
               right,

@@ -7,12 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The tokens of one statement, and how far the parsers have read them.
 final class Tokens {
   /// Everything that walks a statement does so by recursion.
   private static final int DEPTH_MAX = 200;
+
+  /// Of what a statement stands for without spelling it: named types, and operands that count
+  /// twice.
+  private static final int EXPANSION_MAX = 1_000_000;
 
   /// Words that are names only in quotes.
   private static final Set<String> RESERVED =
@@ -26,14 +31,12 @@ final class Tokens {
           "PARTITION",
           "EMIT",
           "LIMIT",
-          "ORDER",
           "JOIN",
           "LEFT",
           "RIGHT",
           "FULL",
           "INNER",
           "OUTER",
-          "CROSS",
           "ON",
           "WITHIN",
           "AS",
@@ -44,11 +47,7 @@ final class Tokens {
           "THEN",
           "ELSE",
           "END",
-          "UNION",
-          "INTERSECT",
-          "EXCEPT",
-          "WITH",
-          "USING");
+          "WITH");
 
   /// Words of other dialects, and what they stand for.
   private static final Map<String, String> FOREIGN =
@@ -78,6 +77,7 @@ final class Tokens {
   private final List<Token> tokens;
   private int at;
   private int depth;
+  private int expansion;
 
   Tokens(String text) {
     this.text = text;
@@ -142,6 +142,18 @@ final class Tokens {
     Token next = peek(0);
     return next.kind() == Kind.QUOTED
         || (next.kind() == Kind.WORD && !RESERVED.contains(next.text()));
+  }
+
+  /// Whether a name comes next that does not begin a clause.
+  boolean seesAlias() {
+    boolean ofSets =
+        Stream.of("UNION", "INTERSECT", "EXCEPT").anyMatch(peek(0)::is)
+            && Stream.of("SELECT", "ALL", "DISTINCT", "(").anyMatch(peek(1)::is);
+    return seesName()
+        && !ofSets
+        && !sees("ORDER", "BY")
+        && !sees("CROSS", "JOIN")
+        && !sees("USING", "(");
   }
 
   /// A name where no keyword could stand.
@@ -218,6 +230,15 @@ final class Tokens {
     if (++depth > DEPTH_MAX) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT, "The statement is nested deeper than " + DEPTH_MAX + " levels.");
+    }
+  }
+
+  /// Counts what is larger in the tree than in the text.
+  void expand(int size) {
+    expansion += size;
+    if (expansion > EXPANSION_MAX) {
+      throw SqlRefusal.limit(
+          "The statement is too large when its types, BETWEENs and CASEs are written out.");
     }
   }
 

@@ -4,6 +4,7 @@ import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.Types;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 record TypeParser(Tokens tokens, Map<String, SqlType> named) {
 
   SqlType type() {
-    return tokens.nested(this::read);
+    SqlType type = tokens.nested(this::read);
+    Types.requireBounded(type);
+    return type;
   }
 
   private SqlType read() {
@@ -60,6 +63,8 @@ record TypeParser(Tokens tokens, Map<String, SqlType> named) {
       throw name.equals("DECIMAL")
           ? SqlRefusal.invalid("DECIMAL needs a precision and a scale, as in DECIMAL(10, 2).")
           : SqlRefusal.unknown("Cannot resolve unknown type: " + name);
+    } else if (named.containsKey(name)) {
+      tokens.expand(Types.requireBounded(type));
     }
     return type;
   }

@@ -64,6 +64,7 @@ public final class Casts {
     }
     return switch (to) {
       case Simple.STRING -> Values.text(value, from);
+      case Simple.BOOLEAN -> ((String) value).equalsIgnoreCase("true");
       case ArrayOf(SqlType element) ->
           ((List<?>) value)
               .stream().map(each -> cast(each, ((ArrayOf) from).element(), element)).toList();

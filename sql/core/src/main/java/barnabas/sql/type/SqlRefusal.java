@@ -33,6 +33,10 @@ public final class SqlRefusal extends RuntimeException {
     return new SqlRefusal(Kind.UNKNOWN, message);
   }
 
+  public static SqlRefusal limit(String message) {
+    return new SqlRefusal(Kind.LIMIT, message);
+  }
+
   /// @param what such as "The format AVRO"
   public static SqlRefusal unsupported(String what) {
     return new SqlRefusal(Kind.UNSUPPORTED, what + " is not supported.");

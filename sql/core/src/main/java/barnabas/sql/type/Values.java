@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Order and text of values.
 public final class Values {
+  /// Of a STRING or BYTES that a function or an operator makes longer.
+  public static final int TEXT_LENGTH_MAX = 4 << 20;
+
+  /// What [#size] counts for each value, besides its characters and its parts.
+  public static final int VALUE_BYTES = 16;
+
   private static final DateTimeFormatter TIMESTAMP =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
@@ -30,6 +36,26 @@ public final class Values {
       return Arrays.compareUnsigned(bytes(a), bytes(b));
     }
     return ((Comparable<Object>) one).compareTo(other);
+  }
+
+  /// About the bytes of a value. A part counts as often as it occurs.
+  public static long size(@Nullable Object value) {
+    return VALUE_BYTES
+        + switch (value) {
+          case String text -> text.length();
+          case ByteBuffer bytes -> bytes.remaining();
+          case List<?> list -> sizes(list);
+          case Map<?, ?> map -> sizes(map.keySet()) + sizes(map.values());
+          case null, default -> 0;
+        };
+  }
+
+  private static long sizes(Iterable<?> values) {
+    long sum = 0;
+    for (Object value : values) {
+      sum += size(value);
+    }
+    return sum;
   }
 
   /// A copy of what remains of a buffer.

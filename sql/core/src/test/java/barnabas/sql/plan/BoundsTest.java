@@ -18,6 +18,9 @@ class BoundsTest {
           """
       a = 1 AND 'x' = s.b ¦ [[1, x]]
       a IN (1, 1 + 1, 1) AND (v > 0 AND b IN ('x', 'y')) ¦ [[1, x], [1, y], [2, x], [2, y]]
+      a = '1' AND b IN (1, 'x') ¦ [[1, 1], [1, x]]
+      a IN (1, '1.5') AND b = 'x' ¦ null
+      a = 1 AND b = DATE '2020-01-01' ¦ null
       a = 1 ¦ null
       a = 1 AND b = 'x' OR v = 1 ¦ null
       a = v AND b = 'x' ¦ null

@@ -48,7 +48,23 @@ class ExpressionsTest {
       CAST(-1.9 AS INT) ¦ -1 INTEGER
       CAST(2147483647.9e0 AS INT) ¦ 2147483647 INTEGER
       CAST(1.005 AS DECIMAL(3, 2)) ¦ 1.01 DECIMAL(3, 2)
-      CAST('yes' AS BOOLEAN) ¦ true BOOLEAN
+      CAST(ARRAY['TRUE', 'yes', 't', '?'] AS ARRAY<BOOLEAN>) ¦ [true, false, false, false] ARRAY<BOOLEAN>
+      UCASE('1') = 1 AND 2 = UCASE('2') AND UCASE('2') IN (1, 2) ¦ true BOOLEAN
+      ABS(1) = '1.5' OR CAST(1.01 AS DECIMAL(3, 2)) = '1.005' ¦ false BOOLEAN
+      ABS(300) IN (3000000000, 10, '100', '3e2', '3e-2') ¦ true BOOLEAN
+      UCASE('2020-01-02') > DATE '2020-01-01' AND '10' > 9 ¦ true BOOLEAN
+      ARRAY[1, '2'] ¦ [1, 2] ARRAY<INTEGER>
+      ARRAY[NULL, 'a', 1, TRUE] ¦ [null, a, 1, true] ARRAY<STRING>
+      ARRAY[TRUE, 'y'] ¦ [true, true] ARRAY<BOOLEAN>
+      ARRAY[FROM_UNIXTIME(0), '2021-01-01T00:00:00+0200'][2] ¦ 2020-12-31T22:00:00.000 TIMESTAMP
+      MAP('a' := 1, 'b' := '2') ¦ {a=1, b=2} MAP<STRING, INTEGER>
+      COALESCE(FROM_UNIXTIME(NULL), '2021-01-01') ¦ 2021-01-01T00:00:00.000 TIMESTAMP
+      ARRAY[STRUCT(a := 1), STRUCT(b := 'x')] ¦ [Struct{A=1}, Struct{B=x}] ARRAY<STRUCT<`A` INTEGER, `B` STRING>>
+      'Abc' ILIKE 'aB%' AND 'a' NOT ILIKE 'B' ¦ true BOOLEAN
+      CURRENT_TIMESTAMP > '2020' AND CURRENT_DATE > DATE '2020' ¦ true BOOLEAN
+      FORMAT_TIMESTAMP(FROM_UNIXTIME(0), 'HH', 'PDT') ¦ 17 STRING
+      FORMAT_TIME(TIME '01:02:03', '''T''HH:mm:ssX') ¦ T01:02:03Z STRING
+      LEN(REDUCE(GENERATE_SERIES(1, 5000), '', (s, x) => s || 'abcde')) ¦ 25000 INTEGER
       CAST('2020-05-26T07:59:58.1+02:00' AS TIMESTAMP) ¦ 2020-05-26T05:59:58.100 TIMESTAMP
       '2020-05'::DATE ¦ 2020-05-01 DATE
       CAST(ARRAY['1', NULL] AS ARRAY<INT>) ¦ [1, null] ARRAY<INTEGER>
@@ -71,6 +87,10 @@ class ExpressionsTest {
       1.0 / 0 ¦ Division by zero
       1.0 % 0 ¦ Division by zero
       2147483647 + 1 ¦ overflow
+      REDUCE(GENERATE_SERIES(1, 24), 'a', (s, x) => s || s) ¦ at most
+      TRANSFORM(GENERATE_SERIES(1, 2000), x => GENERATE_SERIES(1, 2000)) ¦ at most
+      FILTER(GENERATE_SERIES(1, 2000), x => ARRAY_CONTAINS(GENERATE_SERIES(1, 99999), 0)) ¦ steps
+      ENCODE(RPAD('a', 4000000, 'a'), 'utf8', 'hex') ¦ at most
       CAST('x' AS INT) ¦ 'x' is no INTEGER
       CAST('1d' AS DOUBLE) ¦ '1d' is no DOUBLE
       CAST(3000000000 AS INT) ¦ does not fit INTEGER
@@ -98,6 +118,9 @@ class ExpressionsTest {
       1 + 'a' ¦ Unsupported arithmetic types
       1 = TRUE ¦ both INTEGER and BOOLEAN
       ARRAY[1] < ARRAY[2] ¦ no order
+      ARRAY[TRUE, 'maybe'] ¦ is no BOOLEAN
+      ARRAY[1, 'a'] ¦ is no INTEGER
+      ARRAY[UCASE('a'), ABS(1)] ¦ both STRING and INTEGER
       NOT 1 ¦ NOT needs BOOLEAN
       CAST(TRUE AS INT) ¦ Cast of BOOLEAN to INTEGER
       STRUCT(a := 1)->b ¦ field 'B'
@@ -110,6 +133,26 @@ class ExpressionsTest {
     assertThatThrownBy(() -> compile(text))
         .isInstanceOf(SqlRefusal.class)
         .hasMessageContaining(words);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      quoteCharacter = '~',
+      textBlock =
+          """
+      ARRAY[%s] ¦ 51 ¦ 50 levels
+      TRANSFORM(ARRAY[%s], x => STRUCT(a := x, b := x))[1] ¦ 15 ¦ written out
+      REDUCE(ARRAY[1], 0, (s, x) => %s) ¦ 22 ¦ too deeply
+      (%s BETWEEN NULL AND NULL) ¦ 21 ¦ written out
+      """)
+  void whatGrowsWithEachLevelIsRefused(String level, int count, String words) {
+    String text = "1";
+    for (int i = 0; i < count; i++) {
+      text = level.formatted(text);
+    }
+
+    aWrongTypeOrNameIsRefusedAtOnce(text, words);
   }
 
   private static Typed compile(String text) {

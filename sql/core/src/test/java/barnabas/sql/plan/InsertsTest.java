@@ -31,6 +31,12 @@ class InsertsTest {
   }
 
   @Test
+  void literalsAreCoercedAlsoInsideOfOthers() {
+    assertThat(insert("(k, place, ROWTIME) VALUES (5, STRUCT(y := '2'), 9)"))
+        .isEqualTo(insert("(k, place, ROWTIME) VALUES ('5', STRUCT(y := 2), 9)"));
+  }
+
+  @Test
   void rowtimeIsTheTimestampOfTheRecord() {
     assertThat(insert("(ROWTIME, k) VALUES (1234, 'a')").timestampMs()).isEqualTo(1234);
   }

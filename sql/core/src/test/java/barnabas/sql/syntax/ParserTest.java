@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,11 @@ class ParserTest {
       INSERT INTO s WITH (QUERY_ID='q') SELECT * FROM r ¦ {QUERY_ID=q}
       DROP TABLE IF EXISTS t DELETE TOPIC ¦ ifExists=true, deleteTopic=true
       ALTER STREAM s ADD COLUMN a INT, ADD b STRING ¦ [`A` INTEGER, `B` STRING]
+      ALTER STREAM s ADD COLUMN a INT ADD COLUMN b INT ¦ [`A` INTEGER, `B` INTEGER]
+      SELECT order->id, cross, union, intersect except, using FROM s ORDER BY order ¦ orderBy=[Order[value=Name[source=, name=ORDER]
+      SELECT * FROM s order ORDER BY a ¦ alias=ORDER
+      SELECT MAX(*) FROM s ¦ function=MAX, arguments=[Name[source=, name=ROWTIME]]
+      SELECT * FROM s OUTER JOIN r ON a = b ¦ keepsLeft=true, keepsRight=true
       TERMINATE ALL ¦ query=null
       PAUSE CSAS_S_1 ¦ verb=PAUSE, query=CSAS_S_1
       LIST ALL TOPICS EXTENDED ¦ what=ALL_TOPICS, extended=true
@@ -61,6 +67,8 @@ class ParserTest {
       SELECT * FROM s OFFSET 5 ¦ UNSUPPORTED ¦ OFFSET
       SELECT * FROM s CROSS JOIN r ¦ UNSUPPORTED ¦ CROSS JOIN
       SELECT * FROM s JOIN r USING (k) ¦ UNSUPPORTED ¦ USING
+      SELECT a EXCEPT ALL SELECT b ¦ UNSUPPORTED ¦ EXCEPT
+      SELECT COUNT(DISTINCT *) FROM s ¦ SYNTAX ¦ an expression
       SELECT * FROM s, r ¦ UNSUPPORTED ¦ JOIN and ON
       SELECT SUM(DISTINCT a) FROM s ¦ UNSUPPORTED ¦ DISTINCT in SUM
       SELECT a + INTERVAL '1' DAY FROM s ¦ UNSUPPORTED ¦ TIMESTAMPADD
@@ -119,6 +127,25 @@ class ParserTest {
   @Test
   void onlyDefinedVariablesAreReplaced() {
     assertThat(Parser.substitute("'${a}' ${b}", Map.of("a", "$1"))).isEqualTo("'$1' ${b}");
+  }
+
+  @Test
+  void twoDollarsEscapeAVariable() {
+    assertThat(Parser.substitute("$${a} $${b} $$", Map.of("a", "1"))).isEqualTo("${a} ${b} $$");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ARRAY<t>, 50 levels", "'STRUCT<a t, b t>', written out"})
+  void namedTypesCannotGrowWithoutBound(String next, String words) {
+    assertThatThrownBy(
+            () -> {
+              SqlType type = SqlType.Simple.INTEGER;
+              for (int i = 0; i < 60; i++) {
+                Statement create = Parser.parse("CREATE TYPE u AS " + next, Map.of("T", type));
+                type = ((Statement.CreateType) create).type();
+              }
+            })
+        .hasMessageContaining(words);
   }
 
   private static Statement parse(String text) {

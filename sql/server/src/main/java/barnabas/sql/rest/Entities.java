@@ -24,6 +24,13 @@ final class Entities {
     return entity;
   }
 
+  static Object warning(String message, String statement) {
+    var entity = entity("warning_entity", "message", message);
+    entity.put("statementText", statement);
+    entity.put("warnings", List.of());
+    return entity;
+  }
+
   static Object status(Answer.Done done) {
     return object("status", "SUCCESS", "message", done.message(), "queryId", done.queryId());
   }

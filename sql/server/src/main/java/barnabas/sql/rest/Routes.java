@@ -3,6 +3,7 @@ package barnabas.sql.rest;
 import static barnabas.sql.rest.Trees.object;
 
 import barnabas.sql.service.Caller;
+import barnabas.sql.service.Settings;
 import barnabas.sql.service.Sql;
 import barnabas.sql.type.SqlRefusal;
 import java.io.IOException;
@@ -29,6 +30,7 @@ final class Routes extends Handler.Abstract {
   private static final String SERVICE_ID = "default_";
   private static final int REQUESTS_MAX = 1_000;
   private static final String STATUS = "/status/";
+  private static final String PROPERTY = "/is_valid_property/";
 
   private final Admission admission;
   private final Sql sql;
@@ -137,8 +139,10 @@ final class Routes extends Handler.Abstract {
           throw new HttpRefusal(405, path + " needs a POST.");
       case String _ when path.startsWith(STATUS) ->
           statements.status(caller, path.substring(STATUS.length()));
-      // It asks whether a property is on the list of those that nobody may set. There is none.
-      case String _ when path.startsWith("/is_valid_property/") -> true;
+      case String _ when path.startsWith(PROPERTY) -> {
+        Settings.check(path.substring(PROPERTY.length()));
+        yield true;
+      }
       default -> throw missing("GET", path);
     };
   }

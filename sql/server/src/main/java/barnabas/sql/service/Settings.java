@@ -2,6 +2,7 @@ package barnabas.sql.service;
 
 import barnabas.sql.plan.Position;
 import barnabas.sql.plan.Source;
+import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
@@ -9,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The properties of a session that count.
-final class Settings {
+public final class Settings {
   private static final String RESET = "auto.offset.reset";
+  private static final String SUBSTITUTION = "ksql.variable.substitution.enable";
 
   /// ksqlDB's scripts set these. Barnabas always does what they ask for, or they only tune ksqlDB.
   private static final Pattern HARMLESS =
@@ -24,17 +25,51 @@ final class Settings {
           "processing\\.guarantee|commit\\.interval\\.ms|(statestore\\.)?cache\\.max\\.bytes(\\.buffering)?|num\\.(stream\\.threads|standby\\.replicas)"
               + "|max\\.task\\.idle\\.ms|ksql\\.query\\.(pull|push)\\..*|ksql\\.suppress\\..*|ksql\\.(lambdas|headers\\.columns|rowpartition\\.rowoffset|create\\.or\\.replace)\\.enabled");
 
+  /// Of Kafka's clients and of Kafka Streams: times, sizes and counts that leave results as they
+  /// are.
+  private static final Pattern TUNING =
+      Pattern.compile(
+          "(?!ksql\\.|.*(retention|window|compaction|timestamp|ssl\\.|sasl\\.))"
+              + "((producer|admin|topic|(main|restore|global)\\.consumer)\\.)?"
+              + "(.*\\.(ms|bytes|size|records|threads|replicas)|acks|retries|buffer\\.memory|compression\\..*"
+              + "|replication\\.factor|max\\.in\\.flight\\..*|enable\\.(idempotence|metrics\\.push)|check\\.crcs"
+              + "|client\\.(id|rack|dns\\.lookup)|metrics?\\..*|buffered\\.records\\.per\\.partition|topology\\.optimization"
+              + "|acceptable\\.recovery\\.lag|partition\\.assignment\\.strategy|rack\\.aware\\..*|rocksdb\\..*|state\\.dir|default\\.dsl\\.store)"
+              + "|ksql\\.(internal\\.topic\\.(min\\.insync\\.)?replicas|query\\.retry\\.backoff\\..*)");
+
   private Settings() {}
 
+  /// Checks the key of a property.
+  ///
   /// @throws SqlRefusal if it would have no effect where ksqlDB's has one
-  static void check(String key, String value) {
-    if (plain(key).equals(RESET)) {
-      if (!value.matches("(?i)earliest|latest")) {
-        throw SqlRefusal.invalid(RESET + " is 'earliest' or 'latest', not '" + value + "'.");
-      }
-    } else if (!HARMLESS.matcher(plain(key)).matches()) {
+  public static void check(String key) {
+    String plain = plain(key);
+    if (!plain.equals(RESET)
+        && !plain.equals(SUBSTITUTION)
+        && !HARMLESS.matcher(plain).matches()
+        && !TUNING.matcher(plain).matches()) {
       throw SqlRefusal.unsupported("The property '" + key + "'");
     }
+  }
+
+  static void check(String key, String value) {
+    check(key);
+    if (plain(key).equals(RESET) && !value.matches("(?i)earliest|latest")) {
+      throw SqlRefusal.invalid(RESET + " is 'earliest' or 'latest', not '" + value + "'.");
+    } else if (plain(key).equals(SUBSTITUTION) && !value.matches("(?i)true|false")) {
+      throw SqlRefusal.invalid(SUBSTITUTION + " is 'true' or 'false', not '" + value + "'.");
+    }
+  }
+
+  /// A statement with the session's variables in it, unless that is turned off.
+  static String substitute(String statement, Session session) {
+    boolean off =
+        session.properties().entrySet().stream()
+            .anyMatch(
+                each ->
+                    plain(each.getKey()).equals(SUBSTITUTION)
+                        && each.getValue().equalsIgnoreCase("false"));
+    return off ? statement : Parser.substitute(statement, session.variables());
   }
 
   /// `earliest`, `latest`, or empty if it is not set.
@@ -50,7 +85,11 @@ final class Settings {
   static void assign(Session session, Statement.Assign assign) {
     Map<String, String> map = assign.variable() ? session.variables() : session.properties();
     if (!assign.variable()) {
-      check(assign.name(), Objects.requireNonNullElse(assign.value(), "latest"));
+      if (assign.value() == null) {
+        check(assign.name());
+      } else {
+        check(assign.name(), assign.value());
+      }
       map.keySet().removeIf(key -> plain(key).equals(plain(assign.name())));
     }
     map.compute(assign.name(), (_, _) -> assign.value());

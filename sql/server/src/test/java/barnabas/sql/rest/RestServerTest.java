@@ -64,7 +64,23 @@ class RestServerTest {
             {"row":{"columns":[1]}},
             {"row":{"columns":[2]}}]
             """);
-    assertThat(sql.closed).isDone();
+    assertThat(sql.closed).succeedsWithin(Duration.ofSeconds(10));
+  }
+
+  @Test
+  void creatingWhatExistsWarnsAndKeepsTheStatus() throws Exception {
+    post("/ksql", CREATE);
+
+    String answer = post("/ksql", "{\"ksql\":\"CREATE IF NOT EXISTS;\"}").body();
+
+    assertThat(answer).contains("warning_entity", "Cannot add stream");
+    assertThat(get("/status/stream/S/create").body()).contains("Stream created");
+  }
+
+  @Test
+  void aPropertyIsValidIfSetTakesIt() throws Exception {
+    assertThat(get("/is_valid_property/max.poll.records").body()).startsWith("true");
+    assertThat(get("/is_valid_property/ksql.service.id").statusCode()).isEqualTo(400);
   }
 
   @Test
@@ -186,6 +202,10 @@ class RestServerTest {
   private RestServer open(Duration idleMax) throws IOException {
     var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
     return RestServer.open(address, sql, sql, idleMax);
+  }
+
+  private HttpResponse<String> get(String path) throws Exception {
+    return client.send(request(path).build(), BodyHandlers.ofString());
   }
 
   private HttpResponse<String> post(String path, String body, String... headers) throws Exception {

@@ -61,6 +61,9 @@ final class ScriptedSql implements Sql, Cursor, Gate, Caller {
       throw SqlRefusal.unknown("It is missing.");
     }
     executed.add(statement);
+    if (statement.contains("IF NOT EXISTS")) {
+      return new Answer.Done("stream/`S`/create", "Cannot add stream 'S'.", null, 1);
+    }
     return effect == Effect.CHANGE
         ? new Answer.Done("stream/`S`/create", "Stream created", null, executed.size())
         : new Answer.Rows("q", effect, columns(statement, session), Set.of("ID"), this);

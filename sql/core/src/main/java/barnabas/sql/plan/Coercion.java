@@ -1,0 +1,140 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.syntax.Expression;
+import barnabas.sql.syntax.Expression.Literal;
+import barnabas.sql.syntax.Expression.Operation;
+import barnabas.sql.syntax.Expression.Operator;
+import barnabas.sql.syntax.Expression.StructOf;
+import barnabas.sql.type.Casts;
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlType;
+import barnabas.sql.type.SqlType.Decimal;
+import barnabas.sql.type.SqlType.Simple;
+import barnabas.sql.type.Types;
+import barnabas.sql.type.Values;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// ksqlDB's rules for literals: a number or a truth value can be a STRING, and a text in quotes can
+/// be what it spells.
+final class Coercion {
+  /// On either side of the point. A number with more is a DOUBLE.
+  private static final int DIGITS_MAX = 100;
+
+  private Coercion() {}
+
+  /// The type that the literals of a list follow: that of its first value that is no literal, or
+  /// else that of its first literal.
+  static SqlType lead(List<Expression> expressions, List<Typed> values) {
+    return IntStream.concat(
+            IntStream.range(0, values.size()).filter(i -> !(expressions.get(i) instanceof Literal)),
+            IntStream.range(0, values.size()))
+        .mapToObj(i -> values.get(i).type())
+        .filter(type -> type != Simple.NULL)
+        .findFirst()
+        .orElse(Simple.NULL);
+  }
+
+  /// The values, with each literal [#beside] the lead.
+  static List<Typed> follow(List<Expression> expressions, List<Typed> values, SqlType lead) {
+    return IntStream.range(0, values.size())
+        .mapToObj(
+            i ->
+                expressions.get(i) instanceof Literal literal
+                    ? typed(beside(literal, lead))
+                    : values.get(i))
+        .toList();
+  }
+
+  /// A literal beside a value of a type. A number in quotes keeps all its digits, so its type may
+  /// be wider.
+  static Literal beside(Literal literal, SqlType type) {
+    BigDecimal number =
+        literal.value() instanceof String text && type.isNumber() && type != Simple.DOUBLE
+            ? number(text.strip())
+            : null;
+    return number == null ? as(literal, type) : narrowest(number, type);
+  }
+
+  /// An expression whose literals have the types that their places in a type ask for, if they can.
+  static Expression into(Expression expression, SqlType type) {
+    return switch (expression) {
+      case Literal literal -> as(literal, type);
+      case Operation it
+          when it.operator() == Operator.ARRAY && type instanceof SqlType.ArrayOf array ->
+          new Operation(Operator.ARRAY, into(it.operands(), _ -> array.element()));
+      case Operation it when it.operator() == Operator.MAP && type instanceof SqlType.MapOf map ->
+          new Operation(
+              Operator.MAP, into(it.operands(), i -> i % 2 == 0 ? map.key() : map.value()));
+      case StructOf it when type instanceof SqlType.Struct struct ->
+          new StructOf(it.names(), into(it.values(), i -> fieldType(struct, it.names().get(i))));
+      default -> expression;
+    };
+  }
+
+  private static List<Expression> into(List<Expression> parts, IntFunction<SqlType> types) {
+    return IntStream.range(0, parts.size())
+        .mapToObj(i -> into(parts.get(i), types.apply(i)))
+        .toList();
+  }
+
+  private static SqlType fieldType(SqlType.Struct struct, String name) {
+    return struct.fields().stream()
+        .filter(field -> field.name().equals(name))
+        .map(Field::type)
+        .findFirst()
+        .orElse(Simple.NULL);
+  }
+
+  private static Typed typed(Literal literal) {
+    return new Typed(literal.type(), _ -> literal.value());
+  }
+
+  private static Literal as(Literal literal, SqlType type) {
+    if (literal.value() instanceof String text && type != Simple.NULL && Types.isOrdered(type)) {
+      return new Literal(read(text, type), type);
+    }
+    return type == Simple.STRING && (literal.type().isNumber() || literal.type() == Simple.BOOLEAN)
+        ? new Literal(Values.text(literal.value(), literal.type()), type)
+        : literal;
+  }
+
+  /// As a BIGINT such as ROWTIME, a time is its milliseconds.
+  private static Object read(String text, SqlType type) {
+    return type == Simple.BIGINT && text.strip().indexOf('-') > 0
+        ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
+        : Casts.parse(text, type);
+  }
+
+  private static @Nullable BigDecimal number(String text) {
+    try {
+      return text.length() > Decimal.PRECISION_MAX ? null : new BigDecimal(text);
+    } catch (NumberFormatException _) {
+      return null;
+    }
+  }
+
+  private static Literal narrowest(BigDecimal number, SqlType wanted) {
+    long digits = (long) number.precision() - number.scale();
+    if (wanted instanceof Decimal decimal
+        && number.scale() <= decimal.scale()
+        && digits <= decimal.precision() - decimal.scale()) {
+      return new Literal(Casts.fit(number, decimal), decimal);
+    } else if (digits > DIGITS_MAX || number.scale() > DIGITS_MAX) {
+      return new Literal(number.doubleValue(), Simple.DOUBLE);
+    }
+    int bits = number.scale() > 0 ? Long.SIZE : number.toBigInteger().bitLength();
+    if (bits < Integer.SIZE && wanted != Simple.BIGINT) {
+      return new Literal(number.intValue(), Simple.INTEGER);
+    } else if (bits < Long.SIZE) {
+      return new Literal(number.longValue(), Simple.BIGINT);
+    }
+    int scale = Math.max(number.scale(), 0);
+    return new Literal(
+        number.setScale(scale), new Decimal((int) Math.max(digits, 1) + scale, scale));
+  }
+}

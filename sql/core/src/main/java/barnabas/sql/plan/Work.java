@@ -1,0 +1,56 @@
+package barnabas.sql.plan;
+
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.Values;
+
+/// What a call with a lambda, and all lambdas in it, have spent. Owned by the thread that evaluates
+/// the call.
+final class Work {
+  /// Of the parts of one value that an expression builds, by [Values#size].
+  private static final int BUILT_BYTES_MAX = 16 << 20;
+
+  /// For one row. Each value that a lambda touches is a step, and so are 16 characters.
+  private static final int STEPS_MAX = 100_000_000;
+
+  /// REDUCE compiles its lambda twice, so each one inside of another doubles them.
+  private static final int COMPILED_MAX = 500_000;
+
+  private long steps;
+  private int compiled;
+
+  /// Gives the bytes back.
+  static long requireSmall(long bytes) {
+    if (bytes > BUILT_BYTES_MAX) {
+      throw SqlRefusal.limit(
+          "An expression may put together " + BUILT_BYTES_MAX + " bytes at most.");
+    }
+    return bytes;
+  }
+
+  /// The outermost call, with which the count begins anew.
+  Typed outermost(Typed call) {
+    return new Typed(
+        call.type(),
+        row -> {
+          steps = 0;
+          return call.of(row);
+        });
+  }
+
+  /// An expression in a lambda, whose values are counted.
+  Typed counted(Typed part) {
+    if (++compiled > COMPILED_MAX) {
+      throw SqlRefusal.limit("REDUCE is nested too deeply.");
+    }
+    return new Typed(
+        part.type(),
+        row -> {
+          Object value = part.of(row);
+          steps += Values.size(value) / Values.VALUE_BYTES;
+          if (steps > STEPS_MAX) {
+            throw SqlRefusal.limit("Lambdas may take " + STEPS_MAX + " steps for a row at most.");
+          }
+          return value;
+        });
+  }
+}
