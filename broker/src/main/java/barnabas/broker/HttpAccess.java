@@ -59,6 +59,15 @@ public final class HttpAccess {
         verdict -> then.accept(verdict, ""));
   }
 
+  /// As [#login], for a session that has logged in: only a failure is audited.
+  public void loginAgain(Address from, byte[] token, BiConsumer<Verdict, String> then) {
+    check(
+        from,
+        token,
+        principal -> then.accept(Verdict.ALLOWED, principal),
+        verdict -> then.accept(verdict, ""));
+  }
+
   /// @param principal that [#login] has given
   public void toTopic(Address from, String principal, TopicNeed need, Consumer<Verdict> then) {
     loop.post(() -> then.accept(decideOnTopic(from, principal, need)));

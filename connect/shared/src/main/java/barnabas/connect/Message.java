@@ -48,8 +48,9 @@ public record Message(Kind kind, List<String> fields) {
     WARN(1),
     /// From any: what went wrong last, which may be why the process ends.
     PROBLEM(1),
-    /// From the server: a client's host and port, number of the question, user, password.
-    LOGIN(5),
+    /// From the server: a client's host and port, number of the question, user, password, whether a
+    /// success is audited.
+    LOGIN(6),
     /// From the server: a client's host and port, number of the question, principal, operation,
     /// topic, whether a refusal is audited.
     RIGHT(7),

@@ -1,9 +1,8 @@
 package barnabas.host.child;
 
-import java.nio.file.Path;
+import barnabas.connect.JavaCommands;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 
 /// Command lines for children, with the broker's own Java.
 public final class Jvm {
@@ -33,19 +32,13 @@ public final class Jvm {
           "-XX:CompileCommand=quiet",
           "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01");
 
-  /// Passwords stay off the command line.
-  private static final String INHERITED =
-      "(?!.*Password$)((https?|socks)\\.?(non)?[pP]roxy|javax\\.net\\.ssl\\.|java\\.net\\.prefer"
-          + "|java\\.security\\.(krb5|properties)|java\\.io\\.tmpdir|user\\.timezone"
-          + "|java\\.library\\.path|org\\.xerial\\.snappy\\.|ZstdNativePath).*";
-
   private Jvm() {}
 
   public static List<String> command(List<String> flags, String classPath, String mainClass) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(JavaCommands.java());
     command.addAll(FLAGS);
-    command.addAll(inherited());
+    command.addAll(JavaCommands.inherited());
     command.addAll(flags);
     command.addAll(List.of("-cp", classPath, mainClass));
     return command;
@@ -57,23 +50,9 @@ public final class Jvm {
   public static List<String> lasting(List<String> options) {
     List<String> flags = new ArrayList<>(LASTING_FLAGS);
     flags.addAll(options);
-    if (!chooseCollector(options)) {
+    if (!JavaCommands.chooseCollector(options)) {
       flags.add("-XX:+UseSerialGC");
     }
     return flags;
-  }
-
-  public static boolean chooseCollector(List<String> options) {
-    return options.stream().anyMatch(flag -> flag.matches("-XX:\\+Use\\w+GC"));
-  }
-
-  /// The broker's system properties that say how to reach and trust others, and where the codecs'
-  /// native parts are.
-  private static List<String> inherited() {
-    return new TreeSet<>(System.getProperties().stringPropertyNames())
-        .stream()
-            .filter(name -> name.matches(INHERITED))
-            .map(name -> "-D" + name + "=" + System.getProperty(name))
-            .toList();
   }
 }

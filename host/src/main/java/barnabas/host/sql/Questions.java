@@ -8,6 +8,7 @@ import barnabas.connect.Message;
 import barnabas.connect.Message.Kind;
 import barnabas.metadata.acl.Operation;
 import barnabas.world.Network.Address;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Puts the SQL server's questions to the broker's users and ACLs. Callable on any thread.
@@ -19,10 +20,13 @@ record Questions(HttpAccess access) {
   boolean answer(Message question, Consumer<Message> reply) {
     if (question.kind() == Kind.LOGIN) {
       byte[] token = ("\0" + question.field(3) + "\0" + question.field(4)).getBytes(UTF_8);
-      access.login(
-          from(question),
-          token,
-          (verdict, principal) -> reply.accept(verdict(question, verdict, principal)));
+      BiConsumer<HttpAccess.Verdict, String> then =
+          (verdict, principal) -> reply.accept(verdict(question, verdict, principal));
+      if (Boolean.parseBoolean(question.field(5))) {
+        access.login(from(question), token, then);
+      } else {
+        access.loginAgain(from(question), token, then);
+      }
     } else if (question.kind() == Kind.RIGHT) {
       var need =
           new TopicNeed(

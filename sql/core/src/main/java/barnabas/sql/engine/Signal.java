@@ -47,7 +47,14 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
   }
 
   public static Signal start(long ticket, Job job) {
-    return of(Kind.START, ticket, job.id(), job.statements(), job.persistent(), job.starts());
+    return of(
+        Kind.START,
+        ticket,
+        job.id(),
+        job.statements(),
+        job.persistent(),
+        job.starts(),
+        job.upstream());
   }
 
   /// Reads a line without its end.
@@ -79,7 +86,7 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
 
   /// Of `START`.
   public Job job() {
-    return new Job(text(0), texts(1), (Boolean) fields.get(2), texts(3));
+    return new Job(text(0), texts(1), (Boolean) fields.get(2), texts(3), texts(4));
   }
 
   public String text(int index) {

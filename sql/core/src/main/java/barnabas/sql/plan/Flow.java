@@ -7,6 +7,7 @@ import barnabas.sql.engine.Intake;
 import barnabas.sql.engine.Stage;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
+import barnabas.sql.topic.Upstream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -63,7 +64,9 @@ final class Flow {
   /// Lets it reach the cluster.
   ///
   /// @param atClose what else ends with it
-  Dataflow on(Topics given, Runnable atClose) {
+  /// @param queries as [Job#upstream] has them
+  Dataflow on(Topics given, List<String> queries, Runnable atClose) {
+    var upstream = Upstream.of(queries, lookups.isEmpty());
     topics = given;
     return new Dataflow() {
       @Override
@@ -79,7 +82,11 @@ final class Flow {
       @Override
       public Intake intake(int reader, int readers, List<String> positions) {
         return new TopicIntake(
-            given, inputs, partition -> partition.partition() % readers == reader, positions);
+            given,
+            inputs,
+            upstream,
+            partition -> partition.partition() % readers == reader,
+            positions);
       }
 
       @Override

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// GROUP BY and the aggregates of a query. A group's row has the keys, the aggregates, ROWTIME, and
 /// with a window its start and end.
 final class Grouping {
+  /// A group is read and written whole for each of its rows, so a larger one would stall Flink, and
+  /// then fill its heap.
+  private static final int GROUP_BYTES_MAX = 4 << 20;
+
   private final List<Typed> keys;
   private final List<Aggregate> aggregates = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
@@ -107,6 +111,8 @@ final class Grouping {
     private final @Nullable Object[] states;
     private long timeMs;
     private long count;
+    private long weight;
+    private long weighedAt;
 
     private Group(@Nullable Object[] states, long timeMs, long count) {
       this.states = states;
@@ -163,7 +169,28 @@ final class Grouping {
     }
 
     byte[] bytes() {
-      return Packed.of(Arrays.asList(states), timeMs, count);
+      byte[] bytes = Packed.of(Arrays.asList(states), timeMs, count);
+      if (bytes.length > GROUP_BYTES_MAX) {
+        throw new SqlRefusal(
+            SqlRefusal.Kind.LIMIT,
+            "The aggregates "
+                + names
+                + " of one group hold more than "
+                + (GROUP_BYTES_MAX >> 20)
+                + " MiB.");
+      }
+      return bytes;
+    }
+
+    /// By how many bytes it has grown since the last call. It weighs a large group less often.
+    long growth() {
+      if (count < weighedAt) {
+        return 0;
+      }
+      long before = weight;
+      weight = Weights.of(Arrays.asList(states));
+      weighedAt = count + 1 + count / 8;
+      return weight - before;
     }
 
     /// An aggregate that fails on a row stays as it was.

@@ -14,11 +14,13 @@ import barnabas.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a query into a [Job], and that into a [Dataflow]. The statements of a job are a CREATE
-/// TYPE for each type, a CREATE for each source and for the sink, and the query.
+/// TYPE for each type that it names, a CREATE for each source and for the sink, and the query.
 public final class Jobs {
   private Jobs() {}
 
@@ -26,7 +28,10 @@ public final class Jobs {
   /// @param sources one for each of [Select#sources], and then the sink if there is one
   public static List<String> statements(
       String statement, Map<String, SqlType> types, List<Source> sources) {
-    List<String> statements = new ArrayList<>(definitions(types));
+    Map<String, SqlType> named = new TreeMap<>(types);
+    String words = statement.toUpperCase(Locale.ROOT);
+    named.keySet().removeIf(name -> !words.contains(name.toUpperCase(Locale.ROOT)));
+    List<String> statements = new ArrayList<>(definitions(named));
     sources.forEach(source -> statements.add(Sources.text(source)));
     statements.add(statement);
     return statements;
@@ -41,7 +46,7 @@ public final class Jobs {
   public static Dataflow plan(Job job, Cluster cluster) {
     Flow flow = parse(job).flow();
     var topics = new Topics(cluster);
-    return flow.on(topics, topics::close);
+    return flow.on(topics, job.upstream(), topics::close);
   }
 
   public static Parsed parse(Job job) {
@@ -74,6 +79,11 @@ public final class Jobs {
   public record Parsed(Select select, List<Source> sources, @Nullable Source sink) {
     public Planner planner() {
       return new Planner(select, sources, sink != null);
+    }
+
+    /// The sources that it reads record by record, and not as a view.
+    public List<Source> read() {
+      return flow().inputs().stream().map(input -> input.records().source()).toList();
     }
 
     Flow flow() {

@@ -68,9 +68,9 @@ final class LogScan implements Scan {
       }
       Map<TopicPartition, Long> own = new TreeMap<>(ends);
       own.keySet().retainAll(starts.keySet());
-      merge = new Merge<>(topics, starts, own, true, records::read);
+      merge = new Merge<>(topics, starts, own, Merge.Ending.STOPS, records::read);
     }
-    for (int count = 0; count < STEP_RECORDS_MAX; count++) {
+    for (int count = 0; count < STEP_RECORDS_MAX && !rows.isFull(); count++) {
       Records.Read read = merge.await();
       if (read == null) {
         close();

@@ -55,6 +55,7 @@ public final class Planner {
       relation = new GroupPlanner(flow, relation, select, projection).plan();
     } else {
       partition(select.partitionBy());
+      projection.addToStar(select.partitionBy());
       explode(new Explosion(relation.scope(), projection.expressions()));
     }
     if (relation.noisy()) {
@@ -113,8 +114,10 @@ public final class Planner {
   }
 
   /// Its rows go to a client.
-  public Dataflow toClient(Topics topics, Runnable atClose) {
-    return toClient().on(topics, atClose);
+  ///
+  /// @param upstream as [Job#upstream] has it
+  public Dataflow toClient(Topics topics, List<String> upstream) {
+    return toClient().on(topics, upstream, () -> {});
   }
 
   Flow toClient() {
@@ -157,7 +160,7 @@ public final class Planner {
                 event.drop("The row can't be written: " + e.getMessage(), out);
                 return;
               }
-              out.accept(Packet.done(new Result.Write(record, false)));
+              out.accept(Packet.done(new Result.Write(notFromFuture(record), false)));
             });
     return flow;
   }
@@ -173,9 +176,7 @@ public final class Planner {
                 + Field.quoted(name)
                 + " must include the key column "
                 + key.name()
-                + " in its projection (eg, SELECT "
-                + key.name()
-                + "...).");
+                + " in its projection. Add it behind SELECT.");
       }
       sink.add(new Source.Column(columns.get(index).name(), key.type(), Source.Place.KEY, null));
     }
@@ -246,10 +247,18 @@ public final class Planner {
                 new Relation.Key(
                     expressions.get(i) instanceof Expression.Name name
                         ? name.name()
-                        : "expression " + (i + 1),
+                        : "number " + (i + 1) + " of GROUP BY or PARTITION BY",
                     compiled.get(i).type(),
                     List.of(scope.meaning(expressions.get(i)))))
         .toList();
+  }
+
+  /// Brokers refuse such a timestamp, and a group that has had one keeps it.
+  private static ProducerRecord notFromFuture(ProducerRecord it) {
+    long nowMs = System.currentTimeMillis();
+    return it.timestampMs() <= nowMs + TopicIntake.FUTURE_MS_MAX
+        ? it
+        : new ProducerRecord(it.topic(), it.partition(), nowMs, it.key(), it.value(), it.headers());
   }
 
   private List<Integer> valueColumns() {
@@ -267,9 +276,11 @@ public final class Planner {
     return sink.columns().stream()
         .map(
             column ->
-                values
-                    .get((column.place() == Source.Place.KEY ? keys : others).next())
-                    .as(column.type()))
+                column.place() == Source.Place.HEADER
+                    ? new Typed(column.type(), _ -> null)
+                    : values
+                        .get((column.place() == Source.Place.KEY ? keys : others).next())
+                        .as(column.type()))
         .toList();
   }
 

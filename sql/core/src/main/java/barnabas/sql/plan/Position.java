@@ -8,7 +8,7 @@ import barnabas.client.TopicPartition;
 /// @param streamTimeMs the highest ROWTIME so far; `Long.MIN_VALUE` at first
 public record Position(TopicPartition partition, String topicId, long offset, long streamTimeMs) {
 
-  static Position parse(String text) {
+  public static Position parse(String text) {
     String[] words = text.split(" ", -1);
     return new Position(
         new TopicPartition(words[0], Integer.parseInt(words[1])),

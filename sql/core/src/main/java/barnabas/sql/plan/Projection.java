@@ -19,6 +19,7 @@ final class Projection {
   private final List<Expression> expressions = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
   private int generated;
+  private boolean starred;
 
   /// Expands the stars.
   ///
@@ -91,7 +92,19 @@ final class Projection {
     return expression;
   }
 
+  /// `SELECT *` also has a new key that is computed.
+  void addToStar(List<Expression> keys) {
+    for (Expression key : keys) {
+      if (starred
+          && !(key instanceof Name || key instanceof Expression.Literal)
+          && expressions.stream().map(scope::meaning).noneMatch(scope.meaning(key)::equals)) {
+        add(key, name(key));
+      }
+    }
+  }
+
   private void addAll(String source, boolean windows) {
+    starred |= source.isEmpty();
     List<Scope.Slot> slots =
         scope.slots().stream()
             .filter(

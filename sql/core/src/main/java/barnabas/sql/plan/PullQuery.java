@@ -27,11 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// A query that ends by itself, on a table's view or on a part of a log. It needs no engine. Owned
 /// by one thread.
 public final class PullQuery {
-  /// Groups, distinct rows and rows to be sorted are held in memory.
-  private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+  private static final int STEP_BYTES_MAX = 1 << 20;
 
-  /// What a value takes in memory beyond its [Packed] bytes, about.
-  private static final int VALUE_OVERHEAD_BYTES = 48;
+  /// An entry of a map or a list.
+  private static final int ENTRY_BYTES = 96;
 
   private static final int STEP_ROWS_MAX = 1_000;
 
@@ -52,7 +51,8 @@ public final class PullQuery {
   private final Set<List<@Nullable Object>> seen = new HashSet<>();
   private final List<@Nullable Object[]> unsorted = new ArrayList<>();
   private final List<Result> ready = new ArrayList<>();
-  private long heldBytes;
+  private final Allowance held = new Allowance("GROUP BY, DISTINCT and ORDER BY of a pull query");
+  private final Allowance given = new Allowance("The rows of one record");
   private long left;
 
   /// @param source null without FROM
@@ -151,13 +151,25 @@ public final class PullQuery {
                   public void add(Result.Problem problem) {
                     ready.add(problem);
                   }
+
+                  @Override
+                  public boolean isFull() {
+                    return given.bytes() > STEP_BYTES_MAX;
+                  }
                 });
     if (!more) {
       finish();
     }
     results.addAll(ready);
     ready.clear();
+    given.close();
     return more;
+  }
+
+  /// Gives its memory back.
+  public void release() {
+    held.close();
+    given.close();
   }
 
   /// A scan of all rows also tells of the records that the view has skipped.
@@ -170,7 +182,7 @@ public final class PullQuery {
 
       @Override
       public boolean step(Rows rows) {
-        for (int count = 0; count < STEP_ROWS_MAX; count++) {
+        for (int count = 0; count < STEP_ROWS_MAX && !rows.isFull(); count++) {
           if (current.hasNext()) {
             if (!rows.add(Packed.values(current.next()))) {
               return false;
@@ -195,7 +207,9 @@ public final class PullQuery {
     if (!where.holds(row, failures)) {
       return;
     } else if (grouping == null) {
-      explosion.rows(row, failures).forEach(each -> project(each, failures));
+      explosion.rows(row, failures).stream()
+          .takeWhile(_ -> left > 0)
+          .forEach(each -> project(each, failures));
       return;
     }
     List<@Nullable Object> key = Arrays.asList(Typed.all(grouping.keys(), row, failures));
@@ -206,6 +220,7 @@ public final class PullQuery {
       groups.put(key, group);
     }
     group.add(grouping.arguments(row, failures), 0, group.count(), failures);
+    held.take(group.growth());
   }
 
   private void project(@Nullable Object[] row, Typed.Failures failures) {
@@ -217,6 +232,7 @@ public final class PullQuery {
       hold(result, 1);
     }
     if (select.orderBy().isEmpty()) {
+      given.take(Weights.of(Arrays.asList(result)));
       give(result);
       return;
     }
@@ -273,14 +289,7 @@ public final class PullQuery {
 
   /// @param sign 1 to hold a row, -1 to let it go
   private void hold(@Nullable Object[] row, int sign) {
-    heldBytes += sign * (Packed.of(row).length + (row.length + 1L) * VALUE_OVERHEAD_BYTES);
-    if (heldBytes > HELD_BYTES_MAX) {
-      throw new SqlRefusal(
-          SqlRefusal.Kind.LIMIT,
-          "GROUP BY, DISTINCT and ORDER BY of a pull query may hold "
-              + (HELD_BYTES_MAX >> 20)
-              + " MiB. Add WHERE or LIMIT, or use CREATE TABLE AS.");
-    }
+    held.take(sign * (ENTRY_BYTES + Weights.of(Arrays.asList(row))));
   }
 
   private Result.Problem failure(@Nullable Object[] row, String reason) {

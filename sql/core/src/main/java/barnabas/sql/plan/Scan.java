@@ -11,6 +11,9 @@ public interface Scan extends AutoCloseable {
     boolean add(@Nullable Object[] row);
 
     void add(Result.Problem problem);
+
+    /// Whether it has enough for one step.
+    boolean isFull();
   }
 
   /// Gives some rows, or waits a moment for them.

@@ -19,7 +19,7 @@ record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs) imp
     Event event = Event.Sent.of(packet).event();
     long firstMs = Math.max(0, event.timeMs() - sizeMs + advanceMs) / advanceMs * advanceMs;
     long clockMs = Groups.clockMs(event, state);
-    if (firstMs + sizeMs + graceMs <= clockMs) {
+    if (event.timeMs() / advanceMs * advanceMs + sizeMs + graceMs <= clockMs) {
       event.drop(
           "Its window had closed: ROWTIME is %s, and the stream was at %s."
               .formatted(Instant.ofEpochMilli(event.timeMs()), Instant.ofEpochMilli(clockMs)),

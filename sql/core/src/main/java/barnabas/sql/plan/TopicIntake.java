@@ -13,6 +13,7 @@ import barnabas.sql.engine.Result.Problem;
 import barnabas.sql.topic.Follower;
 import barnabas.sql.topic.Merge;
 import barnabas.sql.topic.Topics;
+import barnabas.sql.topic.Upstream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,15 +30,23 @@ import org.jspecify.annotations.Nullable;
 /// had records, or the newest of all if there are none. It lags one survey behind, because a
 /// producer's batches reach the partitions one after another.
 final class TopicIntake implements Intake {
+  /// A record from further ahead of the wall clock moves no clock: it would close all windows for
+  /// good.
+  static final long FUTURE_MS_MAX = 30 * 60_000;
+
   private static final int STEP_RECORDS_MAX = 256;
+  private static final int STEP_BYTES_MAX = 256 << 10;
+  private static final String DEAD = "__sql.errors.";
 
   private final List<Flow.Input> inputs;
   private final Follower<Reads> follower;
   private final Map<TopicPartition, Clock> clocks = new HashMap<>();
-  private final List<Problem> atStart = new ArrayList<>();
+  private final List<Problem> untold = new ArrayList<>();
   private long candidateMs = Long.MIN_VALUE;
   private long watermarkMs = Long.MIN_VALUE;
   private boolean idle;
+  private long stepBytes;
+  private Map<TopicPartition, Long> ticked = Map.of();
 
   /// One record as each input of its topic reads it; null for the others.
   private record Reads(List<Records.@Nullable Read> reads, long timeMs) implements Merge.Timed {}
@@ -45,6 +54,7 @@ final class TopicIntake implements Intake {
   TopicIntake(
       Topics topics,
       List<Flow.Input> inputs,
+      Upstream upstream,
       Predicate<TopicPartition> mine,
       List<String> positions) {
     this.inputs = inputs;
@@ -54,40 +64,41 @@ final class TopicIntake implements Intake {
         new Follower<>(
             topics,
             inputs.stream().map(input -> input.records().source().topic()).distinct().toList(),
+            upstream,
             mine,
             (topic, partition) -> {
               Position position = known.get(partition);
-              if (position == null || !position.topicId().equals(topic.id())) {
+              if (position == null) {
+                return null;
+              } else if (!position.topicId().equals(topic.id())) {
+                untold.add(
+                    dropped(
+                        partition,
+                        position.offset(),
+                        "The topic was deleted here, and created again. The query reads the new one from its start, and keeps its state."));
                 return null;
               }
               clock(partition).timeMs = position.streamTimeMs();
               return position.offset();
             },
             this::read);
-    follower
-        .missed()
-        .forEach(
-            (partition, count) ->
-                atStart.add(
-                    new Problem(
-                        Problem.Kind.DROPPED,
-                        partition.topic(),
-                        partition.partition(),
-                        follower.merge().position(partition) - count,
-                        count + " offsets from here on were deleted before the query read them.")));
   }
 
   @Override
   public boolean advance(Packet.Output out) {
-    atStart.forEach(problem -> out.accept(Packet.done(problem)));
-    atStart.clear();
-    if (follower.keepUp()) {
-      tick();
-    }
-    for (int count = 0; count < STEP_RECORDS_MAX; count++) {
+    boolean moved = follower.keepUp() && tick();
+    untold.forEach(problem -> out.accept(Packet.done(problem)));
+    untold.clear();
+    stepBytes = 0;
+    Packet.Output counted =
+        packet -> {
+          stepBytes += packet.payload().length;
+          out.accept(packet);
+        };
+    for (int count = 0; count < STEP_RECORDS_MAX && stepBytes < STEP_BYTES_MAX; count++) {
       Reads next = follower.merge().next();
       if (next == null) {
-        return count > 0;
+        return moved || count > 0;
       }
       idle = false;
       for (int i = 0; i < inputs.size(); i++) {
@@ -98,7 +109,7 @@ final class TopicIntake implements Intake {
               read,
               clock(read.record().partition()),
               follower.merge().polledMs(),
-              out);
+              counted);
         }
       }
     }
@@ -182,13 +193,17 @@ final class TopicIntake implements Intake {
     Problem problem = read.problem();
     if (problem != null) {
       out.accept(Packet.done(problem));
-      if (source.deadLetters() != null) {
+      // A dead letter gets no second one, lest it circle between two topics.
+      if (source.deadLetters() != null
+          && record.headers().stream().noneMatch(each -> each.key().startsWith(DEAD))) {
         out.accept(
             Packet.done(new Result.Write(deadLetter(source.deadLetters(), record, problem), true)));
       }
     } else if (read.row() != null || source.table()) {
 
-      clock.timeMs = read.row() == null ? clock.timeMs : Math.max(clock.timeMs, read.timeMs());
+      if (read.row() != null && read.timeMs() <= readMs + FUTURE_MS_MAX) {
+        clock.timeMs = Math.max(clock.timeMs, read.timeMs());
+      }
       clock.moved = true;
       var origin =
           new Event.Origin(
@@ -206,8 +221,7 @@ final class TopicIntake implements Intake {
   private static ProducerRecord deadLetter(String topic, Received record, Problem problem) {
     List<Header> headers = new ArrayList<>(record.headers());
     BiConsumer<String, Object> add =
-        (key, value) ->
-            headers.add(new Header("__sql.errors." + key, UTF_8.encode(value.toString())));
+        (key, value) -> headers.add(new Header(DEAD + key, UTF_8.encode(value.toString())));
     add.accept("topic", problem.topic());
     add.accept("partition", problem.partition());
     add.accept("offset", problem.offset());
@@ -217,7 +231,24 @@ final class TopicIntake implements Intake {
         topic, ProducerRecord.ANY, ProducerRecord.NOW, record.key(), record.value(), headers);
   }
 
-  private void tick() {
+  private static Problem dropped(TopicPartition partition, long offset, String reason) {
+    return new Problem(
+        Problem.Kind.DROPPED, partition.topic(), partition.partition(), offset, reason);
+  }
+
+  /// @return whether it has come further since the last one, be it only past transaction markers
+  private boolean tick() {
+    follower
+        .takeMissed()
+        .forEach(
+            (partition, gap) ->
+                untold.add(
+                    dropped(
+                        partition,
+                        gap.start(),
+                        gap.end()
+                            - gap.start()
+                            + " offsets from here on were deleted before the query read them.")));
     long oldestMs = Long.MAX_VALUE;
     long newestMs = Long.MIN_VALUE;
     for (Map.Entry<TopicPartition, Long> end : follower.ends().entrySet()) {
@@ -232,6 +263,9 @@ final class TopicIntake implements Intake {
     idle = oldestMs == Long.MAX_VALUE && nowMs == candidateMs;
     watermarkMs = Math.max(watermarkMs, Math.min(candidateMs, nowMs));
     candidateMs = nowMs;
+    Map<TopicPartition, Long> before = ticked;
+    ticked = offsets();
+    return !ticked.equals(before);
   }
 
   private Clock clock(TopicPartition partition) {

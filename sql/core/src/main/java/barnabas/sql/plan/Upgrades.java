@@ -22,14 +22,15 @@ public final class Upgrades {
           "Cannot upgrade "
               + before.name()
               + ": only new value columns at the end are possible. DROP it first.");
-    } else if (!before.topic().equals(after.topic())
+    } else if (before.readOnly() != after.readOnly()
+        || !before.topic().equals(after.topic())
         || !before.keyFormat().equals(after.keyFormat())
         || !before.valueFormat().equals(after.valueFormat())
         || !Objects.equals(before.window(), after.window())) {
       throw SqlRefusal.invalid(
           "Cannot upgrade "
               + before.name()
-              + ": its topic, formats and window must stay. DROP it first.");
+              + ": its topic, formats, window and SOURCE must stay. DROP it first.");
     }
   }
 
@@ -37,7 +38,7 @@ public final class Upgrades {
   public static void requireCompatible(Jobs.Parsed before, Jobs.Parsed after) {
     if (!state(before).equals(state(after))) {
       throw SqlRefusal.invalid(
-          "Cannot upgrade the query: its sources, joins, window, GROUP BY and aggregates must stay as they are. DROP it first.");
+          "Cannot upgrade the query: its sources, joins, window, GROUP BY, aggregates and HAVING must stay as they are, and a table can't gain or lose a WHERE. DROP it first.");
     }
   }
 
@@ -56,6 +57,8 @@ public final class Upgrades {
         select.joins(),
         planner.stateSignature(),
         Optional.ofNullable(select.window()),
+        // Rows that only the old one gave would never get their tombstones.
+        Optional.ofNullable(select.having()),
         select.emit() == Select.Emit.FINAL);
   }
 }

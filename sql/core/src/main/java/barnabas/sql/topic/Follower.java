@@ -25,10 +25,11 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
   private static final long SURVEY_INTERVAL_NANOS = 500_000_000;
 
   private final Topics topics;
+  private final Upstream upstream;
   private final Predicate<TopicPartition> mine;
   private final Map<String, Topics.Topic> known = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> ends = new LinkedHashMap<>();
-  private final Map<TopicPartition, Long> missed = new TreeMap<>();
+  private final Map<TopicPartition, Merge.Gap> missed = new TreeMap<>();
   private final Merge<T> merge;
   private @Nullable CompletableFuture<SortedMap<String, Topics.Topic>> description;
 
@@ -37,17 +38,20 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
   private @Nullable CompletableFuture<SortedMap<TopicPartition, Long>> survey;
 
   private long surveyedNanos = System.nanoTime();
+  private volatile boolean closed;
 
   /// @param starts where to begin in a partition of a topic; null for its start
   /// @throws SqlRefusal if a topic does not exist
   public Follower(
       Topics topics,
       List<String> names,
+      Upstream upstream,
       Predicate<TopicPartition> mine,
       BiFunction<Topics.Topic, TopicPartition, @Nullable Long> starts,
       Function<Received, T> reading) {
     this.topics = topics;
     this.mine = mine;
+    this.upstream = upstream;
     names.forEach(name -> known.put(name, topics.require(name)));
     List<TopicPartition> partitions = partitions(known.values());
     Map<TopicPartition, Long> firsts = topics.starts(partitions);
@@ -57,11 +61,15 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
       long wanted = Objects.requireNonNullElse(starts.apply(topic(partition), partition), first);
       offsets.put(partition, Math.max(first, wanted));
       if (wanted < first) {
-        missed.put(partition, first - wanted);
+        missed.put(partition, new Merge.Gap(wanted, first));
       }
     }
-    ends.putAll(Topics.await(topics.ends(partitions)));
-    merge = new Merge<>(topics, offsets, ends, false, reading);
+    boolean waits = !upstream.queries().isEmpty();
+    ends.putAll(waits ? offsets : Topics.await(topics.ends(partitions)));
+    survey = waits ? upstream.ends(topics, partitions, () -> !closed) : null;
+    merge =
+        new Merge<>(
+            topics, offsets, ends, waits ? Merge.Ending.WAITS : Merge.Ending.GOES_ON, reading);
   }
 
   public Merge<T> merge() {
@@ -73,9 +81,23 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
     return Collections.unmodifiableMap(ends);
   }
 
-  /// How many offsets were deleted before it began.
-  public Map<TopicPartition, Long> missed() {
-    return Collections.unmodifiableMap(missed);
+  /// The offsets that were deleted before it could read them, since the last call. Asks the cluster
+  /// if there were gaps.
+  public Map<TopicPartition, Merge.Gap> takeMissed() {
+    Map<TopicPartition, Merge.Gap> taken = new TreeMap<>(missed);
+    missed.clear();
+    Map<TopicPartition, Merge.Gap> gaps = merge.takeGaps();
+    // A single offset is a transaction's marker.
+    gaps.values().removeIf(gap -> gap.end() - gap.start() < 2);
+    Map<TopicPartition, Long> firsts = topics.starts(gaps.keySet());
+    gaps.forEach(
+        (partition, gap) -> {
+          long first = firsts.getOrDefault(partition, 0L);
+          if (first > gap.start()) {
+            taken.put(partition, new Merge.Gap(gap.start(), Math.min(first, gap.end())));
+          }
+        });
+    return taken;
   }
 
   public Topics.Topic topic(TopicPartition partition) {
@@ -96,7 +118,7 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
       surveyedNanos = System.nanoTime();
       requireSame(now);
       if (survey == null) {
-        survey = topics.ends(partitions(now.values()));
+        survey = upstream.ends(topics, partitions(now.values()), () -> !closed);
       }
     }
     CompletableFuture<SortedMap<TopicPartition, Long>> answer = survey;
@@ -110,6 +132,7 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     merge.close();
   }
 

@@ -5,52 +5,66 @@ import static java.util.Objects.requireNonNull;
 import barnabas.application.Consumer;
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
+import barnabas.record.Header;
 import barnabas.sql.type.SqlRefusal;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The records of several partitions in one sequence, oldest first. It waits for a partition that
 /// is known to have more, as Kafka Streams does, so the same records always give the same sequence.
-/// Owned by one thread.
+/// Only when its memory is used up does it go on without. Owned by one thread.
 ///
 /// @param <T> a record as its owner reads it
 public final class Merge<T extends Merge.Timed> implements AutoCloseable {
-  /// What one fetch brings of all partitions together, about.
-  private static final int FETCH_BYTES = 4 << 20;
-
+  private static final int FETCH_BYTES = 2 << 20;
   private static final int LANE_BYTES_MIN = 16 << 10;
-  private static final int RECORD_OVERHEAD_BYTES = 16;
-  private static final int POLL_RECORDS_MAX = 2_000;
+  private static final long HELD_BYTES_MAX = 32 << 20;
+  private static final long ALL_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  /// What all in this process have fetched and not given yet.
+  private static final AtomicLong ALL_BYTES = new AtomicLong();
+
+  /// The objects around a record, or around a header.
+  private static final int OVERHEAD_BYTES = 192;
+
+  /// A lag of more offsets than this is a backlog.
+  private static final int LAG_MAX = 2_000;
 
   /// Transaction markers end no poll, so only its timeout shows that they were passed.
   private static final Duration WAIT_BEHIND = Duration.ofMillis(10);
 
   private static final Duration WAIT = Duration.ofMillis(250);
-
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   private final Consumer consumer;
   private final Function<Received, T> reading;
-  private final boolean bounded;
-  private final int laneBytesMax;
+  private final Ending ending;
+  private final int fetchBytes;
   private final Map<TopicPartition, Lane> lanes = new LinkedHashMap<>();
+  private final Map<TopicPartition, Gap> gaps = new TreeMap<>();
   private final PriorityQueue<Head> heads =
       new PriorityQueue<>(
           Comparator.<Head>comparingLong(head -> head.value.timeMs())
               .thenComparingInt(head -> head.lane.rank));
-  private CompletableFuture<List<Received>> poll;
+  private Poll poll;
 
   /// Lanes that are empty and behind their end.
   private int starving;
 
+  private long heldBytes;
   private long polledMs;
 
   /// What has a place in time.
@@ -66,18 +80,28 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     }
   }
 
+  /// What it does at the ends that it knows of.
+  public enum Ending {
+    STOPS,
+    /// It waits until it is told of later ones.
+    WAITS,
+    GOES_ON
+  }
+
+  /// Offsets that had no record, up to but without `end`.
+  public record Gap(long start, long end) {}
+
   /// @param starts of equally old records, that of the earlier partition in this map comes first
   /// @param ends where the partitions are known to end now
-  /// @param bounded whether it stops there
   public Merge(
       Topics topics,
       Map<TopicPartition, Long> starts,
       Map<TopicPartition, Long> ends,
-      boolean bounded,
+      Ending ending,
       Function<Received, T> reading) {
     this.reading = reading;
-    this.bounded = bounded;
-    laneBytesMax =
+    this.ending = ending;
+    fetchBytes =
         Math.clamp(FETCH_BYTES / Math.max(1, starts.size()), LANE_BYTES_MIN, FETCH_BYTES / 4);
     consumer =
         topics
@@ -91,16 +115,21 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
                     "allow.auto.create.topics",
                     "false",
                     "fetch.max.wait.ms",
-                    bounded ? "5" : "250",
+                    ending == Ending.GOES_ON ? "250" : "5",
                     "fetch.max.bytes",
-                    Integer.toString(2 * FETCH_BYTES),
+                    Integer.toString(FETCH_BYTES),
                     "max.partition.fetch.bytes",
-                    Integer.toString(laneBytesMax),
+                    Integer.toString(fetchBytes),
                     "max.poll.records",
-                    Integer.toString(POLL_RECORDS_MAX)));
+                    Integer.toString(Integer.MAX_VALUE)));
     add(starts);
     expect(ends);
     poll = pollAgain();
+  }
+
+  /// Whether the readers of this process hold twice what they should, as when their clients stall.
+  public static boolean isOverdrawn() {
+    return ALL_BYTES.get() > 2 * ALL_BYTES_MAX;
   }
 
   /// Reads further partitions.
@@ -114,7 +143,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   /// Learns where partitions end now.
   public void expect(Map<TopicPartition, Long> ends) {
     ends.forEach((partition, end) -> lane(partition).end = end);
-    countStarving();
+    offerAll();
   }
 
   /// Never waits for the network.
@@ -122,24 +151,18 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   /// @return null if the next one is not here yet, or there is none
   /// @throws SqlRefusal if the broker refuses for good
   public @Nullable T next() {
-    if ((starving > 0 || heads.isEmpty()) && poll.isDone()) {
-      distribute(Topics.await(poll));
+    if (poll.records.isDone() && (heads.isEmpty() || !isFull())) {
+      distribute(poll.take());
       poll = pollAgain();
     }
-    Head head = starving > 0 ? null : heads.poll();
-    if (head == null) {
+    if (!canGive()) {
       return null;
     }
+    Head head = heads.remove();
     Lane lane = head.lane;
-    lane.bytes -= bytes(lane.records.remove());
-    if (lane.paused && lane.bytes < laneBytesMax / 2 && lane.fetched < lane.end) {
-      pause(lane, false);
-    }
-    if (!lane.records.isEmpty()) {
-      heads.add(new Head(lane, reading.apply(lane.records.element())));
-    } else if (lane.fetched < lane.end) {
-      starving++;
-    }
+    hold(lane, -bytes(lane.records.remove()));
+    lane.offered = false;
+    offer(lane);
     return head.value;
   }
 
@@ -164,9 +187,9 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
   /// Completes when [#next] is worth calling again, and several times a second.
   public CompletableFuture<?> available() {
-    return starving == 0 && !heads.isEmpty()
+    return canGive()
         ? CompletableFuture.completedFuture(true)
-        : poll.handle((_, _) -> true);
+        : poll.records.handle((_, _) -> true);
   }
 
   /// The next offset that it gives of a partition.
@@ -190,82 +213,166 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     return polledMs;
   }
 
+  /// Each partition's widest gap since the last call. Retention may have made it, but also
+  /// compaction or an aborted transaction.
+  public Map<TopicPartition, Gap> takeGaps() {
+    Map<TopicPartition, Gap> taken = new TreeMap<>(gaps);
+    gaps.clear();
+    return taken;
+  }
+
   @Override
   public void close() {
+    poll.end();
+    ALL_BYTES.addAndGet(-heldBytes);
+    heldBytes = 0;
     consumer.close();
+  }
+
+  private boolean canGive() {
+    return !heads.isEmpty() && (starving == 0 || isFull());
+  }
+
+  private boolean isFull() {
+    return heldBytes > HELD_BYTES_MAX
+        || (heldBytes > FETCH_BYTES && ALL_BYTES.get() > ALL_BYTES_MAX);
   }
 
   private void distribute(List<Received> records) {
     polledMs = System.currentTimeMillis();
     for (Received record : records) {
       Lane lane = lane(record.partition());
-      lane.fetched = record.offset() + 1;
+      skipTo(lane, record.offset());
+      lane.fetched++;
       lane.fed = true;
-      if (!bounded || record.offset() < lane.end) {
-        if (lane.records.isEmpty()) {
-          heads.add(new Head(lane, reading.apply(record)));
-        }
+      if (ending != Ending.STOPS || record.offset() < lane.end) {
         lane.records.add(record);
-        lane.bytes += bytes(record);
+        hold(lane, bytes(record));
       }
     }
-    if (records.size() < POLL_RECORDS_MAX) {
-      passMarkers();
-    }
-    countStarving();
+    passMarkers();
+    offerAll();
   }
 
   /// Needs that no poll is under way, whose records the positions would pass too.
   private void passMarkers() {
     Map<Lane, CompletableFuture<Long>> positions = new LinkedHashMap<>();
     for (Lane lane : lanes.values()) {
-      if (lane.fed || lane.fetched < lane.end) {
+      if (lane.fed || (lane.records.isEmpty() && lane.fetched < lane.end)) {
         lane.fed = false;
         positions.put(lane, consumer.position(lane.partition));
       }
     }
     positions.forEach(
-        (lane, position) -> lane.fetched = Math.max(lane.fetched, Topics.await(position)));
+        (lane, position) -> skipTo(lane, Math.max(lane.fetched, Topics.await(position))));
+  }
+
+  private void skipTo(Lane lane, long offset) {
+    if (offset > lane.fetched) {
+      gaps.merge(
+          lane.partition,
+          new Gap(lane.fetched, offset),
+          (one, other) -> one.end - one.start >= other.end - other.start ? one : other);
+    }
+    lane.fetched = offset;
   }
 
   /// A fetch of quiet partitions alone would wait at the broker, and hold up those with a backlog.
-  private CompletableFuture<List<Received>> pollAgain() {
+  private Poll pollAgain() {
     long lagMax =
         lanes.values().stream().mapToLong(lane -> lane.end - lane.fetched).max().orElse(0);
+    List<TopicPartition> wanted = new ArrayList<>();
+    List<TopicPartition> resting = new ArrayList<>();
     for (Lane lane : lanes.values()) {
-      pause(
-          lane,
-          lane.bytes >= laneBytesMax
-              || (lane.fetched >= lane.end && (bounded || lagMax > POLL_RECORDS_MAX)));
+      boolean done = lane.fetched >= lane.end && (ending != Ending.GOES_ON || lagMax > LAG_MAX);
+      (done || lane.bytes >= fetchBytes ? resting : wanted).add(lane.partition);
     }
-    return consumer.pollLater(lagMax > 0 ? WAIT_BEHIND : WAIT);
+    consumer.pause(resting);
+    consumer.resume(wanted);
+    return new Poll(wanted, lagMax > 0 || heldBytes >= fetchBytes ? WAIT_BEHIND : WAIT);
   }
 
-  private void pause(Lane lane, boolean paused) {
-    if (paused && !lane.paused) {
-      consumer.pause(List.of(lane.partition));
-    } else if (!paused && lane.paused) {
-      consumer.resume(List.of(lane.partition));
-    }
-    lane.paused = paused;
+  private void offerAll() {
+    starving = 0;
+    lanes.values().forEach(this::offer);
   }
 
-  private void countStarving() {
-    starving =
-        (int)
-            lanes.values().stream()
-                .filter(lane -> lane.records.isEmpty() && lane.fetched < lane.end)
-                .count();
+  private void offer(Lane lane) {
+    Received first = lane.records.peek();
+    if (first == null) {
+      starving += lane.fetched < lane.end ? 1 : 0;
+    } else if (!lane.offered && (ending != Ending.WAITS || first.offset() < lane.end)) {
+      lane.offered = true;
+      heads.add(new Head(lane, reading.apply(first)));
+    }
+  }
+
+  private void hold(Lane lane, long bytes) {
+    lane.bytes += bytes;
+    heldBytes += bytes;
+    ALL_BYTES.addAndGet(bytes);
   }
 
   private Lane lane(TopicPartition partition) {
     return requireNonNull(lanes.get(partition));
   }
 
-  private static int bytes(Received record) {
-    return RECORD_OVERHEAD_BYTES
-        + (record.key() == null ? 0 : record.key().remaining())
-        + (record.value() == null ? 0 : record.value().remaining());
+  private static long bytes(Received record) {
+    long bytes = OVERHEAD_BYTES + length(record.key()) + length(record.value());
+    for (Header header : record.headers()) {
+      bytes += OVERHEAD_BYTES + header.key().length() + length(header.value());
+    }
+    return bytes;
+  }
+
+  private static long length(@Nullable ByteBuffer bytes) {
+    return bytes == null ? 0 : bytes.remaining();
+  }
+
+  /// One poll. The consumer would go on fetching ahead for each partition, so it is paused if
+  /// nobody takes the records. Shared with the consumer's thread, and guarded by this object.
+  private final class Poll {
+    private static final long SMALL_BYTES_MAX = 64 << 10;
+    private static final long PATIENCE_MS = 50;
+
+    private final List<TopicPartition> partitions;
+    private final CompletableFuture<List<Received>> records;
+    private long bytes;
+    private boolean ended;
+
+    Poll(List<TopicPartition> partitions, Duration wait) {
+      this.partitions = partitions;
+      records = consumer.pollLater(wait).thenApply(this::arrived);
+    }
+
+    List<Received> take() {
+      end();
+      return Topics.await(records);
+    }
+
+    synchronized void end() {
+      ended = true;
+      ALL_BYTES.addAndGet(-bytes);
+      bytes = 0;
+    }
+
+    private synchronized List<Received> arrived(List<Received> all) {
+      bytes = ended ? 0 : all.stream().mapToLong(Merge::bytes).sum();
+      ALL_BYTES.addAndGet(bytes);
+      if (bytes > SMALL_BYTES_MAX) {
+        pause();
+      } else {
+        CompletableFuture.delayedExecutor(PATIENCE_MS, TimeUnit.MILLISECONDS, Runnable::run)
+            .execute(this::pause);
+      }
+      return all;
+    }
+
+    private synchronized void pause() {
+      if (!ended) {
+        consumer.pause(partitions);
+      }
+    }
   }
 
   /// One partition, and what waits of it.
@@ -276,7 +383,9 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     private long bytes;
     private long fetched;
     private long end;
-    private boolean paused;
+
+    /// Whether its first record is among the heads.
+    private boolean offered;
 
     /// Whether it has had records since its position was asked for.
     private boolean fed;

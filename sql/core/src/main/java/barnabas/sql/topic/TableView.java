@@ -173,7 +173,7 @@ public final class TableView implements AutoCloseable {
 
   private void run() {
     try (var follower =
-        new Follower<>(topics, List.of(topic), _ -> true, (_, _) -> null, reading)) {
+        new Follower<>(topics, List.of(topic), Upstream.NONE, _ -> true, (_, _) -> null, reading)) {
       partitions = List.copyOf(follower.ends().keySet());
       waiters.add(new Waiter(Map.copyOf(follower.ends()), loaded));
       follow(follower);

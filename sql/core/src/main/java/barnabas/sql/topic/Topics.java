@@ -57,6 +57,11 @@ public final class Topics implements AutoCloseable {
           new SqlRefusal(
               SqlRefusal.Kind.FORBIDDEN,
               "The SQL server's own user lacks a right: " + refused.getMessage());
+      case Refused refused when refused.code() == ErrorCode.SASL_AUTHENTICATION_FAILED ->
+          new SqlRefusal(
+              SqlRefusal.Kind.UNAVAILABLE,
+              "The SQL server's own login, that of sql.client.config, is refused: "
+                  + refused.getMessage());
       case Refused refused when !refused.code().retriable() ->
           SqlRefusal.invalid("The broker refuses: " + refused.getMessage());
       default ->
@@ -147,6 +152,15 @@ public final class Topics implements AutoCloseable {
         throw refusal(e);
       }
     }
+  }
+
+  public CompletableFuture<SortedMap<TopicPartition, Long>> committed(String group) {
+    return admin.committed(group);
+  }
+
+  /// Sets the offsets of a group without members.
+  public void commit(String group, Map<TopicPartition, Long> offsets) {
+    await(admin.resetGroup(group, offsets));
   }
 
   /// `retention.ms`: -1 for ever.

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class MemoryEngine {
   private static final Place INTAKE = new Place(-1, ByteBuffer.allocate(0));
 
+  /// The wall clock.
+  static final long NOW_MS = 1_800_000_000_000L;
+
   private final Flow flow;
   private final @Nullable Source sink;
   private final Map<String, TopicIntake.Clock> clocks = new HashMap<>();
@@ -69,7 +72,7 @@ final class MemoryEngine {
     TopicIntake.Clock clock = clocks.computeIfAbsent(topic, _ -> new TopicIntake.Clock());
     for (Flow.Input input : flow.inputs()) {
       if (input.records().source().topic().equals(topic)) {
-        TopicIntake.pass(input, input.records().read(record), clock, 0, from(INTAKE));
+        TopicIntake.pass(input, input.records().read(record), clock, NOW_MS, from(INTAKE));
       }
     }
   }

@@ -32,6 +32,36 @@ class StagesTest {
     assertThat(engine.stateCount()).isZero();
   }
 
+  @Test
+  void aRecordFromTheFutureClosesNoWindow() {
+    var engine =
+        new MemoryEngine(
+            COUNTS + "WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY k");
+    engine.send("s", "a", ONE, 5).send("s", "b", ONE, MemoryEngine.NOW_MS * 1_000).catchUp();
+
+    assertThat(engine.take().getLast().timeMs()).isLessThan(MemoryEngine.NOW_MS * 2);
+    assertThat(engine.send("s", "a", ONE, 6).takeTexts()).containsExactly("[a, 0, 1000][2]@6");
+  }
+
+  @Test
+  void aRowThatCountsInOneOfItsWindowsIsNotDropped() {
+    var engine =
+        new MemoryEngine(
+            COUNTS
+                + "WINDOW HOPPING (SIZE 10 SECONDS, ADVANCE BY 5 SECONDS, GRACE PERIOD 0 SECONDS) GROUP BY k");
+
+    engine.send("s", "a", ONE, 100_000).send("s", "a", ONE, 99_000);
+
+    assertThat(engine.problems()).isEmpty();
+  }
+
+  @Test
+  void aStarTakesAComputedKey() {
+    var engine = new MemoryEngine("CREATE STREAM o AS SELECT * FROM s PARTITION BY UCASE(k)");
+
+    assertThat(engine.send("s", "a", ONE, 1).take().getFirst().key()).isEqualTo("[A]");
+  }
+
   /// In Kafka Streams only the rows that reach the window move its clock.
   @Test
   void aRowThatWhereLeavesOutStillClosesWindows() {

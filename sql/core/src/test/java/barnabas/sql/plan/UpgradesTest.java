@@ -13,7 +13,7 @@ class UpgradesTest {
       textBlock =
           """
       SELECT k, n FROM s ¦ SELECT k, n, f FROM s WHERE n > 1
-      SELECT k, SUM(n) FROM s GROUP BY k ¦ SELECT k, SUM(n) FROM s WHERE n > 1 GROUP BY k HAVING SUM(n) > 5
+      SELECT k, SUM(n) FROM s GROUP BY k ¦ SELECT k, SUM(n) FROM s WHERE n > 1 GROUP BY k
       SELECT k, n FROM t WHERE n > 1 ¦ SELECT k, n FROM t WHERE n > 2
       SELECT s.k, r.n FROM s JOIN r WITHIN 1 HOUR ON s.k = r.k ¦ SELECT s.k, r.n, r.f FROM s JOIN r WITHIN 1 HOUR ON s.k = r.k
       """)
@@ -27,6 +27,7 @@ class UpgradesTest {
       textBlock =
           """
       SELECT k, n FROM s ¦ SELECT k, n FROM r
+      SELECT k, SUM(n) FROM s GROUP BY k ¦ SELECT k, SUM(n) FROM s GROUP BY k HAVING SUM(n) > 5
       SELECT k, SUM(n) FROM s GROUP BY k ¦ SELECT k, MAX(n) FROM s GROUP BY k
       SELECT k, SUM(n) FROM s GROUP BY k ¦ SELECT k, SUM(n), COUNT(*) FROM s GROUP BY k
       SELECT SUM(n) FROM s GROUP BY k ¦ SELECT SUM(n) FROM s GROUP BY f

@@ -16,7 +16,7 @@ record Recipe(Job job, Map<String, String> client) implements Serializable {
 
   /// The group that shows how far a job has read.
   static String group(String id) {
-    return PREFIX + id;
+    return Job.group(id);
   }
 
   /// The transactional id of one of a job's writers, and the group that has its marker.

@@ -15,6 +15,8 @@ public interface Caller {
   String principal();
 
   /// Asks silently, to filter a list.
+  ///
+  /// @throws SqlRefusal FORBIDDEN if the login no longer holds
   boolean may(Right right, String topic);
 
   /// Has a refusal audited.

@@ -25,10 +25,13 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +56,8 @@ final class Catalog implements AutoCloseable {
               new Field("statements", TEXTS),
               new Field("starts", TEXTS),
               new Field("paused", Simple.BOOLEAN),
-              new Field("sequence", Simple.BIGINT)));
+              new Field("sequence", Simple.BIGINT),
+              new Field("upstream", TEXTS)));
 
   private final Topics topics;
   private final Cluster cluster;
@@ -76,7 +80,7 @@ final class Catalog implements AutoCloseable {
     }
   }
 
-  record TypeEntry(String name, SqlType type) implements Entry {
+  record TypeEntry(String name, SqlType type, String owner) implements Entry {
     @Override
     public String key() {
       return "type/" + name;
@@ -150,13 +154,37 @@ final class Catalog implements AutoCloseable {
     SourceEntry entry = sourceLike(name);
     if (entry == null) {
       throw SqlRefusal.unknown(
-          Field.shown(name) + " does not exist. SHOW STREAMS and SHOW TABLES list what does.");
+          Field.shown(name)
+              + " does not exist as a stream or table. SHOW STREAMS and SHOW TABLES list those. A topic needs CREATE STREAM for this.");
     }
     return entry;
   }
 
   @Nullable QueryEntry query(String id) {
     return (QueryEntry) state.entries.get("query/" + id.toUpperCase(Locale.ROOT));
+  }
+
+  @Nullable TypeEntry type(String name) {
+    return (TypeEntry) state.entries.get("type/" + name);
+  }
+
+  /// What a query of these sources waits for: see [Job#upstream].
+  List<String> upstream(List<Source> sources) {
+    List<String> ids = new ArrayList<>();
+    if (sources.size() > 1) {
+      addWriters(sources, new HashSet<>(), ids);
+    }
+    return ids;
+  }
+
+  private void addWriters(List<Source> sources, Set<String> seen, List<String> ids) {
+    for (QueryEntry query : all(QueryEntry.class)) {
+      if (sources.stream().anyMatch(each -> each.topic().equals(query.sink().topic()))
+          && seen.add(query.job.id())) {
+        addWriters(query.parsed.sources(), seen, ids);
+        ids.add(query.job.id() + " " + query.sink().topic());
+      }
+    }
   }
 
   Map<String, SqlType> types() {
@@ -170,6 +198,8 @@ final class Catalog implements AutoCloseable {
 
   /// Changes all of these or none, and raises the sequence.
   void change(List<? extends Entry> put, List<? extends Entry> removed) {
+    // What could not be read again would be gone after a restart.
+    put.forEach(each -> entry(each.key(), values(each)));
     Producer writer = producer();
     long sequence = state.sequence + 1;
     Map<String, Entry> entries = new TreeMap<>(state.entries);
@@ -189,7 +219,7 @@ final class Catalog implements AutoCloseable {
             ProducerRecord.of(
                 TOPIC,
                 UTF_8.encode(SEQUENCE),
-                CODEC.write(new Object[] {VERSION, null, null, null, null, sequence})));
+                CODEC.write(new Object[] {VERSION, null, null, null, null, sequence, null})));
     try {
       Topics.await(writer.commit());
     } catch (SqlRefusal e) {
@@ -244,7 +274,7 @@ final class Catalog implements AutoCloseable {
             topics,
             topics.starts(partitions),
             Topics.await(topics.ends(partitions)),
-            true,
+            Merge.Ending.STOPS,
             Merge.Plain::new)) {
       while (merge.await() instanceof Merge.Plain(Received record)) {
         newest.compute(String.valueOf(record.keyText()), (_, _) -> record.value());
@@ -286,14 +316,28 @@ final class Catalog implements AutoCloseable {
     return switch (entry) {
       case SourceEntry it ->
           new Object[] {
-            VERSION, it.owner, List.of(Sources.text(it.source), it.statement), null, null, null
+            VERSION,
+            it.owner,
+            List.of(Sources.text(it.source), it.statement),
+            null,
+            null,
+            null,
+            null
           };
       case TypeEntry it ->
           new Object[] {
-            VERSION, null, Jobs.definitions(Map.of(it.name, it.type)), null, null, null
+            VERSION, it.owner, Jobs.definitions(Map.of(it.name, it.type)), null, null, null, null
           };
       case QueryEntry it ->
-          new Object[] {VERSION, it.owner, it.job.statements(), it.job.starts(), it.paused, null};
+          new Object[] {
+            VERSION,
+            it.owner,
+            it.job.statements(),
+            it.job.starts(),
+            it.paused,
+            null,
+            it.job.upstream()
+          };
     };
   }
 
@@ -303,11 +347,17 @@ final class Catalog implements AutoCloseable {
     if (key.startsWith("source/")) {
       return new SourceEntry(Sources.parse(statements.get(0)), statements.get(1), owner);
     } else if (key.startsWith("query/")) {
-      var job = new Job(key.substring("query/".length()), statements, true, texts(values[3]));
+      var job =
+          new Job(
+              key.substring("query/".length()),
+              statements,
+              true,
+              texts(values[3]),
+              values[6] == null ? List.of() : texts(values[6]));
       return new QueryEntry(job, Jobs.parse(job), Boolean.TRUE.equals(values[4]), owner);
     }
     var type = (Statement.CreateType) Parser.parse(statements.getFirst(), Map.of());
-    return new TypeEntry(type.name(), type.type());
+    return new TypeEntry(type.name(), type.type(), owner);
   }
 
   private static List<String> texts(@Nullable Object list) {

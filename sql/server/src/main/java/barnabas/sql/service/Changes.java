@@ -1,9 +1,11 @@
 package barnabas.sql.service;
 
+import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Tally;
 import barnabas.sql.plan.Jobs;
 import barnabas.sql.plan.Planner;
+import barnabas.sql.plan.Position;
 import barnabas.sql.plan.Source;
 import barnabas.sql.plan.Sources;
 import barnabas.sql.plan.Upgrades;
@@ -17,11 +19,12 @@ import barnabas.sql.syntax.Statement.Existing;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
-import barnabas.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -181,7 +184,7 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
           command,
           "Registered custom type with name '" + create.name() + "' and SQL type " + create.type(),
           null,
-          List.of(new TypeEntry(create.name(), create.type())),
+          List.of(new TypeEntry(create.name(), create.type(), session.caller().principal())),
           List.of());
     }
     String message =
@@ -194,14 +197,12 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
 
   Answer.Done dropType(Statement.DropType drop) {
     String command = command("type", drop.name(), "drop");
-    SqlType type = catalog.types().get(drop.name());
+    TypeEntry type = catalog.type(drop.name());
     if (type != null) {
-      return store(
-          command,
-          "Dropped type '" + drop.name() + "'",
-          null,
-          List.of(),
-          List.of(new TypeEntry(drop.name(), type)));
+      if (!type.owner().equals(session.caller().principal())) {
+        session.caller().require(Right.WRITE, Catalog.TOPIC);
+      }
+      return store(command, "Dropped type '" + drop.name() + "'", null, List.of(), List.of(type));
     } else if (!drop.ifExists()) {
       throw SqlRefusal.unknown("Type " + drop.name() + " does not exist.");
     }
@@ -293,12 +294,17 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
     Catalog.createCompacted(topics, Tally.TOPIC, Tally.PARTITIONS);
     Job job =
         replaced != null
-            ? new Job(id, statements, true, replaced.job().starts())
-            : new Job(id, statements, true, Settings.starts(topics, sources, session, true));
+            ? new Job(id, statements, true, replaced.job().starts(), replaced.job().upstream())
+            : new Job(
+                id,
+                statements,
+                true,
+                Settings.starts(topics, sources, session, true),
+                catalog.upstream(sources));
     return new QueryEntry(
         job,
         Jobs.parse(job),
-        false,
+        replaced != null && replaced.paused(),
         replaced != null ? replaced.owner() : session.caller().principal());
   }
 
@@ -352,9 +358,28 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
       @Nullable String queryId,
       List<? extends Catalog.Entry> put,
       List<? extends Catalog.Entry> removed) {
+    for (Catalog.Entry entry : put) {
+      if (entry instanceof QueryEntry query && catalog.query(query.job().id()) == null) {
+        announce(query);
+      }
+    }
     catalog.change(put, removed);
     session.caller().changed(command + (queryId == null ? "" : " " + queryId));
     return new Answer.Done(command, message, queryId, catalog.sequence());
+  }
+
+  /// Commits where a new query begins, so that a join of its result waits for it from now on.
+  private void announce(QueryEntry query) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>();
+    query
+        .parsed()
+        .read()
+        .forEach(
+            source -> offsets.putAll(topics.starts(topics.require(source.topic()).partitions())));
+    query.job().starts().stream()
+        .map(Position::parse)
+        .forEach(each -> offsets.computeIfPresent(each.partition(), (_, _) -> each.offset()));
+    topics.commit(Job.group(query.job().id()), offsets);
   }
 
   private static SourceEntry ofKind(SourceEntry entry, boolean table) {

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the queries whose rows go to a client, and knows the open ones. Any thread may use it.
@@ -66,10 +67,11 @@ final class ClientQueries {
     Source source = select.from() == null ? null : source(select.from(), session.caller());
     var query = new PullQuery(select, source);
     Supplier<Feed> feed = () -> new Feed.Pull(query, query.scan(topics, views::of));
+    Runnable check = check(session.caller(), Stream.ofNullable(source).map(Source::topic));
     Cursor cursor =
         source == null || source.table()
-            ? new FeedCursor(feed.get(), -1, () -> {})
-            : reading(feed, -1, () -> {});
+            ? new FeedCursor(feed.get(), -1, check, () -> {})
+            : reading(feed, -1, check, () -> {});
     return new Answer.Rows(
         "query_" + numbers.incrementAndGet(),
         Sql.Effect.PULL,
@@ -82,21 +84,24 @@ final class ClientQueries {
     List<Source> sources = sources(select, session.caller());
     var planner = new Planner(select, sources, false);
     List<String> starts = Settings.starts(topics, sources, session, false);
+    List<String> upstream = catalog.upstream(sources);
     String id = "transient_" + numbers.incrementAndGet();
     Cursor cursor =
         reading(
             () -> {
               if (!planner.hasState()) {
-                Dataflow dataflow = planner.toClient(topics, () -> {});
+                Dataflow dataflow = planner.toClient(topics, upstream);
                 return new Feed.Local(dataflow, dataflow.intake(0, 1, starts));
               }
               var feed = new EngineFeed(engine, id);
               engine.start(
-                  new Job(id, Jobs.statements(text, catalog.types(), sources), false, starts),
+                  new Job(
+                      id, Jobs.statements(text, catalog.types(), sources), false, starts, upstream),
                   feed);
               return feed;
             },
             select.limit(),
+            check(session.caller(), sources.stream().map(Source::topic)),
             () -> open.remove(id));
     open.put(
         id,
@@ -124,7 +129,11 @@ final class ClientQueries {
     }
     String id = "print_" + numbers.incrementAndGet();
     Cursor cursor =
-        reading(() -> new PrintFeed(topics, topic, print), print.limit(), () -> open.remove(id));
+        reading(
+            () -> new PrintFeed(topics, topic, print),
+            print.limit(),
+            check(caller, Stream.of(topic.name())),
+            () -> open.remove(id));
     var facts =
         new Answer.QueryFacts(
             id,
@@ -200,8 +209,12 @@ final class ClientQueries {
     return true;
   }
 
-  private Cursor reading(Supplier<Feed> feed, long limit, Runnable atClose) {
-    if (!readers.tryAcquire()) {
+  private Cursor reading(Supplier<Feed> feed, long limit, Runnable check, Runnable atClose) {
+    if (Merge.isOverdrawn()) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.LIMIT,
+          "The queries of other clients hold too many records. More need a larger heap in sql.jvm.options.");
+    } else if (!readers.tryAcquire()) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
           READERS_MAX
@@ -211,6 +224,7 @@ final class ClientQueries {
       return new FeedCursor(
           feed.get(),
           limit,
+          check,
           () -> {
             readers.release();
             atClose.run();
@@ -219,6 +233,11 @@ final class ClientQueries {
       readers.release();
       throw e;
     }
+  }
+
+  private static Runnable check(Caller caller, Stream<String> topics) {
+    List<String> names = topics.toList();
+    return () -> names.forEach(topic -> caller.require(Right.READ, topic));
   }
 
   private List<Source> sources(Select select, Caller caller) {
@@ -280,7 +299,7 @@ final class ClientQueries {
   private boolean sample(
       Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, List<ByteBuffer> samples) {
     long bytes = 0;
-    try (var merge = new Merge<>(topics, starts, ends, true, Merge.Plain::new)) {
+    try (var merge = new Merge<>(topics, starts, ends, Merge.Ending.STOPS, Merge.Plain::new)) {
       for (int count = 0;
           count < SAMPLES
               && bytes < SAMPLE_BYTES_MAX

@@ -3,8 +3,11 @@ package barnabas.sql.service;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Intake;
 import barnabas.sql.engine.Result;
+import barnabas.sql.plan.Allowance;
 import barnabas.sql.plan.PullQuery;
 import barnabas.sql.plan.Scan;
+import barnabas.sql.plan.Weights;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,6 +39,7 @@ interface Feed extends AutoCloseable {
 
     @Override
     public void close() {
+      query.release();
       scan.close();
     }
   }
@@ -44,7 +48,13 @@ interface Feed extends AutoCloseable {
   record Local(Dataflow dataflow, Intake intake) implements Feed {
     @Override
     public boolean step(List<Result> results) {
-      intake.advance(packet -> results.add(Result.of(packet.payload())));
+      try (var memory = new Allowance("The rows of one record")) {
+        intake.advance(
+            packet -> {
+              memory.take(Weights.of(ByteBuffer.wrap(packet.payload())));
+              results.add(Result.of(packet.payload()));
+            });
+      }
       return true;
     }
 

@@ -20,6 +20,7 @@ final class FeedCursor implements Cursor {
 
   private final Feed feed;
   private final long limit;
+  private final Runnable check;
   private final Runnable atClose;
   private final ReentrantLock stepping = new ReentrantLock();
   private final AtomicBoolean released = new AtomicBoolean();
@@ -27,9 +28,12 @@ final class FeedCursor implements Cursor {
   private volatile boolean closed;
   private volatile Tally tally = Tally.NONE;
   private long toldNanos;
+  private long checkedNanos = System.nanoTime();
 
   /// @param limit -1 without one
-  FeedCursor(Feed feed, long limit, Runnable atClose) {
+  /// @param check throws if the caller has lost the right to read
+  FeedCursor(Feed feed, long limit, Runnable check, Runnable atClose) {
+    this.check = check;
     this.feed = feed;
     this.limit = limit < 0 ? Long.MAX_VALUE : limit;
     this.atClose = atClose;
@@ -44,6 +48,10 @@ final class FeedCursor implements Cursor {
         nudge = new CompletableFuture<>();
         if (closed) {
           return null;
+        }
+        if (System.nanoTime() - checkedNanos > SECOND_NANOS) {
+          check.run();
+          checkedNanos = System.nanoTime();
         }
         List<Result> results = new ArrayList<>();
         boolean more = feed.step(results);

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// changes come from one at a time.
 final class PersistentQueries implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PersistentQueries.class);
-  private static final long STOP_MS_MAX = 60_000;
+  private static final long STOP_MS_MAX = 30_000;
 
   private final Cluster cluster;
   private final Catalog catalog;

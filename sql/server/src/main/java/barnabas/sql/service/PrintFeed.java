@@ -8,6 +8,7 @@ import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.Follower;
 import barnabas.sql.topic.Merge;
 import barnabas.sql.topic.Topics;
+import barnabas.sql.topic.Upstream;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlType.Simple;
 import java.time.Instant;
@@ -39,6 +40,7 @@ final class PrintFeed implements Feed {
         new Follower<>(
             topics,
             List.of(topic.name()),
+            Upstream.NONE,
             _ -> true,
             (_, partition) -> starts.get(partition),
             Merge.Plain::new);
@@ -56,7 +58,7 @@ final class PrintFeed implements Feed {
             new Result.Row(
                 Arrays.asList(
                     Instant.ofEpochMilli(record.timestampMs()),
-                    Texts.of(record.key()),
+                    Texts.ofKey(record.key()),
                     Texts.of(record.value()),
                     record.partition().partition(),
                     record.offset()),

@@ -12,6 +12,7 @@ import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,10 +22,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Executes statements. Any thread may call it. Changes of the catalogue take turns; nothing else
 /// waits for them.
 public final class SqlService implements Sql, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
+
   private final Topics topics;
   private final Catalog catalog;
   private final Producer producer;
@@ -54,7 +59,7 @@ public final class SqlService implements Sql, AutoCloseable {
   public static SqlService open(Cluster cluster, Engine engine, String release) {
     var service = new SqlService(cluster, engine, release);
     service.persistent.follow();
-    var _ = service.sweeper.scheduleWithFixedDelay(service::sweep, 1, 1, TimeUnit.MINUTES);
+    var _ = service.sweeper.scheduleWithFixedDelay(service::tidy, 10, 10, TimeUnit.SECONDS);
     return service;
   }
 
@@ -82,7 +87,7 @@ public final class SqlService implements Sql, AutoCloseable {
 
   @Override
   public Effect effect(String statement, Session session) {
-    return switch (parse(Parser.substitute(statement, session.variables()))) {
+    return switch (parse(Settings.substitute(statement, session))) {
       case Select select -> select.emit() == Select.Emit.NONE ? Effect.PULL : Effect.PUSH;
       case Statement.Print _ -> Effect.PRINT;
       case Statement.Assign _ -> Effect.SESSION;
@@ -107,7 +112,7 @@ public final class SqlService implements Sql, AutoCloseable {
 
   @Override
   public Answer execute(String statement, Session session) {
-    String text = Parser.substitute(statement, session.variables());
+    String text = Settings.substitute(statement, session);
     var listings = new Listings(catalog, topics, persistent, clients, views, session);
     var changes = new Changes(catalog, topics, session, text);
     return switch (parse(text)) {
@@ -155,7 +160,7 @@ public final class SqlService implements Sql, AutoCloseable {
 
   @Override
   public List<Field> columns(String query, Session session) {
-    String text = Parser.substitute(query, session.variables());
+    String text = Settings.substitute(query, session);
     Statement statement = parse(text);
     return statement instanceof Statement.Print
         ? PrintFeed.COLUMNS
@@ -185,7 +190,7 @@ public final class SqlService implements Sql, AutoCloseable {
 
   @Override
   public void close() {
-    sweeper.shutdown();
+    sweeper.close();
     views.close();
     persistent.close();
     producer.close();
@@ -200,7 +205,9 @@ public final class SqlService implements Sql, AutoCloseable {
   private Answer change(Supplier<Answer.Done> change) {
     changing.lock();
     try {
+      // An earlier change may have been committed without an answer.
       catalog.settle();
+      persistent.follow();
       Answer.Done done = change.get();
       persistent.follow();
       sweep();
@@ -236,6 +243,15 @@ public final class SqlService implements Sql, AutoCloseable {
 
   private Answer done(String message) {
     return new Answer.Done("", message, null, catalog.sequence());
+  }
+
+  /// Also finds a change whose commit got no answer.
+  private void tidy() {
+    try {
+      change(() -> new Answer.Done("", "", null, 0));
+    } catch (SqlRefusal e) {
+      LOG.warn("the catalogue can't be followed: {}", e.getMessage());
+    }
   }
 
   private void sweep() {

@@ -17,10 +17,12 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.testkit.Barnabas;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,75 @@ class SqlServiceTest {
     assertThat(cluster.admin().topicConfigs("SUMS").join())
         .containsEntry("retention.ms", "-1")
         .containsEntry("cleanup.policy", "compact,delete");
+  }
+
+  @Test
+  void aJoinWaitsForTheQueryThatFillsItsTable() {
+    run(
+        admin,
+        ORDERS + SUMS + "INSERT INTO orders VALUES ('a', 1); SET 'auto.offset.reset'='earliest'");
+    var join =
+        (Answer.Rows)
+            run(admin, "SELECT total FROM orders o JOIN sums s ON o.id = s.id EMIT CHANGES");
+    try (Cursor cursor = join.cursor()) {
+      assertThat(cursor.next(Duration.ofMillis(200))).isEmpty();
+
+      write("SUMS", "a", "{\"TOTAL\":1}");
+      var topics = new Topics(cluster);
+      topics.commit(
+          Job.group("CTAS_SUMS_1"), topics.ends(topics.require("orders").partitions()).join());
+
+      assertThat(cursor.next(Duration.ofSeconds(30)))
+          .containsExactly(new Result.Row(List.of(1), false));
+    }
+  }
+
+  @Test
+  void aPushQueryEndsWhenItsRightIsWithdrawn() {
+    run(admin, ORDERS);
+    var allowed = new AtomicBoolean(true);
+    var reader = new Session(new User("reader", (_, _) -> allowed.get()));
+    try (Cursor cursor =
+        ((Answer.Rows) run(reader, "SELECT * FROM orders EMIT CHANGES")).cursor()) {
+      allowed.set(false);
+
+      assertThatThrownBy(() -> cursor.next(Duration.ofSeconds(30))).hasMessage("READ orders");
+    }
+  }
+
+  @Test
+  void queriesThatWouldFillTheHeapEndOrAreRefused() {
+    run(
+        admin,
+        ORDERS
+            + "SET 'auto.offset.reset'='earliest'; INSERT INTO orders VALUES "
+            + String.join(",", Collections.nCopies(1_000, "('a', 1)")));
+
+    assertThat(
+            rows(
+                admin,
+                "SELECT EXPLODE(GENERATE_SERIES(1, 100000)) FROM orders EMIT CHANGES LIMIT 2"))
+        .hasSize(2);
+    assertThatThrownBy(() -> rows(admin, "SELECT COLLECT_LIST(LPAD(id, 2000000, 'x')) FROM orders"))
+        .hasMessageContaining("sql.jvm.options");
+  }
+
+  @Test
+  void aSourceStaysReadOnlyAndATypeItsOwners() {
+    run(
+        admin,
+        ORDERS
+            + ORDERS.replace("STREAM orders", "SOURCE STREAM kept").replace("'orders'", "'kept'")
+            + "CREATE TYPE t AS INT");
+
+    assertThatThrownBy(
+            () ->
+                run(
+                    admin,
+                    "CREATE OR REPLACE STREAM kept WITH (KAFKA_TOPIC='kept') AS SELECT * FROM orders"))
+        .hasMessageContaining("SOURCE");
+    assertThatThrownBy(() -> run(new Session(new User("other", (_, _) -> false)), "DROP TYPE t"))
+        .hasMessageContaining("WRITE");
   }
 
   @Test

@@ -1,0 +1,31 @@
+package barnabas.sql.plan;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What values take of the heap, roughly.
+public final class Weights {
+  private static final int OVERHEAD_BYTES = 32;
+
+  private Weights() {}
+
+  /// Of a value, or of a row as a list.
+  public static long of(@Nullable Object value) {
+    long bytes = OVERHEAD_BYTES;
+    if (value instanceof List<?> list) {
+      for (Object each : list) {
+        bytes += of(each);
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      for (Map.Entry<?, ?> each : map.entrySet()) {
+        bytes += of(each.getKey()) + of(each.getValue());
+      }
+    }
+    return bytes
+        + (value instanceof String text
+            ? text.length()
+            : value instanceof ByteBuffer buffer ? buffer.remaining() : 0);
+  }
+}

@@ -1,0 +1,101 @@
+package barnabas.sql.topic;
+
+import barnabas.client.TopicPartition;
+import barnabas.sql.engine.Job;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/// The persistent queries that fill the topics of a join. The join reads a record only when they
+/// have written all that was in their own topics before. Else it would miss partners that are on
+/// their way.
+///
+/// @param queries their ids, each behind those that it reads from
+/// @param merged topics of theirs that are read as far as they have been written by then
+public record Upstream(List<String> queries, Set<String> merged) {
+  public static final Upstream NONE = new Upstream(List.of(), Set.of());
+
+  private static final long PAUSE_MS = 100;
+
+  /// @param words as [Job#upstream] has them
+  /// @param merges whether the join reads all its sources record by record. A stream that is looked
+  ///   up in a table must not be read beyond what that table was waited for
+  public static Upstream of(List<String> words, boolean merges) {
+    List<List<String>> pairs = words.stream().map(each -> List.of(each.split(" ", -1))).toList();
+    return new Upstream(
+        pairs.stream().map(List::getFirst).toList(),
+        merges ? pairs.stream().map(List::getLast).collect(Collectors.toSet()) : Set.of());
+  }
+
+  /// How far these partitions may be read.
+  ///
+  /// @param wanted whether anybody still waits for the answer
+  CompletableFuture<SortedMap<TopicPartition, Long>> ends(
+      Topics topics, List<TopicPartition> partitions, BooleanSupplier wanted) {
+    return topics
+        .ends(partitions)
+        .thenCompose(
+            before -> {
+              CompletableFuture<?> settled = CompletableFuture.completedFuture(true);
+              for (String query : queries) {
+                String group = Job.group(query);
+                settled =
+                    settled
+                        .thenCompose(_ -> topics.committed(group))
+                        .thenCompose(
+                            offsets -> topics.ends(offsets.keySet()).exceptionally(_ -> offsets))
+                        .thenCompose(ends -> reached(topics, group, ends, wanted));
+              }
+              return settled
+                  .thenCompose(
+                      _ ->
+                          topics.ends(
+                              partitions.stream()
+                                  .filter(each -> merged.contains(each.topic()))
+                                  .toList()))
+                  .thenApply(
+                      after -> {
+                        SortedMap<TopicPartition, Long> ends = new TreeMap<>(before);
+                        ends.putAll(after);
+                        return ends;
+                      });
+            });
+  }
+
+  /// A query without offsets was terminated, and is not waited for.
+  private static CompletableFuture<Boolean> reached(
+      Topics topics, String group, Map<TopicPartition, Long> ends, BooleanSupplier wanted) {
+    var reached = new CompletableFuture<Boolean>();
+    new Runnable() {
+      @Override
+      public void run() {
+        var _ =
+            topics
+                .committed(group)
+                .whenComplete(
+                    (offsets, failure) -> {
+                      if (failure != null) {
+                        reached.completeExceptionally(failure);
+                      } else if (!wanted.getAsBoolean()
+                          || offsets.entrySet().stream()
+                              .allMatch(
+                                  each ->
+                                      each.getValue() >= ends.getOrDefault(each.getKey(), 0L))) {
+                        reached.complete(true);
+                      } else {
+                        CompletableFuture.delayedExecutor(
+                                PAUSE_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                            .execute(this);
+                      }
+                    });
+      }
+    }.run();
+    return reached;
+  }
+}
