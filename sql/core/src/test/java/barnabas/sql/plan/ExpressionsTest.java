@@ -43,6 +43,20 @@ class ExpressionsTest {
       STRUCT(a := STRUCT(b := 'x'))->a->b ¦ x STRING
       TRANSFORM(FILTER(ARRAY[1, 2, 3], x => x > 1), x => x * 2) ¦ [4, 6] ARRAY<INTEGER>
       REDUCE(ARRAY[1e0, 2e0], 0, (s, x) => s + x) ¦ 3.0 DOUBLE
+      """)
+  void anExpressionHasItsValueAndType(String text, String expected) {
+    Typed typed = compile(text);
+
+    assertThat(Values.text(typed.of(new Object[0]), typed.type()) + " " + typed.type())
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      quoteCharacter = '~',
+      textBlock =
+          """
       TRANSFORM(MAP('a' := 1), (k, v) => UCASE(k), (k, v) => v + 1) ¦ {A=2} MAP<STRING, INTEGER>
       CAST(' 12 ' AS BIGINT) ¦ 12 BIGINT
       CAST(-1.9 AS INT) ¦ -1 INTEGER
@@ -70,11 +84,8 @@ class ExpressionsTest {
       CAST(ARRAY['1', NULL] AS ARRAY<INT>) ¦ [1, null] ARRAY<INTEGER>
       CAST(STRUCT(a := 1) AS STRUCT<b INT, a DOUBLE>) ¦ Struct{A=1.0} STRUCT<`B` INTEGER, `A` DOUBLE>
       """)
-  void anExpressionHasItsValueAndType(String text, String expected) {
-    Typed typed = compile(text);
-
-    assertThat(Values.text(typed.of(new Object[0]), typed.type()) + " " + typed.type())
-        .isEqualTo(expected);
+  void soHasEachOtherKind(String text, String expected) {
+    anExpressionHasItsValueAndType(text, expected);
   }
 
   @ParameterizedTest
