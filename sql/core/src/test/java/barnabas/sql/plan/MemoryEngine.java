@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -53,7 +54,10 @@ final class MemoryEngine {
 
   /// @param script as [Script#job] takes it
   MemoryEngine(String script) {
-    Jobs.Parsed job = Script.job(script);
+    this(Script.job(script));
+  }
+
+  MemoryEngine(Jobs.Parsed job) {
     flow = job.flow();
     sink = job.sink();
   }
@@ -123,6 +127,40 @@ final class MemoryEngine {
     return slots.values().stream().mapToInt(Map::size).sum() + timers.size();
   }
 
+  /// What a checkpoint has of the intake and the stages, a line for each item.
+  List<String> checkpoint() {
+    List<String> lines = new ArrayList<>(List.of("watermark " + watermarkMs));
+    clocks.forEach(
+        (topic, clock) -> {
+          long offset = requireNonNull(offsets.get(topic));
+          lines.add(
+              "position "
+                  + new Position(new TopicPartition(topic, 0), "id", offset, clock.timeMs()));
+        });
+    slots.forEach(
+        (place, own) ->
+            own.forEach(
+                (slot, value) ->
+                    lines.add("slot " + text(place) + " " + text(slot) + " " + text(value))));
+    timers.forEach(timer -> lines.add("timer " + text(timer.place) + " " + timer.timeMs));
+    return lines.stream().sorted().toList();
+  }
+
+  /// @param lines of [#checkpoint]
+  MemoryEngine restore(List<String> lines) {
+    for (String line : lines) {
+      String[] words = line.split(" ", -1);
+      switch (words[0]) {
+        case "watermark" -> watermarkMs = Long.parseLong(words[1]);
+        case "position" -> seek(Position.parse(line.substring("position ".length())));
+        case "slot" -> new Keyed(place(words)).put(bytes(words[3]), bytes(words[4]));
+        case "timer" -> timers.add(new Timer(Long.parseLong(words[3]), place(words)));
+        default -> throw new IllegalArgumentException(line);
+      }
+    }
+    return this;
+  }
+
   static Received record(
       String topic, long offset, @Nullable String key, @Nullable String value, long timeMs) {
     return new Received(
@@ -142,6 +180,30 @@ final class MemoryEngine {
         written.key(),
         written.value(),
         written.headers());
+  }
+
+  /// Only a record sets a clock. What follows from this one is dropped.
+  private void seek(Position position) {
+    String topic = position.partition().topic();
+    read(topic, "", "{}", Math.max(0, position.streamTimeMs()));
+    channels.clear();
+    offsets.put(topic, position.offset());
+  }
+
+  private static Place place(String[] words) {
+    return new Place(Integer.parseInt(words[1]), ByteBuffer.wrap(bytes(words[2])));
+  }
+
+  private static String text(Place place) {
+    return place.stage + " " + text(Values.bytes(place.key));
+  }
+
+  private static String text(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private static byte[] bytes(String text) {
+    return Base64.getDecoder().decode(text);
   }
 
   private @Nullable Timer due() {

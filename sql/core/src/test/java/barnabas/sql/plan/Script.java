@@ -25,6 +25,11 @@ final class Script {
 
   /// @param script further declarations, and then a query
   static Jobs.Parsed job(String script) {
+    return Jobs.parse(stored(script));
+  }
+
+  /// As the catalogue has it.
+  static Job stored(String script) {
     List<String> statements = Parser.split(SOURCES + script);
     String last = statements.removeLast();
     Map<String, Source> known = new HashMap<>();
@@ -37,7 +42,7 @@ final class Script {
       sources.add(Sources.derived(create, new Planner(select, List.copyOf(sources), true)));
     }
     List<String> texts = Jobs.statements(last, Map.of(), sources);
-    return Jobs.parse(new Job("Q", texts, statement instanceof Statement.Create, List.of()));
+    return new Job("Q", texts, statement instanceof Statement.Create, List.of());
   }
 
   static Select select(String text) {

@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.state.ListState;
-import org.apache.flink.api.common.state.ListStateDescriptor;
-import org.apache.flink.api.common.typeutils.base.StringSerializer;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
@@ -55,8 +53,7 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
 
   @Override
   public void initializeState(StateInitializationContext context) throws Exception {
-    var descriptor = new ListStateDescriptor<>("positions", StringSerializer.INSTANCE);
-    positions = context.getOperatorStateStore().getUnionListState(descriptor);
+    positions = context.getOperatorStateStore().getUnionListState(States.positions());
     if (!context.isRestored()) {
       positions.update(recipe.job().starts());
     }

@@ -9,12 +9,7 @@ import barnabas.sql.plan.Jobs;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.common.state.ListState;
-import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.state.MapState;
-import org.apache.flink.api.common.state.MapStateDescriptor;
-import org.apache.flink.api.common.typeutils.base.LongSerializer;
-import org.apache.flink.api.common.typeutils.base.StringSerializer;
-import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.runtime.state.VoidNamespace;
@@ -59,18 +54,14 @@ final class StageOperator extends AbstractStreamOperator<Packet>
 
   @Override
   public void initializeState(StateInitializationContext context) throws Exception {
-    var descriptor = new ListStateDescriptor<>("watermarks", LongSerializer.INSTANCE);
-    watermarks = context.getOperatorStateStore().getUnionListState(descriptor);
+    watermarks = context.getOperatorStateStore().getUnionListState(States.watermarks());
     watermarks.get().forEach(state::raiseWatermark);
   }
 
   @Override
   public void open() throws Exception {
-    slots =
-        getPartitionedState(
-            new MapStateDescriptor<>(
-                "slots", StringSerializer.INSTANCE, BytePrimitiveArraySerializer.INSTANCE));
-    timers = getInternalTimerService("wakes", VoidNamespaceSerializer.INSTANCE, this);
+    slots = getPartitionedState(States.slots());
+    timers = getInternalTimerService(States.WAKES, VoidNamespaceSerializer.INSTANCE, this);
     dataflow = Jobs.plan(recipe.job(), clients.cluster());
     stage = dataflow.stage(index);
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.client.CommittedOffset;
 import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Result;
 import barnabas.wire.ErrorCode;
@@ -14,6 +15,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Proves that a writer gives each result to its topic once, wherever it is interrupted.
 class LedgerTest {
+  /// As released code has stored it; never to be changed. The row `a` and a problem are written.
+  /// The rows `b` and `c`, a problem and a dead letter wait, in two batches.
+  private static final String RELEASED =
+      """
+      AAEwAAAAAAAAAAIAAABtDAAAAAUEAAAAAAAAAAEEAAAAAAAAAAEEAAAAAAAAAAAEAAAAAAAAAAAMAAAAAQgAAAA6
+      DAAAAAYDAAAAAgcAAAAKVU5SRUFEQUJMRQcAAAACaW4DAAAAAQQAAAAAAAAABwcAAAAHbm8gSlNPTgAAAAIAAABJ
+      AAAARQwAAAAIAwAAAAEHAAAAA291dAMAAAACBAAAAAAAAAPoCAAAAANrZXkIAAAAAWIMAAAAAQwAAAACBwAAAAFo
+      CAAAAAF4AQAAAM8AAABFDAAAAAgDAAAAAQcAAAADb3V0AwAAAAIEAAAAAAAAA+gIAAAAA2tleQgAAAABYwwAAAAB
+      DAAAAAIHAAAAAWgIAAAAAXgBAAAANgwAAAAGAwAAAAIHAAAABkZBSUxFRAcAAAACaW4DAAAAAQQAAAAAAAAACAcA
+      AAAHYnkgemVybwAAAEgMAAAACAMAAAABBwAAAANvdXQDAAAAAgQAAAAAAAAD6AgAAAADa2V5CAAAAARkZWFkDAAA
+      AAEMAAAAAgcAAAABaAgAAAABeAI=
+      """;
+
   @TempDir Path folder;
   private final Brokers brokers = new Brokers();
   private Ledger ledger;
@@ -61,6 +76,21 @@ class LedgerTest {
 
     assertThat(brokers.values).containsExactly("a", "b", "c");
     assertThat(brokers.marker.tally().rows()).isEqualTo(3);
+  }
+
+  @Test
+  void releasedCheckpointGoesOnBehindItsMarker() throws Exception {
+    brokers.marker = Marker.of(new CommittedOffset(0, -1, "3 2 1 0 0"));
+
+    restart(3, Base64.getMimeDecoder().decode(RELEASED));
+
+    assertThat(ledger.writer()).isEqualTo("0");
+    assertThat(brokers.values).containsExactly("c", "dead");
+    assertThat(brokers.marker.offset().metadata()).isEqualTo("6 3 1 1 0");
+    assertThat(brokers.marker.tally().latest())
+        .containsExactly(
+            new Result.Problem(Result.Problem.Kind.UNREADABLE, "in", 1, 7, "no JSON"),
+            new Result.Problem(Result.Problem.Kind.FAILED, "in", 1, 8, "by zero"));
   }
 
   @Test
