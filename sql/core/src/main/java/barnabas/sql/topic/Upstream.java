@@ -49,7 +49,7 @@ public record Upstream(List<String> queries, Set<String> merged) {
                     settled
                         .thenCompose(_ -> topics.committed(group))
                         .thenCompose(
-                            offsets -> topics.ends(offsets.keySet()).exceptionally(_ -> offsets))
+                            offsets -> endsOfExisting(topics, List.copyOf(offsets.keySet())))
                         .thenCompose(ends -> reached(topics, group, ends, wanted));
               }
               return settled
@@ -66,6 +66,28 @@ public record Upstream(List<String> queries, Set<String> merged) {
                         return ends;
                       });
             });
+  }
+
+  /// Leaves out the partitions of deleted topics, and fails for any other reason.
+  static CompletableFuture<SortedMap<TopicPartition, Long>> endsOfExisting(
+      Topics topics, List<TopicPartition> partitions) {
+    List<String> names = partitions.stream().map(TopicPartition::topic).distinct().toList();
+    return topics
+        .ends(partitions)
+        .exceptionallyCompose(
+            failure ->
+                topics
+                    .describe(names)
+                    .thenCompose(
+                        existing -> {
+                          List<TopicPartition> left =
+                              partitions.stream()
+                                  .filter(each -> existing.containsKey(each.topic()))
+                                  .toList();
+                          return left.size() < partitions.size()
+                              ? endsOfExisting(topics, left)
+                              : CompletableFuture.failedFuture(failure);
+                        }));
   }
 
   /// A query without offsets was terminated, and is not waited for.

@@ -1,0 +1,61 @@
+package barnabas.sql.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.application.Cluster;
+import barnabas.client.TopicPartition;
+import barnabas.sql.engine.Job;
+import barnabas.testkit.Barnabas;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A join's wait for a query that has one record left to read, on a real broker.
+class UpstreamTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private final Barnabas broker = Barnabas.start();
+  private final Cluster cluster = Cluster.at(broker.bootstrapServers());
+  private final Topics topics = new Topics(cluster);
+
+  @BeforeEach
+  void fallBehind() {
+    broker.createTopic("orders", 1);
+    try (var producer = cluster.producer()) {
+      producer.send("orders", "a", "{}").join();
+    }
+    topics.commit(Job.group("Q"), Map.of(ORDERS, 0L));
+  }
+
+  @AfterEach
+  void close() {
+    topics.close();
+    cluster.close();
+    broker.close();
+  }
+
+  @Test
+  void aFailedLookupDoesNotCountAsCaughtUp() {
+    broker.on(ApiKey.LIST_OFFSETS).answer(ErrorCode.UNKNOWN_SERVER_ERROR);
+
+    var ends = new Upstream(List.of("Q"), Set.of()).ends(topics, List.of(), () -> true);
+
+    assertThatThrownBy(() -> Topics.await(ends)).hasMessageStartingWith("The broker refuses");
+  }
+
+  @Test
+  void aDeletedTopicIsLeftOutAndTheOthersAreStillWaitedFor() {
+    // Without it, the client would ask for a minute.
+    broker.on(ApiKey.LIST_OFFSETS).answer(ErrorCode.UNKNOWN_SERVER_ERROR);
+
+    var ends = Upstream.endsOfExisting(topics, List.of(ORDERS, new TopicPartition("gone", 0)));
+
+    assertThat(Topics.await(ends)).isEqualTo(Map.of(ORDERS, 1L));
+  }
+}
