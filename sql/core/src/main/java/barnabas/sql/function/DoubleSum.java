@@ -1,7 +1,5 @@
 package barnabas.sql.function;
 
-import barnabas.sql.type.Values;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// as in Kafka Streams, until one is taken back. From then on it is the exact sum, rounded once.
 /// Owned by one call of an aggregate.
 final class DoubleSum {
-  private static final int HEAD_BYTES = 45;
-  private static final int FRACTION_BITS = 52;
-
-  /// More than a double has, so that the lowest can stand for all that were cut off.
-  private static final int ROUNDING_BITS = 62;
+  private static final int HEAD_BYTES = 41;
 
   private long count;
   private double plain;
@@ -22,10 +16,8 @@ final class DoubleSum {
   private long positiveInfinities;
   private long negativeInfinities;
 
-  /// The finite values add up to `digits * 2^exponent`, which takes 270 bytes at most.
-  private BigInteger digits = BigInteger.ZERO;
-
-  private int exponent;
+  /// Of the finite values. It takes 274 bytes at most.
+  private Dyadic exact = Dyadic.ZERO;
 
   private DoubleSum() {}
 
@@ -40,8 +32,7 @@ final class DoubleSum {
       sum.nans = in.getLong();
       sum.positiveInfinities = in.getLong();
       sum.negativeInfinities = in.getLong();
-      sum.exponent = in.getInt();
-      sum.digits = new BigInteger(Values.bytes(in));
+      sum.exact = Dyadic.read(in);
     }
     return sum;
   }
@@ -51,11 +42,11 @@ final class DoubleSum {
     if (count <= 0) {
       return null;
     }
-    byte[] tail = digits.toByteArray();
-    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + tail.length);
+    ByteBuffer tail = exact.bytes();
+    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + tail.remaining());
     out.putLong(count).putDouble(plain).put((byte) (takenBack ? 1 : 0));
     out.putLong(nans).putLong(positiveInfinities).putLong(negativeInfinities);
-    return out.putInt(exponent).put(tail).flip();
+    return out.put(tail).flip();
   }
 
   DoubleSum add(double value) {
@@ -75,7 +66,7 @@ final class DoubleSum {
     nans += other.nans;
     positiveInfinities += other.positiveInfinities;
     negativeInfinities += other.negativeInfinities;
-    addExactly(other.digits, other.exponent);
+    exact = exact.plus(other.exact);
     return this;
   }
 
@@ -87,11 +78,7 @@ final class DoubleSum {
     } else if (positiveInfinities > 0 || negativeInfinities > 0) {
       return positiveInfinities > 0 ? Double.POSITIVE_INFINITY : Double.NEGATIVE_INFINITY;
     }
-    BigInteger size = digits.abs();
-    int cut = Math.max(0, size.bitLength() - ROUNDING_BITS);
-    // The digits are odd, so a cut always loses something.
-    long kept = size.shiftRight(cut).longValue() | (cut > 0 ? 1 : 0);
-    return Math.scalb((double) (digits.signum() * kept), exponent + cut);
+    return exact.rounded(0);
   }
 
   double mean() {
@@ -107,17 +94,8 @@ final class DoubleSum {
     } else if (value == Double.NEGATIVE_INFINITY) {
       negativeInfinities += sign;
     } else if (value != 0) {
-      int power = Math.getExponent(value) - FRACTION_BITS;
-      addExactly(BigInteger.valueOf(sign * (long) Math.scalb(value, -power)), power);
+      exact = exact.plus(Dyadic.of(sign * value));
     }
     return this;
-  }
-
-  private void addExactly(BigInteger more, int power) {
-    int least = Math.min(exponent, power);
-    BigInteger total = digits.shiftLeft(exponent - least).add(more.shiftLeft(power - least));
-    int zeros = Math.max(0, total.getLowestSetBit());
-    digits = total.shiftRight(zeros);
-    exponent = total.signum() == 0 ? 0 : least + zeros;
   }
 }

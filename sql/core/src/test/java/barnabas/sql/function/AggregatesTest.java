@@ -83,6 +83,19 @@ class AggregatesTest {
   }
 
   @Test
+  void aNaNInAStateWithoutExactSumsStaysUntilTheGroupIsEmpty() {
+    var deviation = (Aggregate.Reversible) bind("STDDEV_SAMP", 1.0);
+    double nan = Double.NaN;
+    Object state = List.of(3.0, nan, nan, nan, nan, nan);
+
+    state = deviation.remove(state, new Object[] {nan});
+    assertThat((Double) deviation.result(state)).isNaN();
+    state = deviation.remove(deviation.remove(state, new Object[] {1.0}), new Object[] {2.0});
+
+    assertThat(state).isNull();
+  }
+
+  @Test
   void statesAreBounded() {
     List<Integer> many = IntStream.range(0, 100_000).boxed().toList();
     Aggregate distinct = bind("COUNT_DISTINCT", 1);

@@ -29,7 +29,7 @@ record StoredCheckpoint(Job job, int steps, List<String> state) {
   private static final String BY_KEY = " FROM s WINDOW %s GROUP BY k EMIT %s";
   private static final String WITHIN = " r WITHIN 20 MILLISECONDS %s ON s.k = r.k";
 
-  /// Writes a new file with today's code.
+  /// Writes a new file with today's code, and leaves out what the files beside it have.
   ///
   /// @param arguments its path
   public static void main(String[] arguments) throws IOException {
@@ -60,8 +60,14 @@ record StoredCheckpoint(Job job, int steps, List<String> state) {
             paragraph(20, "CREATE TABLE o AS SELECT t.k, t.n, u.n FROM t JOIN u ON t.k = u.k"),
             paragraph(
                 20, "CREATE TABLE o AS SELECT t.k, t.n, u.n FROM t LEFT JOIN u ON t.f = u.k"));
-    Files.writeString(
-        Path.of(arguments[0]), String.join("\n", paragraphs), StandardOpenOption.CREATE_NEW);
+    Path file = Path.of(arguments[0]);
+    List<String> fresh = new ArrayList<>(paragraphs);
+    try (Stream<Path> others = Files.list(file.toAbsolutePath().getParent())) {
+      for (Path other : others.toList()) {
+        fresh.removeIf(Files.readString(other)::contains);
+      }
+    }
+    Files.writeString(file, String.join("\n", fresh), StandardOpenOption.CREATE_NEW);
   }
 
   static Stream<StoredCheckpoint> read(String file) {

@@ -7,8 +7,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SumsTest {
+  private static final String STATISTICS =
+      "SELECT n, STDDEV_SAMPLE(CAST(f AS DOUBLE)), CORRELATION(CAST(f AS DOUBLE), -CAST(f AS DOUBLE)) FROM t GROUP BY n";
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '¦',
@@ -36,6 +40,27 @@ class SumsTest {
     assertThat(engine.problems())
         .hasSize(both.equals("null") ? 1 : 0)
         .allMatch(problem -> problem.contains("offset 1") && problem.contains("overflow"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NaN", "Infinity", "-Infinity", "1e17", "1e308", "4.9e-324"})
+  void aDeletedRowLeavesNoTraceInStatistics(String bad) {
+    var engine = new MemoryEngine(STATISTICS);
+
+    engine.send("t", "a", row(1), 0).send("t", "x", row(bad), 1).send("t", "b", row(3), 2);
+    engine.send("t", "c", row(5), 3).send("t", "x", null, 4);
+
+    assertThat(engine.takeTexts()).endsWith("[1, 2.0, -1.0]");
+  }
+
+  @Test
+  void statisticsAreNaNWhileARowIsNotFinite() {
+    var engine = new MemoryEngine(STATISTICS);
+
+    engine.send("t", "a", row(1), 0).send("t", "b", row(3), 1).send("t", "x", row("NaN"), 2);
+    engine.send("t", "y", row("Infinity"), 3).send("t", "x", null, 4);
+
+    assertThat(engine.takeTexts()).endsWith("[1, NaN, NaN]");
   }
 
   @Test
