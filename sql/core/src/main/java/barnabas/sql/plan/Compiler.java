@@ -171,11 +171,7 @@ record Compiler(Scope scope, Map<String, Typed> parameters, @Nullable Work work)
   private static Typed field(Typed struct, String name) {
     List<Field> fields = fields(struct);
     int index =
-        IntStream.concat(
-                IntStream.range(0, fields.size()).filter(i -> fields.get(i).name().equals(name)),
-                IntStream.range(0, fields.size())
-                    .filter(i -> fields.get(i).name().equalsIgnoreCase(name)))
-            .findFirst()
+        Field.indexOf(name, fields, Field::name)
             .orElseThrow(
                 () ->
                     SqlRefusal.unknown(

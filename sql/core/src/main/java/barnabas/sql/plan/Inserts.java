@@ -106,11 +106,7 @@ public final class Inserts {
 
   private int indexOf(String name) {
     int index =
-        IntStream.concat(
-                IntStream.range(0, columns.size()).filter(i -> columns.get(i).name().equals(name)),
-                IntStream.range(0, columns.size())
-                    .filter(i -> columns.get(i).name().equalsIgnoreCase(name)))
-            .findFirst()
+        Field.indexOf(name, columns, Column::name)
             .orElseThrow(
                 () ->
                     SqlRefusal.unknown(

@@ -345,13 +345,11 @@ public final class Sources {
         given.matches("(?s)`.+`")
             ? given.substring(1, given.length() - 1).replace("``", "`")
             : given.toUpperCase(Locale.ROOT);
-    Column column =
-        Stream.concat(
-                columns.stream().filter(each -> each.name().equals(name)),
-                columns.stream().filter(each -> each.name().equalsIgnoreCase(name)))
-            .findFirst()
+    int index =
+        Field.indexOf(name, columns, Column::name)
             .orElseThrow(
                 () -> SqlRefusal.unknown("The TIMESTAMP column " + given + " does not exist."));
+    Column column = columns.get(index);
     String format = properties.get("TIMESTAMP_FORMAT");
     if (format == null
         ? column.type() != Simple.BIGINT && column.type() != Simple.TIMESTAMP
