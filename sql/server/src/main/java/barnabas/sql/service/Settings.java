@@ -19,23 +19,23 @@ public final class Settings {
   private static final String RESET = "auto.offset.reset";
   private static final String SUBSTITUTION = "ksql.variable.substitution.enable";
 
-  /// ksqlDB's scripts set these. Barnabas always does what they ask for, or they only tune ksqlDB.
-  private static final Pattern HARMLESS =
+  /// ksqlDB's own keys that only tune it, or ask for what Barnabas always does.
+  private static final Pattern HARMLESS_OF_KSQL =
       Pattern.compile(
-          "processing\\.guarantee|commit\\.interval\\.ms|(statestore\\.)?cache\\.max\\.bytes(\\.buffering)?|num\\.(stream\\.threads|standby\\.replicas)"
-              + "|max\\.task\\.idle\\.ms|ksql\\.query\\.(pull|push)\\..*|ksql\\.suppress\\..*|ksql\\.(lambdas|headers\\.columns|rowpartition\\.rowoffset|create\\.or\\.replace)\\.enabled");
+          "ksql\\.(query\\.(pull|push|retry\\.backoff)\\..*|suppress\\..*|internal\\.topic\\.(min\\.insync\\.)?replicas"
+              + "|(lambdas|headers\\.columns|rowpartition\\.rowoffset|create\\.or\\.replace)\\.enabled)");
 
-  /// Of Kafka's clients and of Kafka Streams: times, sizes and counts that leave results as they
-  /// are.
-  private static final Pattern TUNING =
+  /// Those of Kafka's clients and of Kafka Streams: mostly times, sizes and counts that leave
+  /// results as they are.
+  private static final Pattern HARMLESS_OF_KAFKA =
       Pattern.compile(
-          "(?!ksql\\.|.*(retention|window|compaction|timestamp|ssl\\.|sasl\\.))"
+          "processing\\.guarantee|(statestore\\.)?cache\\.max\\.bytes\\.buffering"
+              + "|(?!.*(retention|window|compaction|timestamp|ssl\\.|sasl\\.))"
               + "((producer|admin|topic|(main|restore|global)\\.consumer)\\.)?"
               + "(.*\\.(ms|bytes|size|records|threads|replicas)|acks|retries|buffer\\.memory|compression\\..*"
               + "|replication\\.factor|max\\.in\\.flight\\..*|enable\\.(idempotence|metrics\\.push)|check\\.crcs"
               + "|client\\.(id|rack|dns\\.lookup)|metrics?\\..*|buffered\\.records\\.per\\.partition|topology\\.optimization"
-              + "|acceptable\\.recovery\\.lag|partition\\.assignment\\.strategy|rack\\.aware\\..*|rocksdb\\..*|state\\.dir|default\\.dsl\\.store)"
-              + "|ksql\\.(internal\\.topic\\.(min\\.insync\\.)?replicas|query\\.retry\\.backoff\\..*)");
+              + "|acceptable\\.recovery\\.lag|partition\\.assignment\\.strategy|rack\\.aware\\..*|rocksdb\\..*|state\\.dir|default\\.dsl\\.store)");
 
   private Settings() {}
 
@@ -44,10 +44,8 @@ public final class Settings {
   /// @throws SqlRefusal if it would have no effect where ksqlDB's has one
   public static void check(String key) {
     String plain = plain(key);
-    if (!plain.equals(RESET)
-        && !plain.equals(SUBSTITUTION)
-        && !HARMLESS.matcher(plain).matches()
-        && !TUNING.matcher(plain).matches()) {
+    Pattern harmless = plain.startsWith("ksql.") ? HARMLESS_OF_KSQL : HARMLESS_OF_KAFKA;
+    if (!plain.equals(RESET) && !plain.equals(SUBSTITUTION) && !harmless.matcher(plain).matches()) {
       throw SqlRefusal.unsupported("The property '" + key + "'");
     }
   }

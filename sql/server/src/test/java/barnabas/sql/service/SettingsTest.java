@@ -14,6 +14,15 @@ class SettingsTest {
   @ValueSource(
       strings = {
         "max.poll.records",
+        "processing.guarantee",
+        "commit.interval.ms",
+        "cache.max.bytes.buffering",
+        "statestore.cache.max.bytes",
+        "ksql.streams.num.stream.threads",
+        "num.standby.replicas",
+        "max.task.idle.ms",
+        "ksql.internal.topic.replicas",
+        "ksql.query.retry.backoff.max.ms",
         "producer.linger.ms",
         "ksql.streams.producer.compression.type",
         "ksql.streams.replication.factor",
