@@ -8,8 +8,6 @@ import java.util.Map;
 ///
 /// @param client for [Cluster#of]
 record Recipe(Job job, Map<String, String> client) implements Serializable {
-  private static final String PREFIX = "_barnabas_sql_";
-
   Recipe {
     client = Map.copyOf(client);
   }
