@@ -3,7 +3,8 @@ package barnabas.sql.engine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Runs jobs. Any thread may call it, and no method waits for a job.
+/// Runs jobs. Any thread may call it, and no method waits for a job. Calls for one id take effect
+/// in their order.
 public interface Engine extends AutoCloseable {
 
   /// Runs a job until it is stopped. A persistent one goes on from its last checkpoint, also after

@@ -71,7 +71,7 @@ public final class Main {
                 address(parent, SqlOrders.POSTGRES)),
             gate,
             flink);
-    server.service().onFirstDefinition(flink::warm);
+    server.service().onDefinition(flink::warm);
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(server::close));
     parent.tell(Kind.READY, "" + server.restPort(), "" + server.postgresPort());
     new Heartbeat(server.service(), parent::tell).start();

@@ -130,7 +130,7 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
         List.of());
   }
 
-  /// @param stop ends the queries that the catalogue no longer has
+  /// @param stop ends the queries that the catalogue no longer has, before a topic is deleted
   Answer.Done drop(Statement.Drop drop, Runnable stop) {
     String command = command(drop.table() ? "table" : "stream", drop.name(), "drop");
     if (drop.ifExists() && catalog.sourceLike(drop.name()) == null) {
@@ -170,9 +170,11 @@ record Changes(Catalog catalog, Topics topics, Session session, String text) {
             null,
             List.of(),
             creator == null ? List.of(entry) : List.of(entry, creator));
-    stop.run();
-    if (drop.deleteTopic() && topics.find(source.topic()) != null) {
-      topics.delete(source.topic());
+    if (drop.deleteTopic()) {
+      stop.run();
+      if (topics.find(source.topic()) != null) {
+        topics.delete(source.topic());
+      }
     }
     return done;
   }

@@ -41,6 +41,9 @@ final class PersistentQueries implements AutoCloseable {
   private final Map<String, Watch> watches = new ConcurrentHashMap<>();
   private @Nullable TableView tallies;
 
+  /// Completes when no stop is waited for any more. It never fails.
+  private CompletableFuture<?> stopping = CompletableFuture.completedFuture(true);
+
   PersistentQueries(Cluster cluster, Catalog catalog, Engine engine, Producer producer) {
     this.cluster = cluster;
     this.catalog = catalog;
@@ -49,7 +52,9 @@ final class PersistentQueries implements AutoCloseable {
   }
 
   /// Stops what has changed or is gone, and starts what is missing.
-  void follow() {
+  ///
+  /// @return for [#awaitStop]
+  CompletableFuture<?> follow() {
     List<CompletableFuture<Void>> stops = new ArrayList<>();
     for (Watch watch : List.copyOf(watches.values())) {
       String id = watch.entry.job().id();
@@ -66,18 +71,28 @@ final class PersistentQueries implements AutoCloseable {
             wanted == null ? "is terminated" : wanted.paused() ? "is paused" : "starts anew");
       }
     }
-    try {
-      await(stops, "The catalogue was changed, but Flink has not stopped the query yet");
-    } finally {
-      startMissing();
-    }
+    CompletableFuture<?> stopped = inTime(stops);
+    stopping = CompletableFuture.allOf(stopping, stopped.handle((_, _) -> true));
+    startMissing();
+    return stopped;
+  }
+
+  /// Also waits for the queries that earlier changes have stopped.
+  void followAndWait() {
+    awaitStop(follow());
+    stopping.join();
+  }
+
+  /// @throws SqlRefusal if a query has not stopped in time
+  static void awaitStop(CompletableFuture<?> stopped) {
+    await(stopped, "The catalogue was changed, but Flink has not stopped the query yet");
   }
 
   /// A server that ended during a TERMINATE leaves checkpoints, which a new query of that id would
   /// take for its own.
   void forget(String id) {
     await(
-        List.of(engine.remove(id)),
+        inTime(List.of(engine.remove(id))),
         "Flink has not deleted what an earlier query " + id + " has left");
   }
 
@@ -105,11 +120,14 @@ final class PersistentQueries implements AutoCloseable {
     }
   }
 
-  private static void await(List<CompletableFuture<Void>> stops, String otherwise) {
+  private static CompletableFuture<?> inTime(List<CompletableFuture<Void>> stops) {
+    return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+        .orTimeout(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+  }
+
+  private static void await(CompletableFuture<?> stopped, String otherwise) {
     try {
-      CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
-          .orTimeout(STOP_MS_MAX, TimeUnit.MILLISECONDS)
-          .join();
+      stopped.join();
     } catch (CompletionException e) {
       throw new SqlRefusal(SqlRefusal.Kind.UNAVAILABLE, otherwise + ": " + e.getCause());
     }

@@ -30,17 +30,20 @@ import org.slf4j.LoggerFactory;
 public final class SqlService implements Sql, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
 
+  /// A cluster that takes longer to answer counts as trouble.
+  private static final long ANSWER_SECONDS_MAX = 5;
+
   private final Topics topics;
   private final Catalog catalog;
   private final Producer producer;
   private final Views views;
   private final PersistentQueries persistent;
   private final ClientQueries clients;
-  private final Info info;
   private final ReentrantLock changing = new ReentrantLock();
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("views").daemon().factory());
+  private volatile Info info;
   private volatile Runnable atDefinition = () -> {};
 
   private SqlService(Cluster cluster, Engine engine, String release) {
@@ -58,13 +61,13 @@ public final class SqlService implements Sql, AutoCloseable {
   /// Reads the catalogue, and starts its queries.
   public static SqlService open(Cluster cluster, Engine engine, String release) {
     var service = new SqlService(cluster, engine, release);
-    service.persistent.follow();
+    var _ = service.persistent.follow();
     var _ = service.sweeper.scheduleWithFixedDelay(service::tidy, 10, 10, TimeUnit.SECONDS);
     return service;
   }
 
-  /// @param action runs when a stream or table is declared, since a query will follow
-  public void onFirstDefinition(Runnable action) {
+  /// @param action runs after each CREATE of a stream or table, since a query is likely to follow
+  public void onDefinition(Runnable action) {
     atDefinition = action;
   }
 
@@ -144,7 +147,7 @@ public final class SqlService implements Sql, AutoCloseable {
       }
       case Statement.InsertSelect insert ->
           change(() -> changes.insert(insert, persistent::forget));
-      case Statement.Drop drop -> change(() -> changes.drop(drop, persistent::follow));
+      case Statement.Drop drop -> change(() -> changes.drop(drop, persistent::followAndWait));
       case Statement.Alter alter -> change(() -> changes.alter(alter));
       case Statement.CreateType create -> change(() -> changes.createType(create));
       case Statement.DropType drop -> change(() -> changes.dropType(drop));
@@ -198,20 +201,62 @@ public final class SqlService implements Sql, AutoCloseable {
     topics.close();
   }
 
+  /// Lets go of idle views, and finds out whether statements can be executed.
+  void tidy() {
+    sweep();
+    String trouble = "";
+    try {
+      requireCluster();
+      catchUp();
+    } catch (SqlRefusal e) {
+      trouble = String.valueOf(e.getMessage());
+    }
+    if (!trouble.equals(info.trouble())) {
+      info = new Info(info.release(), info.clusterId(), trouble);
+      if (trouble.isEmpty()) {
+        LOG.info("statements can be executed again");
+      } else {
+        LOG.warn("statements can't be executed: {}", trouble);
+      }
+    }
+  }
+
+  private void requireCluster() {
+    CompletableFuture<Boolean> answered = topics.describe(List.of()).thenApply(_ -> true);
+    if (!Topics.await(answered.completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS))) {
+      throw new SqlRefusal(
+          SqlRefusal.Kind.UNAVAILABLE,
+          "The cluster has not answered for " + ANSWER_SECONDS_MAX + " s.");
+    }
+  }
+
   private Statement parse(String text) {
     return Parser.parse(text, catalog.types());
   }
 
+  /// Waits for the queries that it stops only after its turn.
   private Answer change(Supplier<Answer.Done> change) {
+    Answer.Done done;
+    CompletableFuture<?> stopped;
     changing.lock();
     try {
-      // An earlier change may have been committed without an answer.
-      catalog.settle();
-      persistent.follow();
-      Answer.Done done = change.get();
-      persistent.follow();
+      catchUp();
+      done = change.get();
+      stopped = persistent.follow();
       sweep();
-      return done;
+    } finally {
+      changing.unlock();
+    }
+    PersistentQueries.awaitStop(stopped);
+    return done;
+  }
+
+  /// An earlier change may have been committed without an answer.
+  private void catchUp() {
+    changing.lock();
+    try {
+      catalog.settle();
+      var _ = persistent.follow();
     } finally {
       changing.unlock();
     }
@@ -243,15 +288,6 @@ public final class SqlService implements Sql, AutoCloseable {
 
   private Answer done(String message) {
     return new Answer.Done("", message, null, catalog.sequence());
-  }
-
-  /// Also finds a change whose commit got no answer.
-  private void tidy() {
-    try {
-      change(() -> new Answer.Done("", "", null, 0));
-    } catch (SqlRefusal e) {
-      LOG.warn("the catalogue can't be followed: {}", e.getMessage());
-    }
   }
 
   private void sweep() {

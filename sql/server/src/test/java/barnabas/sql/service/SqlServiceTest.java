@@ -15,6 +15,9 @@ import barnabas.sql.plan.Source;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.testkit.Barnabas;
+import barnabas.testkit.Fault;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterEach;
@@ -195,6 +199,41 @@ class SqlServiceTest {
   }
 
   @Test
+  void terminateWaitsForItsQueryAndKeepsNoOtherChangeWaiting() throws Exception {
+    run(admin, ORDERS + SUMS);
+    engine.ended = new CompletableFuture<>();
+    var terminate =
+        CompletableFuture.supplyAsync(
+            () -> run(admin, "TERMINATE ALL"), Thread::startVirtualThread);
+    engine.asked.get(20, TimeUnit.SECONDS);
+
+    run(admin, USERS);
+
+    assertThat(terminate).isNotDone();
+    engine.ended.complete(null);
+    assertThat(terminate).succeedsWithin(Duration.ofSeconds(20));
+  }
+
+  @Test
+  void troubleIsShownWhileTheCatalogueCannotBeWritten() {
+    broker.onCommit().answer(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    assertThatThrownBy(() -> run(admin, ORDERS)).isInstanceOf(SqlRefusal.class);
+    Fault fault =
+        broker
+            .on(ApiKey.INIT_PRODUCER_ID)
+            .always()
+            .answer(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+
+    service.tidy();
+    String trouble = service.info().trouble();
+    fault.remove();
+    service.tidy();
+
+    assertThat(trouble).contains("lacks a right");
+    assertThat(service.info().trouble()).isEmpty();
+  }
+
+  @Test
   void aPullQuerySeesTheInsertBeforeItAndDescribeShowsWhatTheViewSkipped() {
     run(admin, USERS);
     write("users", "bob", "no JSON");
@@ -351,6 +390,8 @@ class SqlServiceTest {
 
   private static final class NotingEngine implements Engine {
     private final Map<String, Job> jobs = new TreeMap<>();
+    private final CompletableFuture<String> asked = new CompletableFuture<>();
+    private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
     @Override
     public void start(Job job, Listener listener) {
@@ -365,7 +406,8 @@ class SqlServiceTest {
     @Override
     public CompletableFuture<Void> remove(String id) {
       jobs.remove(id);
-      return CompletableFuture.completedFuture(null);
+      asked.complete(id);
+      return ended;
     }
 
     @Override
