@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -7,6 +8,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What `start` was called with.
@@ -37,12 +40,15 @@ record CommandLine(
         ./barnabas start --override listeners=PLAINTEXT://127.0.0.1:9192 --override log.dirs=/tmp/b
       """;
 
+  /// Part of each key whose value is a secret.
+  private static final Pattern SECRET_KEY =
+      Pattern.compile("(?i)password|secret|jaas.config|keystore.key");
+
   static CommandLine parse(List<String> arguments) throws StartRefused {
-    for (String argument : arguments) {
+    for (int i = 0; i < arguments.size(); i++) {
       // What Java puts in the place of bytes that are not UTF-8.
-      if (argument.indexOf('\uFFFD') >= 0) {
-        String shown = argument.replaceFirst("(?s)(password|secret|jaas.config)=.*", "$1=[hidden]");
-        throw usage("the argument '" + shown + "' is not in UTF-8");
+      if (arguments.get(i).indexOf('\uFFFD') >= 0) {
+        throw usage("the argument '" + shown(arguments, i) + "' is not in UTF-8");
       }
     }
     Path file = null;
@@ -53,6 +59,7 @@ record CommandLine(
     var left = new ArrayList<>(arguments);
     Collections.reverse(left);
     while (!left.isEmpty()) {
+      int index = arguments.size() - left.size();
       String argument = left.removeLast();
       if (argument.equals("--help") || argument.equals("-h")) {
         help = true;
@@ -70,14 +77,46 @@ record CommandLine(
       } else if (argument.startsWith("--override=")) {
         override(argument.substring("--override=".length()), overrides);
       } else if (argument.startsWith("-")) {
-        throw usage("there is no option " + argument);
+        throw usage("there is no option " + shown(arguments, index));
+      } else if (followsSecret(arguments, index)
+          && (file != null || !Files.exists(path(argument)))) {
+        throw usage(
+            "argument "
+                + (index + 1)
+                + " is no option and not the properties file; a value with blanks needs quotes");
       } else if (file == null) {
         file = path(argument);
       } else {
-        throw usage("only one properties file can be given, not " + file + " and " + argument);
+        throw usage(
+            "only one properties file can be given, not "
+                + file
+                + " and "
+                + shown(arguments, index));
       }
     }
     return new CommandLine(file, overrides, nodes, check, help);
+  }
+
+  /// An argument for a message, without what may be a secret.
+  private static String shown(List<String> arguments, int index) {
+    if (followsSecret(arguments, index)) {
+      return "[hidden]";
+    }
+    String argument = arguments.get(index);
+    Matcher key = SECRET_KEY.matcher(argument);
+    return key.find() && key.end() < argument.length()
+        ? argument.substring(0, key.end()) + "…"
+        : argument;
+  }
+
+  /// The shell makes several arguments of a secret that has blanks and no quotes.
+  private static boolean followsSecret(List<String> arguments, int index) {
+    for (String earlier : arguments.subList(0, index)) {
+      if (SECRET_KEY.matcher(earlier).region(0, earlier.lastIndexOf('=') + 1).find()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static int nodes(String text) throws StartRefused {
@@ -100,7 +139,7 @@ record CommandLine(
   private static void override(String pair, Map<String, String> overrides) throws StartRefused {
     int equals = pair.indexOf('=');
     if (equals < 1) {
-      throw usage("--override needs key=value, not " + pair);
+      throw usage("--override needs key=value, with = between them");
     }
     overrides.put(pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
   }

@@ -62,6 +62,10 @@ record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings)
         .forEach(
             (name, value) -> {
               String key = Setting.key(name, catalogue);
+              if (!KeyLooks.isKey(key, value, catalogue)) {
+                warnings.add("--override: " + KeyLooks.IGNORED);
+                return;
+              }
               Setting setting = setting(key, value, "--override", catalogue);
               settings.put(key, setting);
               warnOfVisibleSecret(setting, catalogue, warnings);

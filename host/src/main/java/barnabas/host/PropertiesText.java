@@ -12,14 +12,20 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Reads the settings of a client or a connector from a file, as people save it.
 public final class PropertiesText {
 
   private static final int BYTES_MAX = 1 << 20;
+  private static final Pattern SECRET_SETTING =
+      Pattern.compile(
+          "\\s*((?:ssl|sasl)\\.[\\w.]*(?:password|secret|jaas\\.config|keystore\\.key))\\s*=");
 
   private PropertiesText() {}
 
@@ -28,7 +34,8 @@ public final class PropertiesText {
     return parse(file, text(file));
   }
 
-  /// The same for the text of that file.
+  /// The same for the text of that file. A lone word that is no key is left out: it may be a
+  /// password, and keys are printed, logged and stored.
   public static SortedMap<String, String> parse(Path file, String text) throws IOException {
     var properties = new Properties();
     try {
@@ -38,7 +45,23 @@ public final class PropertiesText {
     }
     var settings = new TreeMap<String, String>();
     properties.forEach((key, value) -> settings.put(key.toString(), value.toString().strip()));
+    text.lines()
+        .map(String::strip)
+        .filter(line -> "".equals(settings.get(line)) && !KeyLooks.isDotted(line))
+        .forEach(settings::remove);
+    requireNoSwallowedSecret(file, text.lines().toList(), settings);
     return settings;
+  }
+
+  /// A backslash too many makes the next setting part of a value that messages show.
+  private static void requireNoSwallowedSecret(
+      Path file, List<String> lines, SortedMap<String, String> settings) throws IOException {
+    for (int i = 1; i < lines.size(); i++) {
+      Matcher secret = SECRET_SETTING.matcher(lines.get(i));
+      if (secret.lookingAt() && !settings.containsKey(secret.group(1))) {
+        throw new IOException(file + ", line " + i + ": " + SettingsFile.SWALLOWS);
+      }
+    }
   }
 
   /// @throws IOException with a line for the user

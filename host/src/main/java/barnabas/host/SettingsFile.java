@@ -1,6 +1,7 @@
 package barnabas.host;
 
 import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.ConfigKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -20,10 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// lines are those of Java's [Properties], which reads each setting here; what it would silently
 /// take for something else (JSON, YAML, a path of Windows) is refused.
 final class SettingsFile {
+  static final String SWALLOWS =
+      "the \\ at its end makes the next setting part of this one; remove it";
+
   private static final int BYTES_MAX = 1 << 20;
   private static final String RIGHT = "; write key=value, one setting a line, such as ";
   private static final String EXAMPLE = "log.dirs=/srv/barnabas";
   private static final Pattern KEY = Pattern.compile("[\\w.$-]*\\w[\\w.$-]*");
+  private static final Pattern SEPARATED = Pattern.compile("[^\\s=:]*\\s*[=:]");
 
   private final Path path;
   private final ConfigCatalogue catalogue;
@@ -89,9 +94,15 @@ final class SettingsFile {
         whole.append('\n').append(lines.get(++i).text());
         guessed |= lines.get(i).guessed();
       }
-      add(first, whole.toString(), i + 1 < lines.size() ? lines.get(i + 1).text() : "");
+      Setting read =
+          setting(first, whole.toString(), i + 1 < lines.size() ? lines.get(i + 1).text() : "");
+      if (read == null) {
+        warnings.add(place(first) + ": " + KeyLooks.IGNORED);
+        continue;
+      }
+      requireNoSwallowedSecret(read, first, i);
+      settings.add(read);
       if (guessed) {
-        Setting read = settings.getLast();
         warnings.add(read.about(read.key() + " is not UTF-8; it is read as Windows-1252"));
       }
     }
@@ -112,19 +123,39 @@ final class SettingsFile {
     return odd;
   }
 
-  private void add(int index, String text, String next) throws StartRefused {
+  /// Null for what does not look like a setting.
+  private @Nullable Setting setting(int index, String text, String next) throws StartRefused {
     Map.Entry<String, String> pair = pair(index, text);
     String written = SettingText.stripped(pair.getKey());
-    String form = form(text.strip(), written);
+    String key = Setting.key(written, catalogue);
+    boolean separated = SEPARATED.matcher(text.strip()).lookingAt();
+    boolean isKey = KeyLooks.isKey(key, separated ? pair.getValue() : "", catalogue);
+    String form = form(text.strip(), written, isKey);
     if (form != null) {
       throw refused(index, form + RIGHT + EXAMPLE);
     }
     if (pair.getValue().isBlank() && text.strip().endsWith(":") && indent(next) > indent(text)) {
-      throw refused(index, "this begins a block of YAML" + RIGHT + written + ".…=…");
+      throw refused(index, "this begins a block of YAML" + RIGHT + EXAMPLE);
     }
-    String key = Setting.key(written, catalogue);
     requireWholePem(index, key, pair.getValue());
-    settings.add(Setting.of(key, new SettingText(pair.getValue()), place(index), catalogue));
+    return isKey
+        ? Setting.of(key, new SettingText(pair.getValue()), place(index), catalogue)
+        : null;
+  }
+
+  /// A backslash too many makes the next setting part of a value that messages show.
+  private void requireNoSwallowedSecret(Setting setting, int first, int last) throws StartRefused {
+    for (int i = first + 1; i <= last; i++) {
+      String name = lines.get(i).text().strip().split("[\\s=:]", 2)[0];
+      if (isSecret(Setting.key(name, catalogue)) && !isSecret(setting.key())) {
+        throw refused(i - 1, SWALLOWS);
+      }
+    }
+  }
+
+  private boolean isSecret(String name) {
+    ConfigKey key = catalogue.broker(name);
+    return key != null && key.sensitive();
   }
 
   /// The further lines of a private key would be taken for keys, and be named in warnings.
@@ -152,7 +183,7 @@ final class SettingsFile {
   }
 
   /// What a line is that is no setting, or null.
-  private static @Nullable String form(String line, String key) {
+  private static @Nullable String form(String line, String key, boolean shown) {
     return switch (line.charAt(0)) {
       case '{', '}' -> "this is JSON";
       case '<' -> "this is XML";
@@ -166,7 +197,7 @@ final class SettingsFile {
           yield "this is a line for a shell";
         }
         if (!KEY.matcher(key).matches()) {
-          yield "'" + key + "' is no key";
+          yield shown ? "'" + key + "' is no key" : "this begins with no key";
         }
         yield null;
       }
