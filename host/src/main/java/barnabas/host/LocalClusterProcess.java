@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import barnabas.host.logging.Loggers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
@@ -58,7 +59,8 @@ final class LocalClusterProcess {
           try {
             System.in.transferTo(OutputStream.nullOutputStream());
           } catch (IOException e) {
-            System.err.println("barnabas: the pipe from the parent broke: " + e.getMessage());
+            Loggers.OF_PROCESS.say(
+                System.err, "barnabas: the pipe from the parent broke: " + e.getMessage() + "\n");
           }
           task.run();
         };

@@ -8,7 +8,6 @@ import barnabas.metadata.Metadata;
 import barnabas.world.LogLevels;
 import barnabas.world.Network;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,7 +53,7 @@ public final class Main {
         run(Arrays.asList(arguments), given, catalogue);
       }
     } catch (StartRefused e) {
-      System.err.println("barnabas: " + e.getMessage());
+      complain(e.getMessage());
       System.exit(e.exitCode());
     } catch (RuntimeException | Error bug) {
       // Loops that were started would keep a process alive that serves nobody.
@@ -82,7 +81,7 @@ public final class Main {
     }
     try {
       if (server.awaitService()) {
-        sayWhatRuns(server, System.out);
+        sayWhatRuns(server);
       }
     } catch (StartRefused e) {
       Runtime.getRuntime().removeShutdownHook(stopping);
@@ -122,6 +121,7 @@ public final class Main {
 
   /// What can't be is left for the start to refuse.
   private static void beginLog(SortedMap<String, String> given) {
+    Loggers.OF_PROCESS.writeInBackground();
     try {
       Loggers.OF_PROCESS.begin(
           LogLayout.of(given.getOrDefault("logging.layout", "text")),
@@ -136,8 +136,21 @@ public final class Main {
   /// was removed has not failed: a service manager would start it again, and it would register
   /// anew.
   private static void failed(String reason) {
-    System.err.println("barnabas: " + reason);
-    Runtime.getRuntime().halt(reason.endsWith(Metadata.UNREGISTERED) ? 0 : BUG_EXIT_CODE);
+    try {
+      complain(reason);
+    } finally {
+      Runtime.getRuntime().halt(reason.endsWith(Metadata.UNREGISTERED) ? 0 : BUG_EXIT_CODE);
+    }
+  }
+
+  /// The last words of the process, behind all that it has logged.
+  private static void complain(String reason) {
+    Loggers.OF_PROCESS.say(System.err, "barnabas: " + reason + "\n");
+    Loggers.OF_PROCESS.drain();
+  }
+
+  private static void say(String line) {
+    Loggers.OF_PROCESS.say(System.out, line + "\n");
   }
 
   /// SIGTERM and Ctrl-C.
@@ -157,30 +170,30 @@ public final class Main {
 
   /// The first caller ends the process, or replaces it.
   private static synchronized void end(BooleanSupplier stop, LaunchedProcess.Replacement next) {
-    System.out.println("stopping");
+    say("stopping");
     boolean clean = stop.getAsBoolean();
-    System.out.println(clean ? "stopped" : "stopped, not cleanly");
-    System.out.flush();
+    say(clean ? "stopped" : "stopped, not cleanly");
+    Loggers.OF_PROCESS.drain();
     try {
       if (!ending) {
         next.run();
       }
     } catch (IOException e) {
-      System.err.println("barnabas: not restarted: " + e.getMessage());
+      complain("not restarted: " + e.getMessage());
       Runtime.getRuntime().halt(StartRefused.UNAVAILABLE_EXIT_CODE);
     }
     // Not the code of the signal: this is an end as it should be.
     Runtime.getRuntime().halt(clean ? 0 : StartRefused.EXIT_CODE);
   }
 
-  private static void sayWhatRuns(Server server, PrintStream out) {
+  private static void sayWhatRuns(Server server) {
     ServerSettings settings = server.settings();
     Membership membership = settings.membership();
     List<String> listeners = new ArrayList<>(server.listeners());
     for (ListenerSetting controller : membership.cluster().controllerListeners()) {
       listeners.add(controller.name() + "://" + controller.bind());
     }
-    out.print(
+    say(
         UP
             + ProcessAge.words()
             + (membership.isAlone()
@@ -195,13 +208,11 @@ public final class Main {
                 ? whatToTry(listeners.getFirst(), settings.listeners().getFirst())
                 : "")
             + "\n  stop        "
-            + howToStop()
-            + "\n");
+            + howToStop());
     String words = System.getenv("BARNABAS_READY_LINE");
     if (words != null) {
-      out.println(words);
+      say(words);
     }
-    out.flush();
   }
 
   private static String whatToTry(String listener, ListenerSetting setting) {

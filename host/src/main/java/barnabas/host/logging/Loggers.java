@@ -29,6 +29,11 @@ public final class Loggers implements ILoggerFactory, LogLevels {
 
   private static final String OWN = "barnabas";
 
+  /// Has room for the audit lines of a request that creates the most ACLs it may.
+  private static final int QUEUE_BYTES_MAX = 4 << 20;
+
+  private static final long DRAIN_MS_MAX = 2_000;
+
   /// Packages whose levels somebody may want to set before the first of their classes is used: a
   /// broker that has coordinated no group yet has no logger of the coordinator's.
   private static final List<String> ROOMS =
@@ -45,6 +50,9 @@ public final class Loggers implements ILoggerFactory, LogLevels {
   private final ConcurrentMap<String, ProcessLogger> loggers = new ConcurrentHashMap<>();
   private final SortedMap<String, Level> own = new TreeMap<>();
   private volatile LogLayout layout = LogLayout.TEXT;
+
+  /// Null while each thread writes its own lines, as in a process that is not a broker's own.
+  private volatile @Nullable LogQueue queue;
 
   Loggers(PrintStream out, Level root) {
     this.out = out;
@@ -64,6 +72,30 @@ public final class Loggers implements ILoggerFactory, LogLevels {
     layout = changed;
     set(ROOT, root);
     set(AuditEvent.Kind.LOGGER, Level.INFO);
+  }
+
+  /// From now on no thread waits for the log's reader. Whoever ends the process calls [#drain].
+  public void writeInBackground() {
+    queue = LogQueue.start(out, QUEUE_BYTES_MAX, this::gapLine);
+  }
+
+  /// Prints words of the start or the end behind the lines logged so far. They are never dropped.
+  public void say(PrintStream stream, String words) {
+    LogQueue behind = queue;
+    if (behind != null) {
+      behind.put(stream, words);
+    } else {
+      stream.print(words);
+      stream.flush();
+    }
+  }
+
+  /// Waits until all is written, for [#DRAIN_MS_MAX] at most.
+  public void drain() {
+    LogQueue behind = queue;
+    if (behind != null) {
+      behind.drain(DRAIN_MS_MAX);
+    }
   }
 
   @Override
@@ -132,7 +164,23 @@ public final class Loggers implements ILoggerFactory, LogLevels {
 
   /// Writes a line at once, so that lines of two threads don't mix.
   void write(LogLine line) {
-    out.print(layout.format(line));
-    out.flush();
+    LogQueue behind = queue;
+    if (behind != null) {
+      behind.offer(layout.format(line));
+    } else {
+      say(out, layout.format(line));
+    }
+  }
+
+  private String gapLine(long droppedCount) {
+    return layout.format(
+        new LogLine(
+            System.currentTimeMillis(),
+            Level.WARN,
+            Loggers.class.getName(),
+            Thread.currentThread().getName(),
+            droppedCount + " lines of the log were dropped, since its reader did not keep up",
+            null,
+            null));
   }
 }
