@@ -97,6 +97,23 @@ final class BrokerProcess implements AutoCloseable {
     }
   }
 
+  /// Whether it still has a deleted segment open, as Barnabas does while it frees one little by
+  /// little.
+  boolean holdsDeletedSegment() throws IOException {
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + process.pid(), "fd"))) {
+      return descriptors.anyMatch(BrokerProcess::isDeletedSegment);
+    }
+  }
+
+  private static boolean isDeletedSegment(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().endsWith(".log (deleted)");
+    } catch (IOException _) {
+      // It was closed meanwhile.
+      return false;
+    }
+  }
+
   private long counter(String file, String name) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process.pid(), file))) {
       if (line.startsWith(name)) {

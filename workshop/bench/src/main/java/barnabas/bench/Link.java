@@ -86,6 +86,16 @@ final class Link {
     in.compact();
   }
 
+  /// Sends no further request, and waits until all are answered.
+  void finish() throws IOException {
+    while (answered < sent) {
+      if (sending.hasRemaining()) {
+        channel.write(sending);
+      }
+      receive();
+    }
+  }
+
   /// Waits for the next answer, on a channel that blocks.
   void awaitAnswer() throws IOException {
     long before = answered;

@@ -71,9 +71,32 @@ final class Load implements AutoCloseable {
     blocking.add(link);
   }
 
-  /// Keeps all connections busy for a while.
-  void run(double seconds) throws IOException {
+  /// Keeps all connections busy for a while. Loads that alternate with it find no request under
+  /// way.
+  ///
+  /// @return the seconds that this load has run
+  private double run(double seconds, Turns turns) throws IOException {
     latencies.clear();
+    double ran = 0;
+    while (ran < seconds) {
+      long began = System.nanoTime();
+      keepBusy(Math.min(turns.seconds(), seconds - ran));
+      if (turns.alternate()) {
+        drain();
+      }
+      ran += (System.nanoTime() - began) / 1e9;
+      turns.pass();
+    }
+    return ran;
+  }
+
+  private void drain() throws IOException {
+    for (Link link : links) {
+      link.finish();
+    }
+  }
+
+  private void keepBusy(double seconds) throws IOException {
     long end = System.nanoTime() + (long) (seconds * 1e9);
     for (SelectionKey key : selector.keys()) {
       turn(key);
@@ -110,21 +133,25 @@ final class Load implements AutoCloseable {
 
   /// Warms up, and measures what comes then.
   Shown measure(Stage stage) throws IOException, InterruptedException {
-    return measure(List.of(stage.broker()), stage.warmSeconds(), stage.seconds());
+    return measure(List.of(stage.broker()), stage.warmSeconds(), stage.seconds(), stage.turns());
   }
 
   /// The same with the CPU time of several brokers.
   Shown measure(List<BrokerProcess> brokers, double warmSeconds, double wantedSeconds)
       throws IOException, InterruptedException {
-    run(warmSeconds);
+    return measure(brokers, warmSeconds, wantedSeconds, Turns.WHOLE);
+  }
+
+  private Shown measure(
+      List<BrokerProcess> brokers, double warmSeconds, double wantedSeconds, Turns turns)
+      throws IOException, InterruptedException {
+    run(warmSeconds, turns);
     long requestsBefore = links.stream().mapToLong(Link::answered).sum();
     long bytesBefore = links.stream().mapToLong(Link::answeredBytes).sum();
     for (BrokerProcess broker : brokers) {
       broker.beginMeasuring();
     }
-    long began = System.nanoTime();
-    run(wantedSeconds);
-    double seconds = (System.nanoTime() - began) / 1e9;
+    double seconds = run(wantedSeconds, turns);
     double cpuSeconds = 0;
     for (BrokerProcess broker : brokers) {
       cpuSeconds += broker.endMeasuring();

@@ -33,7 +33,7 @@ public final class Main {
     }
     Path scratch = Files.createTempDirectory("barnabas-bench");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> leaveNothing(scratch)));
-    var results = new Results();
+    var results = new Results(options.turns().alternate());
     if (options.clusterRows().isEmpty()) {
       new Rounds(options, scratch, results).run();
     } else {

@@ -28,6 +28,7 @@ record Options(
     int rounds,
     double warmSeconds,
     double seconds,
+    Turns turns,
     List<Row> rows,
     List<ClusterRow> clusterRows,
     int kills,
@@ -50,6 +51,7 @@ record Options(
           "rounds",
           "warm",
           "seconds",
+          "turn",
           "rows",
           "only",
           "port",
@@ -116,6 +118,7 @@ record Options(
         count("rounds", given.getOrDefault("rounds", profile == null && !soak ? "5" : "1")),
         decimal("warm", given.getOrDefault("warm", "5")),
         decimal("seconds", given.getOrDefault("seconds", profile == null ? "5" : "20")),
+        turns(given),
         rows,
         clusterRows,
         count("kills", given.getOrDefault("kills", "10")),
@@ -123,6 +126,18 @@ record Options(
         count("port", given.getOrDefault("port", "29092")),
         profile == null ? null : output(profile),
         curves == null ? null : output(curves));
+  }
+
+  private static Turns turns(Map<String, String> given) {
+    String ms = given.get("turn");
+    if (ms == null) {
+      return Turns.WHOLE;
+    }
+    if (Stream.of("profile", "soak", "nodes", "move").anyMatch(given::containsKey)) {
+      throw new IllegalArgumentException(
+          "--turn takes none of --profile, --soak, --nodes and --move");
+    }
+    return new Turns(count("turn", ms) / 1e3);
   }
 
   /// How many ports are needed, from `port` on.

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// What the rounds have shown so far, and the Markdown tables of it: medians, spread, and the ratio
 /// to Apache Kafka or, without it, to the build before.
@@ -16,7 +17,14 @@ final class Results {
   private final Map<Line, Map<String, List<Double>>> machine = new LinkedHashMap<>();
   private final Map<Line, Map<String, List<Double>>> rows = new LinkedHashMap<>();
   private final List<String> contenders = new ArrayList<>();
+  private final boolean paired;
   private boolean complete = true;
+
+  /// @param paired whether the contenders of a round meet the same machine, so that a ratio is the
+  ///   median of the rounds' ratios
+  Results(boolean paired) {
+    this.paired = paired;
+  }
 
   void machine(Map<String, Double> figures) {
     add(machine, "", MACHINE, figures);
@@ -82,7 +90,7 @@ final class Results {
     return median(line.getOrDefault(contender, List.of()).stream().sorted().toList());
   }
 
-  private static void print(
+  private void print(
       PrintStream out, List<String> columns, Map<Line, Map<String, List<Double>>> lines) {
     out.println("| | " + String.join(" | ", columns) + " |");
     out.println("|---|" + "---|".repeat(columns.size()));
@@ -99,7 +107,7 @@ final class Results {
     }
   }
 
-  private static String cell(Map<String, List<Double>> line, String column) {
+  private String cell(Map<String, List<Double>> line, String column) {
     List<Double> sorted = line.getOrDefault(column, List.of()).stream().sorted().toList();
     if (sorted.isEmpty()) {
       return "–";
@@ -111,10 +119,20 @@ final class Results {
     String compared = line.containsKey(Contender.KAFKA) ? Contender.KAFKA : Contender.BEFORE;
     List<Double> reference = line.get(compared);
     if (reference != null && !column.equals(compared)) {
-      text +=
-          ", **×%.2f**".formatted(median(sorted) / median(reference.stream().sorted().toList()));
+      text += ", **×%.2f**".formatted(ratio(line.getOrDefault(column, List.of()), reference));
     }
     return text;
+  }
+
+  private double ratio(List<Double> rounds, List<Double> reference) {
+    if (paired && rounds.size() == reference.size()) {
+      return median(
+          IntStream.range(0, rounds.size())
+              .mapToObj(i -> rounds.get(i) / reference.get(i))
+              .sorted()
+              .toList());
+    }
+    return median(rounds.stream().sorted().toList()) / median(reference.stream().sorted().toList());
   }
 
   private static double median(List<Double> sorted) {

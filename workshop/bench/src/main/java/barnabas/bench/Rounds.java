@@ -73,9 +73,7 @@ final class Rounds {
       results.say(round == 0 ? "warming up" : "round " + round + " of " + options.rounds());
       Map<String, Double> machine = measureMachine();
       for (Row row : rows) {
-        for (Running running : inOrder(all, round)) {
-          measure(row, round, running, machine);
-        }
+        measureAll(row, round, all, machine);
       }
       deleteTopics(rows, round, all);
     }
@@ -86,6 +84,15 @@ final class Rounds {
           Map.of("resident MiB", running.broker.residentMiB()));
       end(running);
     }
+  }
+
+  private void measureAll(Row row, int round, List<Running> all, Map<String, Double> machine)
+      throws IOException, InterruptedException {
+    var measurements = new ArrayList<Turns.Measurement>();
+    for (Running running : inOrder(all, round)) {
+      measurements.add(() -> measure(row, round, running, machine));
+    }
+    options.turns().take(measurements);
   }
 
   private static <T> List<T> inOrder(List<T> contenders, int round) {
@@ -120,7 +127,8 @@ final class Rounds {
         running.tls,
         machine,
         options.warmSeconds(),
-        options.seconds());
+        options.seconds(),
+        options.turns());
   }
 
   private void measure(Row row, int round, Running running, Map<String, Double> machine)
@@ -158,7 +166,8 @@ final class Rounds {
 
   private static boolean isDeleting(List<Running> all) throws IOException {
     for (Running running : all) {
-      if (running.broker.isAlive() && isDeleting(running.folder)) {
+      if (running.broker.isAlive()
+          && (isDeleting(running.folder) || running.broker.holdsDeletedSegment())) {
         return true;
       }
     }

@@ -24,7 +24,8 @@ record Stage(
     @Nullable Tls tls,
     Map<String, Double> machine,
     double warmSeconds,
-    double seconds) {
+    double seconds,
+    Turns turns) {
 
   private static final double UP_SECONDS_MAX = 180;
   private static final long RETRY_NANOS = 2_000_000;
