@@ -9,11 +9,10 @@ letter=ü
 
 common_flags=(-XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
-# The optimizing compiler waits for ten times as many calls as usual. Else one pass over 10,000 partitions sets it off,
-# and it takes half of the CPU just while clients wait for a fail-over.
+# The optimizing compiler inlines less than usual, which saves more than half of its work. Else it takes half of the CPU
+# in a broker's first minute, and while clients wait for a fail-over of 10,000 partitions.
 # AES-GCM must not wait: only that compiler uses the processor's instructions for it, which are fifty times as fast.
-compiler_flags=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-  -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
+compiler_flags=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01')
 # A small young generation leaves the heap to the partitions.
 # The C library keeps what the JVM's compiler has freed, unless it is told to trim.
