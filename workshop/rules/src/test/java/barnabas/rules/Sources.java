@@ -3,8 +3,10 @@ package barnabas.rules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The repository's hand-written files.
@@ -12,14 +14,21 @@ final class Sources {
 
   static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
 
+  /// Not entered: other modules may be building in them.
+  private static final Set<String> FOREIGN_FOLDERS = Set.of("target", "node_modules", ".git");
+
   static List<Path> java() {
-    try (Stream<Path> files = Files.walk(ROOT)) {
-      return files
-          .filter(file -> file.toString().endsWith(".java"))
-          .filter(
-              file -> !ROOT.relativize(file).toString().matches("(.*/)?(target|node_modules)/.*"))
-          .sorted()
-          .toList();
+    return below(ROOT).filter(file -> file.toString().endsWith(".java")).sorted().toList();
+  }
+
+  private static Stream<Path> below(Path path) {
+    if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      return Stream.of(path);
+    }
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries.toList().stream()
+          .filter(entry -> !FOREIGN_FOLDERS.contains(entry.getFileName().toString()))
+          .flatMap(Sources::below);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
