@@ -117,6 +117,8 @@
             <compat.root>${maven.multiModuleProjectDirectory}</compat.root>
             <compat.target>${project.build.directory}</compat.target>
           </systemPropertyVariables>
+          <!-- These brokers end before the optimizing compiler pays. PackageTest and ruin have the usual one. -->
+          <environmentVariables><BARNABAS_OPTS>-XX:TieredStopAtLevel=1</BARNABAS_OPTS></environmentVariables>
         </configuration>
         <!-- These tests run against the packaged broker. -->
         <executions>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimRandomness;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Proves over many seeds that a log directory keeps what it promised, whatever ends a life: after
@@ -26,32 +27,22 @@ final class CrashTest {
 
   @Test
   void whatWasAcknowledgedSurvivesKillsAndPowerCutsAtAnyStep() {
-    long acknowledged = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
-      acknowledged += run(seed, Kind.CRASHES, CrashStory.UNTOLD);
-    }
-    assertThat(acknowledged).isGreaterThan(SEEDS * 50L);
+    assertThat(runSeeds(Kind.CRASHES)).isGreaterThan(SEEDS * 50L);
   }
 
   @Test
   void whatWasAcknowledgedSurvivesFailedSyncsAndWritesAndFullDisks() {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      run(seed, Kind.FAILURES, CrashStory.UNTOLD);
-    }
+    assertThat(runSeeds(Kind.FAILURES)).isPositive();
   }
 
   @Test
   void damageAtRestIsReportedOrWithoutEffect() {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      run(seed, Kind.DAMAGE, CrashStory.UNTOLD);
-    }
+    assertThat(runSeeds(Kind.DAMAGE)).isPositive();
   }
 
   @Test
   void allOfItTogetherCostsNothingButWhatWasDamaged() {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      run(seed, Kind.STORMS, CrashStory.UNTOLD);
-    }
+    assertThat(runSeeds(Kind.STORMS)).isPositive();
   }
 
   /// Beyond those that run anyway.
@@ -102,6 +93,14 @@ final class CrashTest {
   @Test
   void theSameSeedGivesTheSameRun() {
     assertThat(hash(5)).isEqualTo(hash(5)).isNotEqualTo(hash(6));
+  }
+
+  /// @return offsets that were acknowledged
+  private static long runSeeds(Kind kind) {
+    return LongStream.range(0, SEEDS)
+        .parallel()
+        .map(seed -> run(seed, kind, CrashStory.UNTOLD))
+        .sum();
   }
 
   private static long hash(long seed) {

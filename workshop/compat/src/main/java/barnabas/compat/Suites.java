@@ -21,9 +21,9 @@ final class Suites {
   /// All of them, in the order of the page that tells of them.
   static List<Suite> all() {
     return List.of(
-        javaClient("4.4.0"),
-        javaClient("3.9.1"),
-        javaClient("2.8.2"),
+        javaClient("4.4.0", Pace.QUICK),
+        javaClient("3.9.1", Pace.LONG),
+        javaClient("2.8.2", Pace.QUICK),
         springKafka(),
         springCloudStream(),
         kafkaTools(),
@@ -40,7 +40,7 @@ final class Suites {
         streams("streams", Pace.QUICK, "StreamsScenarios"),
         streams("streams-killed", Pace.LONG, "StreamsKillScenarios"),
         streams("streams-exactly-once", Pace.LONG, "StreamsExactlyOnceScenarios"),
-        connect("connect-standalone", Pace.QUICK, "ConnectStandaloneScenarios"),
+        connect("connect-standalone", Pace.LONG, "ConnectStandaloneScenarios"),
         connect("connect", Pace.LONG, "ConnectScenarios"),
         connect("connect-exactly-once", Pace.LONG, "ConnectExactlyOnceScenarios"),
         mirrorMaker(),
@@ -72,12 +72,12 @@ final class Suites {
     return java(name, client, "4.3.1", pace, folder, "barnabas.compat." + main);
   }
 
-  private static Suite javaClient(String version) {
+  private static Suite javaClient(String version, Pace pace) {
     return java(
         "java-" + version,
         "kafka-clients (Java)",
         version,
-        Pace.QUICK,
+        pace,
         "java-" + version,
         "barnabas.compat.JavaScenarios");
   }
