@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What `start` was called with.
@@ -39,10 +38,6 @@ record CommandLine(
         ./barnabas start --check server.properties
         ./barnabas start --override listeners=PLAINTEXT://127.0.0.1:9192 --override log.dirs=/tmp/b
       """;
-
-  /// Part of each key whose value is a secret.
-  private static final Pattern SECRET_KEY =
-      Pattern.compile("(?i)password|secret|jaas.config|keystore.key");
 
   static CommandLine parse(List<String> arguments) throws StartRefused {
     for (int i = 0; i < arguments.size(); i++) {
@@ -103,7 +98,7 @@ record CommandLine(
       return "[hidden]";
     }
     String argument = arguments.get(index);
-    Matcher key = SECRET_KEY.matcher(argument);
+    Matcher key = KeyLooks.SECRET.matcher(argument);
     return key.find() && key.end() < argument.length()
         ? argument.substring(0, key.end()) + "…"
         : argument;
@@ -112,7 +107,7 @@ record CommandLine(
   /// The shell makes several arguments of a secret that has blanks and no quotes.
   private static boolean followsSecret(List<String> arguments, int index) {
     for (String earlier : arguments.subList(0, index)) {
-      if (SECRET_KEY.matcher(earlier).region(0, earlier.lastIndexOf('=') + 1).find()) {
+      if (KeyLooks.SECRET.matcher(earlier).region(0, earlier.lastIndexOf('=') + 1).find()) {
         return true;
       }
     }

@@ -12,6 +12,9 @@ final class KeyLooks {
   static final String IGNORED =
       "this is no setting, and is ignored; it is not shown, since it may be part of a secret";
 
+  /// Part of each key whose value is a secret.
+  static final Pattern SECRET = Pattern.compile("(?i)password|secret|jaas.config|keystore.key");
+
   private static final Pattern DOTTED = Pattern.compile("[a-z][a-z0-9]*\\.[\\w.$-]+");
 
   private KeyLooks() {}

@@ -25,6 +25,12 @@ import org.slf4j.LoggerFactory;
 /// a port, a folder or a host's name, which may be there later.
 public final class Main {
 
+  /// How long the end of the process waits for the log's reader.
+  private static final long DRAIN_MS_MAX = 2_000;
+
+  /// The same after a fatal error, while the other loops still run.
+  private static final long FATAL_DRAIN_MS_MAX = 100;
+
   /// How the line begins that says that it serves.
   static final String UP = "Barnabas is up";
 
@@ -53,7 +59,7 @@ public final class Main {
         run(Arrays.asList(arguments), given, catalogue);
       }
     } catch (StartRefused e) {
-      complain(e.getMessage());
+      complain(e.getMessage(), DRAIN_MS_MAX);
       System.exit(e.exitCode());
     } catch (RuntimeException | Error bug) {
       // Loops that were started would keep a process alive that serves nobody.
@@ -137,16 +143,16 @@ public final class Main {
   /// anew.
   private static void failed(String reason) {
     try {
-      complain(reason);
+      complain(reason, FATAL_DRAIN_MS_MAX);
     } finally {
       Runtime.getRuntime().halt(reason.endsWith(Metadata.UNREGISTERED) ? 0 : BUG_EXIT_CODE);
     }
   }
 
   /// The last words of the process, behind all that it has logged.
-  private static void complain(String reason) {
+  private static void complain(String reason, long waitMsMax) {
     Loggers.OF_PROCESS.say(System.err, "barnabas: " + reason + "\n");
-    Loggers.OF_PROCESS.drain();
+    Loggers.OF_PROCESS.drain(waitMsMax);
   }
 
   private static void say(String line) {
@@ -173,13 +179,13 @@ public final class Main {
     say("stopping");
     boolean clean = stop.getAsBoolean();
     say(clean ? "stopped" : "stopped, not cleanly");
-    Loggers.OF_PROCESS.drain();
+    Loggers.OF_PROCESS.drain(DRAIN_MS_MAX);
     try {
       if (!ending) {
         next.run();
       }
     } catch (IOException e) {
-      complain("not restarted: " + e.getMessage());
+      complain("not restarted: " + e.getMessage(), DRAIN_MS_MAX);
       Runtime.getRuntime().halt(StartRefused.UNAVAILABLE_EXIT_CODE);
     }
     // Not the code of the signal: this is an end as it should be.

@@ -58,10 +58,20 @@ public final class PropertiesText {
       Path file, List<String> lines, SortedMap<String, String> settings) throws IOException {
     for (int i = 1; i < lines.size(); i++) {
       Matcher secret = SECRET_SETTING.matcher(lines.get(i));
-      if (secret.lookingAt() && !settings.containsKey(secret.group(1))) {
+      if (secret.lookingAt() && isInShownValue(secret.group(1), settings)) {
         throw new IOException(file + ", line " + i + ": " + SettingsFile.SWALLOWS);
       }
     }
+  }
+
+  /// Within `sasl.jaas.config`, such a key is an option of the login module.
+  private static boolean isInShownValue(String key, SortedMap<String, String> settings) {
+    return !settings.containsKey(key)
+        && settings.entrySet().stream()
+            .anyMatch(
+                each ->
+                    each.getValue().contains(key)
+                        && !KeyLooks.SECRET.matcher(each.getKey()).find());
   }
 
   /// @throws IOException with a line for the user

@@ -85,6 +85,13 @@ class StraySecretsTest {
   }
 
   @Test
+  void anOptionOfALoginModuleMayStandOnALineOfItsOwn() throws IOException {
+    String text = "sasl.jaas.config=Module required \\\n ssl.truststore.password=\"changeit\";\n";
+
+    assertThat(PropertiesText.parse(folder, text)).containsOnlyKeys("sasl.jaas.config");
+  }
+
+  @Test
   void aLoneWordIsNoSettingOfAClientOrConnector() throws IOException {
     assertThat(PropertiesText.parse(folder, "topics=\n hunter2\nssl.provider\n"))
         .containsOnlyKeys("topics", "ssl.provider");

@@ -32,8 +32,6 @@ public final class Loggers implements ILoggerFactory, LogLevels {
   /// Has room for the audit lines of a request that creates the most ACLs it may.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  private static final long DRAIN_MS_MAX = 2_000;
-
   /// Packages whose levels somebody may want to set before the first of their classes is used: a
   /// broker that has coordinated no group yet has no logger of the coordinator's.
   private static final List<String> ROOMS =
@@ -90,11 +88,11 @@ public final class Loggers implements ILoggerFactory, LogLevels {
     }
   }
 
-  /// Waits until all is written, for [#DRAIN_MS_MAX] at most.
-  public void drain() {
+  /// Waits until all is written, but no longer than that.
+  public void drain(long waitMsMax) {
     LogQueue behind = queue;
     if (behind != null) {
-      behind.drain(DRAIN_MS_MAX);
+      behind.drain(waitMsMax);
     }
   }
 
