@@ -9,6 +9,7 @@ import java.util.List;
 /// by the load's thread.
 final class Link {
   private static final int READ_BYTES = 256 << 10;
+  private static final long FINISH_NANOS_MAX = 60_000_000_000L;
 
   private final ByteChannel channel;
   private final List<ByteBuffer> requests;
@@ -88,7 +89,11 @@ final class Link {
 
   /// Sends no further request, and waits until all are answered.
   void finish() throws IOException {
+    long deadline = System.nanoTime() + FINISH_NANOS_MAX;
     while (answered < sent) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the broker does not answer");
+      }
       if (sending.hasRemaining()) {
         channel.write(sending);
       }
