@@ -3,6 +3,7 @@ package barnabas.application;
 import barnabas.client.ClientSettings;
 import barnabas.client.Connector;
 import barnabas.client.ConsumerSettings;
+import barnabas.client.MemoryLimit;
 import barnabas.client.ProducerSettings;
 import java.util.List;
 import java.util.Map;
@@ -59,10 +60,16 @@ public final class Cluster implements AutoCloseable {
   /// @param settings such as `group.id`, `auto.offset.reset` or `max.poll.records`
   /// @throws IllegalArgumentException that names the setting and what is wrong
   public Consumer consumer(Map<String, String> settings) {
+    return consumer(settings, MemoryLimit.NONE);
+  }
+
+  /// A consumer that shares a memory limit with others. The limit covers records until they are
+  /// polled, compressed ones only with `skip.records.above.bytes`.
+  public Consumer consumer(Map<String, String> settings, MemoryLimit limit) {
     Map<String, String> own = new TreeMap<>(settings);
     PollSettings polls = PollSettings.taken(own);
     ConsumerSettings parsed = settings(own, ConsumerSettings::of, ConsumerSettings::unknownKeys);
-    return new Consumer(thread, connector(own), parsed, polls);
+    return new Consumer(thread, connector(own), parsed, polls, limit);
   }
 
   public Admin admin() {

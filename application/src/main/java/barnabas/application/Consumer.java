@@ -3,6 +3,7 @@ package barnabas.application;
 import barnabas.client.CommittedOffset;
 import barnabas.client.Connector;
 import barnabas.client.ConsumerSettings;
+import barnabas.client.MemoryLimit;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import java.time.Duration;
@@ -30,9 +31,13 @@ public final class Consumer implements AutoCloseable {
   private final barnabas.client.Consumer machine;
 
   Consumer(
-      ClientThread thread, Connector connector, ConsumerSettings settings, PollSettings polls) {
+      ClientThread thread,
+      Connector connector,
+      ConsumerSettings settings,
+      PollSettings polls,
+      MemoryLimit limit) {
     this.thread = thread;
-    this.records = new PolledRecords(thread.loop(), settings, polls);
+    this.records = new PolledRecords(thread.loop(), settings, polls, limit);
     this.machine =
         thread.make(
             () -> {

@@ -4,6 +4,7 @@ import barnabas.client.CommittedOffset;
 import barnabas.client.Consumer;
 import barnabas.client.ConsumerListener;
 import barnabas.client.ConsumerSettings;
+import barnabas.client.MemoryLimit;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
@@ -34,6 +35,7 @@ final class PolledRecords implements ConsumerListener {
   private final Loop loop;
   private final ConsumerSettings settings;
   private final PollSettings polls;
+  private final MemoryLimit limit;
   private final TreeMap<TopicPartition, WaitingRecords> waiting = new TreeMap<>();
   private final SortedSet<TopicPartition> paused = new TreeSet<>();
 
@@ -63,10 +65,11 @@ final class PolledRecords implements ConsumerListener {
   private boolean idle;
   private boolean closed;
 
-  PolledRecords(Loop loop, ConsumerSettings settings, PollSettings polls) {
+  PolledRecords(Loop loop, ConsumerSettings settings, PollSettings polls, MemoryLimit limit) {
     this.loop = loop;
     this.settings = settings;
     this.polls = polls;
+    this.limit = limit;
   }
 
   /// Takes its records from `consumer`.
@@ -226,6 +229,16 @@ final class PolledRecords implements ConsumerListener {
       }
     }
     return bytes >= WaitingRecords.BYTES_MAX;
+  }
+
+  @Override
+  public MemoryLimit memoryLimit() {
+    return limit == MemoryLimit.NONE
+        ? limit
+        : (heldBytes, moreBytes) ->
+            limit.allows(
+                heldBytes + waiting.values().stream().mapToLong(WaitingRecords::heapBytes).sum(),
+                moreBytes);
   }
 
   /// The offset of the next record to give; -1 if that is not known.

@@ -404,6 +404,13 @@ final class BrokerLink {
             answered(this, frame);
           }
         }
+        int bytes = frames.incompleteBytes();
+        if (!ended
+            && bytes > 0
+            && !inFlight.isEmpty()
+            && !inFlight.element().call.admits().test(bytes)) {
+          abandon("no memory for a response of " + bytes + " bytes");
+        }
       } catch (MalformedMessageException e) {
         if (state == State.NEGOTIATING && frames.isTls()) {
           abandon(Denial.MISMATCH, "speaks TLS, but security.protocol is " + connector.protocol());

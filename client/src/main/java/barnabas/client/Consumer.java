@@ -424,6 +424,11 @@ public final class Consumer {
     }
 
     @Override
+    public MemoryLimit memoryLimit() {
+      return listener.memoryLimit();
+    }
+
+    @Override
     public void outOfRange(FetchPosition position) {
       log.info("{}: offset {} is gone", position.partition, position.offset());
       position.search();

@@ -25,6 +25,11 @@ public interface ConsumerListener {
     return false;
   }
 
+  /// Asked once. Decompressed records count only with [#recordBytesMax].
+  default MemoryLimit memoryLimit() {
+    return MemoryLimit.NONE;
+  }
+
   /// These partitions come to those that the consumer has. With the classic protocol it has none at
   /// that time.
   default void assigned(SortedSet<TopicPartition> partitions) {}

@@ -29,6 +29,7 @@ final class FetchedBatches {
   private final ConsumerSettings settings;
   private final Iterator<RecordBatch> batches;
   private final AbortedTransactions aborted;
+  private final int bytes;
 
   /// A batch that has been handed over in part.
   private @Nullable Open open;
@@ -38,8 +39,14 @@ final class FetchedBatches {
       ByteBuffer bytes,
       @Nullable List<FetchResponse.AbortedTransaction> aborted) {
     this.settings = settings;
+    this.bytes = bytes.remaining();
     this.batches = RecordBatches.in(bytes).iterator();
     this.aborted = new AbortedTransactions(aborted == null ? List.of() : aborted);
+  }
+
+  /// The size as fetched.
+  int bytes() {
+    return bytes;
   }
 
   boolean hasNext() {
@@ -88,29 +95,32 @@ final class FetchedBatches {
         }
       }
     }
-    return new Portion(records, Math.max(from, batch.nextOffset()));
+    return new Portion(records, Math.max(from, batch.nextOffset()), 0);
   }
 
   private Portion nextPart(Open batch, long from) {
     List<Record> records = new ArrayList<>();
     long nextOffset = from;
-    long endBytes = batch.records.heapBytes() + PORTION_BYTES;
-    while (batch.records.hasNext() && batch.records.heapBytes() < endBytes) {
+    long startBytes = batch.records.heapBytes();
+    while (batch.records.hasNext() && batch.records.heapBytes() < startBytes + PORTION_BYTES) {
       Record record = batch.records.next();
       if (record.offset() >= from) {
         records.add(record);
         nextOffset = record.offset() + 1;
       }
     }
+    long copiedBytes = batch.records.heapBytes() - startBytes;
     if (batch.records.hasNext()) {
-      return new Portion(records, nextOffset);
+      return new Portion(records, nextOffset, copiedBytes);
     }
     close();
-    return new Portion(records, Math.max(from, batch.nextOffset));
+    return new Portion(records, Math.max(from, batch.nextOffset), copiedBytes);
   }
 
   private record Open(BoundedRecords records, long nextOffset) {}
 
   /// The records that are for the reader, and the offset at which it goes on.
-  record Portion(List<Record> records, long nextOffset) {}
+  ///
+  /// @param copiedBytes heap that a batch in parts has taken besides the fetched bytes
+  record Portion(List<Record> records, long nextOffset, long copiedBytes) {}
 }

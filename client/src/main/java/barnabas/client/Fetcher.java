@@ -22,11 +22,14 @@ final class Fetcher {
   /// However small `metadata.max.age.ms` is, a read replica gets its turn.
   private static final long REDIRECT_MS_MIN = 5_000;
 
+  private static final long MEMORY_BACKOFF_MS = 20;
+
   private final Loop loop;
   private final ConsumerSettings settings;
   private final Cluster cluster;
   private final SortedMap<TopicPartition, FetchPosition> positions;
   private final Listener listener;
+  private final FetchMemory memory;
   private final TreeSet<Integer> asked = new TreeSet<>();
 
   /// Partitions that wait for a [LeaderCheck].
@@ -54,6 +57,7 @@ final class Fetcher {
     this.cluster = cluster;
     this.positions = positions;
     this.listener = listener;
+    this.memory = new FetchMemory(positions.values(), listener.memoryLimit());
     cluster.onUpdate(this::pumpSoon);
   }
 
@@ -90,6 +94,10 @@ final class Fetcher {
     }
     closeDropped();
     long now = loop.nanos();
+    if (!memory.mayFetch()) {
+      pumpAt(nanosIn(MEMORY_BACKOFF_MS), now);
+      return;
+    }
     shunnedUntilNanos.values().removeIf(until -> now - until >= 0);
     TreeMap<Integer, SortedMap<TopicPartition, Long>> sources = new TreeMap<>();
     List<FetchPosition> resumed = new ArrayList<>();
@@ -133,15 +141,18 @@ final class Fetcher {
 
     cluster.send(
         source,
-        FetchCall.of(offsets, known, settings, rack),
+        FetchCall.of(offsets, known, settings, rack)
+            .admitting(bytes -> memory.mayReceive(source, bytes)),
         Reply.of(
             response -> {
               asked.remove(source);
+              memory.requestEnded(source);
               take(source, response, offsets, known);
               pumpSoon();
             },
             (code, words) -> {
               asked.remove(source);
+              memory.requestEnded(source);
               if (follows) {
                 shunnedUntilNanos.put(source, nanosIn(settings.client().requestTimeoutMs()));
               } else if (Denial.is(code)) {
@@ -281,6 +292,10 @@ final class Fetcher {
       unreadable(position, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, unusable);
       return;
     }
+    if (!memory.mayHandOver(portion)) {
+      fetched.close();
+      return;
+    }
     if (fetched.isOpen() && !wasOpen) {
       unfinished.add(new Unfinished(position, fetched));
     }
@@ -325,6 +340,8 @@ final class Fetcher {
     int recordBytesMax();
 
     boolean isFull();
+
+    MemoryLimit memoryLimit();
 
     void outOfRange(FetchPosition position);
 

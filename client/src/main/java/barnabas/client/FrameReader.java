@@ -25,7 +25,8 @@ final class FrameReader {
   /// A buffer with room to read into.
   ByteBuffer room() {
     if (!input.hasRemaining()) {
-      input = ByteBuffer.allocate(2 * input.capacity()).put(input.flip());
+      int needed = Math.max(LENGTH_BYTES + incompleteBytes(), input.capacity() + CAPACITY);
+      input = ByteBuffer.allocate(Math.min(2 * input.capacity(), needed)).put(input.flip());
     }
     return input;
   }
@@ -47,6 +48,11 @@ final class FrameReader {
       return null;
     }
     return length >= HANDED_OVER_BYTES ? handedOver(length) : copied(length);
+  }
+
+  /// The length of the frame that [#next] waits for; 0 if that is not known yet.
+  int incompleteBytes() {
+    return input.position() < LENGTH_BYTES ? 0 : input.getInt(0);
   }
 
   /// Whether the first bytes are those of a TLS alert.

@@ -22,7 +22,6 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +38,6 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   private static final int FETCH_BYTES = 2 << 20;
   private static final int LANE_BYTES_MIN = 16 << 10;
   private static final long HELD_BYTES_MAX = 32 << 20;
-  private static final long ALL_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
-  /// What all in this process have fetched and not given yet.
-  private static final AtomicLong ALL_BYTES = new AtomicLong();
 
   /// A lag of more offsets than this is a backlog.
   private static final int LAG_MAX = 2_000;
@@ -53,6 +48,8 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   private static final Duration WAIT = Duration.ofMillis(250);
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
+  private final ReaderMemory.Budget budget;
+  private final ReaderMemory memory;
   private final Consumer consumer;
   private final Function<Received, T> reading;
   private final Ending ending;
@@ -69,6 +66,10 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   private int starving;
 
   private long heldBytes;
+
+  /// Of the record that was given last. It counts until the owner asks for the next.
+  private long givenBytes;
+
   private long polledMs;
 
   /// What has a place in time.
@@ -103,6 +104,18 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
       Map<TopicPartition, Long> ends,
       Ending ending,
       Function<Received, T> reading) {
+    this(topics, starts, ends, ending, reading, ReaderMemory.PROCESS);
+  }
+
+  Merge(
+      Topics topics,
+      Map<TopicPartition, Long> starts,
+      Map<TopicPartition, Long> ends,
+      Ending ending,
+      Function<Received, T> reading,
+      ReaderMemory.Budget budget) {
+    this.budget = budget;
+    memory = new ReaderMemory(budget);
     this.reading = reading;
     this.ending = ending;
     fetchBytes =
@@ -127,15 +140,16 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
                     "skip.records.above.bytes",
                     Integer.toString(RECORD_BYTES_MAX),
                     "max.poll.records",
-                    Integer.toString(Integer.MAX_VALUE)));
+                    Integer.toString(Integer.MAX_VALUE)),
+                memory);
     add(starts);
     expect(ends);
     poll = pollAgain();
   }
 
-  /// Whether the readers of this process hold twice what they should, as when their clients stall.
+  /// Whether the readers of this process hold more than their budget, as when their clients stall.
   public static boolean isOverdrawn() {
-    return ALL_BYTES.get() > 2 * ALL_BYTES_MAX;
+    return ReaderMemory.PROCESS.isExceeded();
   }
 
   /// Null unless the record is a placeholder for one that is too large to read.
@@ -168,18 +182,22 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   /// Never waits for the network.
   ///
   /// @return null if the next one is not here yet, or there is none
-  /// @throws SqlRefusal if the broker refuses for good
+  /// @throws SqlRefusal if the broker refuses for good, or no memory becomes free
   public @Nullable T next() {
+    memory.addPolled(-givenBytes);
+    givenBytes = 0;
     if (poll.records.isDone() && (heads.isEmpty() || !isFull())) {
       distribute(poll.take());
       poll = pollAgain();
     }
     if (!canGive()) {
+      memory.requireProgress();
       return null;
     }
     Head head = heads.remove();
     Lane lane = head.lane;
-    hold(lane, -bytes(lane.records.remove()));
+    givenBytes = bytes(lane.records.remove());
+    hold(lane, -givenBytes);
     lane.offered = false;
     offer(lane);
     return head.value;
@@ -243,8 +261,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   @Override
   public void close() {
     poll.end();
-    ALL_BYTES.addAndGet(-heldBytes);
-    heldBytes = 0;
+    memory.close();
     consumer.close();
   }
 
@@ -254,7 +271,8 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
   private boolean isFull() {
     return heldBytes > HELD_BYTES_MAX
-        || (heldBytes > FETCH_BYTES && ALL_BYTES.get() > ALL_BYTES_MAX);
+        || (heldBytes > FETCH_BYTES && budget.isHalfUsed())
+        || (heldBytes > 0 && memory.isWaiting());
   }
 
   private void distribute(List<Received> records) {
@@ -267,6 +285,8 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
       if (ending != Ending.STOPS || record.offset() < lane.end) {
         lane.records.add(record);
         hold(lane, bytes(record));
+      } else {
+        memory.addPolled(-bytes(record));
       }
     }
     passMarkers();
@@ -329,7 +349,6 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   private void hold(Lane lane, long bytes) {
     lane.bytes += bytes;
     heldBytes += bytes;
-    ALL_BYTES.addAndGet(bytes);
   }
 
   private Lane lane(TopicPartition partition) {
@@ -356,7 +375,6 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
     private final List<TopicPartition> partitions;
     private final CompletableFuture<List<Received>> records;
-    private long bytes;
     private boolean ended;
 
     Poll(List<TopicPartition> partitions, Duration wait) {
@@ -371,13 +389,11 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
     synchronized void end() {
       ended = true;
-      ALL_BYTES.addAndGet(-bytes);
-      bytes = 0;
     }
 
     private synchronized List<Received> arrived(List<Received> all) {
-      bytes = ended ? 0 : all.stream().mapToLong(Merge::bytes).sum();
-      ALL_BYTES.addAndGet(bytes);
+      long bytes = all.stream().mapToLong(Merge::bytes).sum();
+      memory.addPolled(bytes);
       if (bytes > SMALL_BYTES_MAX) {
         pause();
       } else {
