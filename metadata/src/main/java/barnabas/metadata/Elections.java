@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -133,8 +134,8 @@ final class Elections {
     Topic topic = topic(id);
     PartitionState was = Objects.requireNonNull(partition(id));
     Eligibility eligibility = new Eligibility(was, after::isActive, rules(topic)::minIsr);
-    if (drained.contains(id, was)) {
-      eligibility.leaderIsDrained();
+    if (drained.successors(id, was) instanceof IntPredicate successors) {
+      eligibility.leaderIsDrained(successors);
     }
     happened.accept(eligibility);
     Eligibility.Election election = eligibility.elect(preference(id), unclean.test(eligibility));

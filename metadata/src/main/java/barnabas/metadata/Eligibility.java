@@ -33,7 +33,7 @@ final class Eligibility {
   private @Nullable Move move;
   private int leader;
   private boolean deposed;
-  private boolean drained;
+  private @Nullable IntPredicate drainedTo;
   private boolean altered;
   private boolean mayLose;
 
@@ -175,22 +175,34 @@ final class Eligibility {
     replicas.addAll(0, target);
   }
 
-  /// The successor has all that the leader has acknowledged, also with `acks=1`. It was found by an
-  /// earlier decision on the same partition epoch, so its choice must depend on that state alone.
-  void leaderIsDrained() {
-    drained = true;
+  /// These replicas have all that the leader has acknowledged, also with `acks=1`.
+  void leaderIsDrained(IntPredicate successors) {
+    drainedTo = successors;
   }
 
   /// Whether a planned change of the leader loses nothing. One that is elected by this change has
   /// acknowledged nothing yet.
   private boolean mayReplaceLeader() {
-    return drained || deposed || leader != before.leader() || leader == NO_LEADER;
+    return drainedTo != null || !keepsLeader();
+  }
+
+  private boolean keepsLeader() {
+    return !deposed && leader == before.leader() && leader != NO_LEADER;
+  }
+
+  /// The drain's successor was chosen by an earlier decision on the same partition epoch.
+  private int plannedSuccessor(int replica) {
+    if (keepsLeader() && (drainedTo == null || !drainedTo.test(replica))) {
+      throw new IllegalStateException("leader " + leader + " is not drained to " + replica);
+    }
+    return replica;
   }
 
   /// Gives the lead to the first replica, if that is in sync and the leader is drained.
   void preferFirst() {
-    if (isr.contains(replicas.getFirst()) && mayReplaceLeader()) {
-      lead(replicas.getFirst());
+    int first = replicas.getFirst();
+    if (isr.contains(first) && mayReplaceLeader()) {
+      lead(first == leader ? first : plannedSuccessor(first));
     }
   }
 
@@ -309,7 +321,7 @@ final class Eligibility {
     replicas.removeAll(gone);
     List.of(isr, elr, doubtful, adding, lost).forEach(each -> each.removeAll(gone));
     if (gone.contains(leader)) {
-      leader = ordered(isr).getFirst();
+      leader = plannedSuccessor(ordered(isr).getFirst());
     }
   }
 
