@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Of each key in a compacted topic the last record stays; if that is a tombstone it may go, but
@@ -20,6 +22,11 @@ public final class CompactionKeeps implements Checker {
 
   private final Set<TransactionFacts> withTombstones = new LinkedHashSet<>();
 
+  /// Ids of tombstones outside transactions that were neither acknowledged nor read.
+  private final Set<Long> tombstonesInDoubt = new TreeSet<>();
+
+  private final Map<TopicPartition, Set<Long>> knownOffsets = new TreeMap<>();
+
   public CompactionKeeps(Topics topics) {
     this.topics = topics;
   }
@@ -27,12 +34,16 @@ public final class CompactionKeeps implements Checker {
   @Override
   public void sent(SentRecord record) {
     sent.add(record);
+    if (record.tombstone()) {
+      tombstonesInDoubt.add(record.id());
+    }
   }
 
   @Override
   public void wrote(TransactionFacts transaction, SentRecord record) {
     if (record.tombstone()) {
       withTombstones.add(transaction);
+      tombstonesInDoubt.remove(record.id());
     }
   }
 
@@ -50,6 +61,8 @@ public final class CompactionKeeps implements Checker {
 
   private void note(TopicPartition partition, long offset, long id) {
     if (isHeld(partition.topic())) {
+      tombstonesInDoubt.remove(id);
+      knownOffsets.computeIfAbsent(partition, _ -> new TreeSet<>()).add(offset);
       lasts
           .computeIfAbsent(partition, p -> new TreeMap<>())
           .merge(sent.get((int) id).key(), new Last(offset, id), Last::later);
@@ -87,7 +100,9 @@ public final class CompactionKeeps implements Checker {
       return;
     }
     boolean mayGo =
-        (sent.get((int) last.id).tombstone() || isDeletedInDoubt(name, key, last))
+        (sent.get((int) last.id).tombstone()
+                || isDeletedInDoubt(name, key, last)
+                || mayHaveUnseenTombstone(name, found, key, last))
             && !topics.of(name.topic()).tombstonesStay();
     if (there != null || !mayGo) {
       throw new Violation(
@@ -104,6 +119,23 @@ public final class CompactionKeeps implements Checker {
         .flatMap(each -> each.written().stream())
         .filter(each -> each.record().tombstone() && each.record().key() == key)
         .anyMatch(each -> each.partition().equals(name) && each.offset() > last.offset);
+  }
+
+  /// Whether a producer that got no answer has sent a later tombstone, and the partition has a
+  /// later offset whose record no client knows.
+  private boolean mayHaveUnseenTombstone(
+      TopicPartition name, Inventory.Content found, int key, Last last) {
+    Set<Long> known = knownOffsets.getOrDefault(name, Set.of());
+    SentRecord value = sent.get((int) last.id);
+    return LongStream.range(last.offset, found.end()).anyMatch(offset -> !known.contains(offset))
+        && tombstonesInDoubt.stream()
+            .map(id -> sent.get(id.intValue()))
+            .filter(each -> each.key() == key && each.topic().equals(name.topic()))
+            .anyMatch(
+                each ->
+                    each.id() > last.id
+                        || !each.session().equals(value.session())
+                        || !each.idempotent());
   }
 
   /// The last record of a key.

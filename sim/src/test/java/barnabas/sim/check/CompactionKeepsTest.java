@@ -48,6 +48,14 @@ final class CompactionKeepsTest extends CheckerTest {
               acknowledged(s, 0, 7, VALUE);
               s.endsWith(1, acknowledged(s, 1, 7, TOMBSTONE));
             }),
+        told(
+            "a tombstone without an acknowledgement deleted it",
+            s -> {
+              compacts(s);
+              acknowledged(s, 0, 7, VALUE);
+              s.sends(7, TOMBSTONE);
+              s.endsWith(2, acknowledged(s, 2, 8, VALUE));
+            }),
         told("a commit in doubt deleted it", s -> deletes(s, TransactionFacts.State.COMMIT_ASKED)),
         told(
             "a stated deletion took it",
@@ -90,6 +98,22 @@ final class CompactionKeepsTest extends CheckerTest {
               s.topic().compacts(true);
               acknowledged(s, 0, 7, TOMBSTONE);
               s.endsWith(1, acknowledged(s, 1, 8, VALUE));
+            }),
+        told(
+            "no offset is left for the tombstone without an acknowledgement",
+            s -> {
+              compacts(s);
+              acknowledged(s, 0, 7, VALUE);
+              s.sends(7, TOMBSTONE);
+              s.endsWith(1, acknowledged(s, 1, 8, VALUE));
+            }),
+        told(
+            "the tombstone without an acknowledgement was sent before it",
+            s -> {
+              compacts(s);
+              s.sends(7, TOMBSTONE);
+              acknowledged(s, 0, 7, VALUE);
+              s.endsWith(2, acknowledged(s, 2, 8, VALUE));
             }),
         told("an aborted tombstone deleted it", s -> deletes(s, TransactionFacts.State.ABORTED)),
         told(
