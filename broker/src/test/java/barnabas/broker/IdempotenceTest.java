@@ -94,12 +94,9 @@ class IdempotenceTest {
 
   @Test
   void aDuplicateIsAnsweredOnceTheOriginalIsCommittedWithItsOffset() {
-    OneNode node = new OneNode(new SimWorld(1));
-    node.createTopic("flights", 1);
+    OneNode node = withOneRecordAndSlowSyncs();
     Caller first = node.caller();
     Caller second = node.caller();
-    assertThat(send(first, 7, 0, "warm")).isEqualTo(ErrorCode.NONE);
-    slowDownSyncs(node);
 
     int original = first.send(request(7, 0, 1, "slow"), VERSION);
     node.world.runFor(10);
@@ -138,12 +135,9 @@ class IdempotenceTest {
 
   @Test
   void anOlderDuplicateIsAnsweredOnceTheOriginalIsCommitted() {
-    OneNode node = new OneNode(new SimWorld(1));
-    node.createTopic("flights", 1);
+    OneNode node = withOneRecordAndSlowSyncs();
     Caller first = node.caller();
     Caller second = node.caller();
-    send(first, 7, 0, "warm");
-    slowDownSyncs(node);
     for (int sequence = 1; sequence < 7; sequence++) {
       first.send(request(7, 0, sequence, "slow"), VERSION);
     }
@@ -159,7 +153,10 @@ class IdempotenceTest {
     assertThat(answer.baseOffset()).isEqualTo(-1);
   }
 
-  private static void slowDownSyncs(OneNode node) {
+  private static OneNode withOneRecordAndSlowSyncs() {
+    OneNode node = new OneNode(new SimWorld(1));
+    node.createTopic("flights", 1);
+    assertThat(send(node.caller(), 7, 0, "warm")).isEqualTo(ErrorCode.NONE);
     node.machine
         .medium("data")
         .faults(
@@ -167,6 +164,7 @@ class IdempotenceTest {
                 operation.kind() == Kind.SYNC || operation.kind() == Kind.DURABLE_WRITE
                     ? new DiskFaults.Slow(3_000_000_000L)
                     : Fault.NONE);
+    return node;
   }
 
   @Test

@@ -139,7 +139,7 @@ final class LiveSecurity implements SecurityUpdates {
     return faults;
   }
 
-  /// The callback hears of a bug too.
+  /// The callback also receives unexpected exceptions.
   private void enqueue(Supplier<String> task, Consumer<String> fault) {
     enqueue(
         () -> {

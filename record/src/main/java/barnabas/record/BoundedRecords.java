@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// above a limit is replaced by a placeholder: no value, the key only if it is small, and only the
 /// header [#SKIPPED_HEADER]. Owned by whoever made it.
 public final class BoundedRecords implements AutoCloseable {
-  /// Its value says in words why the record was skipped.
+  /// The header's value is the reason for skipping the record.
   public static final String SKIPPED_HEADER = "__barnabas.skipped";
 
   private static final int PLACEHOLDER_KEY_BYTES_MAX = 4 << 10;

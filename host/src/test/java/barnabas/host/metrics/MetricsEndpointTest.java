@@ -34,6 +34,10 @@ class MetricsEndpointTest {
 
   @BeforeEach
   void start() throws IOException {
+    startOn("127.0.0.1");
+  }
+
+  private void startOn(String address) throws IOException {
     NodeReading nothing =
         new NodeReading(
             1,
@@ -43,7 +47,7 @@ class MetricsEndpointTest {
             TransactionReport.NONE);
     endpoint =
         MetricsEndpoint.start(
-            new InetSocketAddress("127.0.0.1", 0),
+            new InetSocketAddress(address, 0),
             null,
             new MetricsEndpoint.Subject(
                 answer -> {
@@ -77,6 +81,16 @@ class MetricsEndpointTest {
     assertThat(answer("GET /metrics" + foreign)).startsWith("HTTP/1.1 403");
     assertThat(answer("GET /health" + foreign)).startsWith("HTTP/1.1 200");
     assertThat(answer("GET /ready" + foreign)).startsWith("HTTP/1.1 503").endsWith("recovering\n");
+  }
+
+  @Test
+  void anEndpointOnAllAddressesTakesAProgramsHostAlsoThroughLoopback() throws IOException {
+    endpoint.close();
+    startOn("0.0.0.0");
+    String request = "GET /metrics HTTP/1.0\r\nHost: kafka.svc:9404\r\n";
+
+    assertThat(answer(request + "\r\n")).startsWith("HTTP/1.1 200");
+    assertThat(answer(request + "Origin: null\r\n\r\n")).startsWith("HTTP/1.1 403");
   }
 
   @ParameterizedTest
