@@ -29,6 +29,10 @@ final class JoinPlanner {
   private final Select.Join join;
   private final Source source;
   private final Language language;
+
+  /// A client finds a row's tombstone by the key column, and the left one is NULL without a match.
+  private final boolean keyIsRightColumn;
+
   private final Scope rightScope;
   private final Expression leftOn;
   private final Expression rightOn;
@@ -41,7 +45,9 @@ final class JoinPlanner {
   private long toldProblems;
 
   /// @param source the right side
-  JoinPlanner(Flow flow, Relation left, Select.Join join, Source source, Language language) {
+  /// @param persistent whether the query's rows go to a topic
+  JoinPlanner(Flow flow, Relation left, Select.Join join, Source source, Language language, boolean persistent) {
+    keyIsRightColumn = join.keepsRight() && (language == Language.V1 || !persistent);
     this.language = language;
     this.flow = flow;
     this.left = left;
@@ -246,8 +252,7 @@ final class JoinPlanner {
             leftIsKey()
                 ? left.keys().getFirst().meanings()
                 : List.of(left.scope().meaning(leftOn)));
-    boolean rightFirst = join.keepsRight() && language == Language.V1;
-    meanings.add(rightFirst ? 0 : meanings.size(), rightScope.meaning(rightOn));
+    meanings.add(keyIsRightColumn ? 0 : meanings.size(), rightScope.meaning(rightOn));
     meanings.removeIf(
         meaning -> !(meaning instanceof Name) || (join.keepsLeft() && join.keepsRight()));
     Scope.Slot slot = Scope.Slot.computed(end, rightKey.type());

@@ -162,6 +162,16 @@ class LanguageTest {
     assertThat(names(query, Language.V1)).isEqualTo(inV1);
   }
 
+  @Test
+  void aPushQueryOfARightJoinGivesARowAndItsTombstoneTheSameKey() {
+    String query = "SELECT t.k, u.k FROM t RIGHT JOIN u ON t.k = u.k EMIT CHANGES";
+    var engine = new MemoryEngine(Script.job(query, Language.V2));
+
+    engine.send("u", "a", "{\"n\":1}", 0).send("u", "a", null, 1);
+
+    assertThat(engine.takeTexts()).containsExactly("[null, a]", "[null, a] gone");
+  }
+
   @ParameterizedTest
   @CsvSource({"V2, Oslo", "V1, \"Oslo\""})
   void aStoredQueryKeepsTheQuotesOfJsonRecordsInItsKeys(Language language, String key) {
