@@ -77,8 +77,7 @@ final class DelimitedCodec implements Codec {
   }
 
   private String line(ByteBuffer bytes) {
-    String text =
-        language == Language.V1 ? new String(Values.bytes(bytes), UTF_8) : Scalars.utf8(bytes);
+    String text = Scalars.utf8(bytes, language == Language.V1);
     int end = text.length();
     while (end > 0 && isLineEnd(text.charAt(end - 1))) {
       end--;

@@ -36,8 +36,7 @@ final class KafkaCodec implements Codec {
   public @Nullable Object[] read(ByteBuffer bytes) {
     return new Object[] {
       switch (column.type()) {
-        case Simple.STRING ->
-            lenient ? new String(Values.bytes(bytes), UTF_8) : Scalars.utf8(bytes);
+        case Simple.STRING -> Scalars.utf8(bytes, lenient);
         case Simple.INTEGER -> sized(bytes, Integer.BYTES).getInt();
         case Simple.BIGINT -> sized(bytes, Long.BYTES).getLong();
         case Simple.DOUBLE -> sized(bytes, Double.BYTES).getDouble();

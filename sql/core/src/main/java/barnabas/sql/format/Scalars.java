@@ -64,10 +64,11 @@ final class Scalars {
     return Casts.parse(text, type);
   }
 
-  /// @throws SqlRefusal if the bytes are not UTF-8
-  static String utf8(ByteBuffer bytes) {
+  /// @param lenient whether bytes that are not UTF-8 become U+FFFD
+  /// @throws SqlRefusal for such bytes otherwise
+  static String utf8(ByteBuffer bytes, boolean lenient) {
     String text = new String(Values.bytes(bytes), UTF_8);
-    if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+    if (!lenient && text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
       ByteBuffer in = bytes.slice();
       if (UTF_8.newDecoder().decode(in, CharBuffer.allocate(in.limit()), true).isError()) {
         throw SqlRefusal.invalid(

@@ -39,10 +39,11 @@ public final class Warnings {
     }
     List<String> order = Inserts.order(source, source.language());
     Language earlier = before == null ? Language.V1 : before.language();
-    if (create.query() == null && before == null && !order.equals(Inserts.order(source, earlier))) {
-      warnings.add("An INSERT without column names takes the keys first: " + order + ".");
-    } else if (before != null && !order.equals(Inserts.order(source, earlier))) {
-      warnings.add("An INSERT without column names now takes the keys first: " + order + ".");
+    if ((create.query() == null || before != null)
+        && !order.equals(Inserts.order(source, earlier))) {
+      warnings.add(
+          "An INSERT without column names %stakes the keys first: %s."
+              .formatted(before == null ? "" : "now ", order));
     }
     return warnings;
   }

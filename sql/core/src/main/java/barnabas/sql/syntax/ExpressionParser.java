@@ -279,6 +279,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
     if (function.equals("JSON_RECORDS") && arguments.size() > 1) {
       tokens.language().requireV2("The second argument of JSON_RECORDS");
     } else if (function.equals("JSON_RECORDS") && tokens.language() == Language.V1) {
+      // An explicit argument, so that the signatures of the two versions' states differ.
       arguments.add(new Literal(true, Simple.BOOLEAN));
     }
     return new Expression.Call(function, arguments);

@@ -72,7 +72,7 @@ final class PersistentQueries implements AutoCloseable {
                 ? "is terminated"
                 : wanted == null
                     ? "is stopped, since it was not loaded"
-                    : wanted.paused() ? "is paused" : "starts anew");
+                    : wanted.paused() ? "is paused" : "is restarted");
       }
     }
     CompletableFuture<?> stopped = inTime(stops);
