@@ -15,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Elections, reassignments and shutdowns lose no record that was acknowledged with `acks=1`.
 final class PlannedLeaderChangeTest {
@@ -53,6 +54,26 @@ final class PlannedLeaderChangeTest {
     assertThat(cluster.leader()).isNotEqualTo(1);
     assertThat(acknowledged).isGreaterThanOrEqualTo(5);
     assertThat(cluster.look(cluster.leader(), Partition::highWatermark)).isEqualTo(acknowledged);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, -1})
+  void removingAFollowerRefusesNoAppendThatIsInTheLog(int acks) {
+    int controller = nodes.controller();
+    int leader = controller == 1 ? 2 : 1;
+    cluster.move(leader, 3 - leader, 3);
+    nodes.submit(new ElectLeaders(false, null));
+    cluster.world.runFor(100);
+    int leaderEpoch = cluster.state().leaderEpoch();
+    cluster.freezeDisk(leader, 500);
+    ThreeReplicas.Sent waiting = cluster.send(leader, acks, "once");
+
+    cluster.move(leader, 3);
+    cluster.world.runFor(1_000);
+
+    assertThat(cluster.state().leaderEpoch()).isGreaterThan(leaderEpoch);
+    assertThat(waiting.error()).isEqualTo(ErrorCode.NONE);
+    assertThat(cluster.look(leader, Partition::highWatermark)).isEqualTo(1);
   }
 
   @Test

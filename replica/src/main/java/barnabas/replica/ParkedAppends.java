@@ -2,6 +2,7 @@ package barnabas.replica;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /// Appends that wait until the log is safe up to their end, in the order in which they came. Owned
@@ -46,6 +47,12 @@ final class ParkedAppends {
       }
     }
     refused.forEach(entry -> refuse.accept(entry.request));
+  }
+
+  /// Moves those that match to the end of `target`, with their answers and deadlines.
+  void moveTo(ParkedAppends target, BiPredicate<AppendRequest, Long> byRequiredEnd) {
+    parked.removeIf(
+        entry -> byRequiredEnd.test(entry.request, entry.requiredEnd) && target.parked.add(entry));
   }
 
   /// Refuses those who have waited too long.

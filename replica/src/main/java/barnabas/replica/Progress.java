@@ -201,6 +201,34 @@ final class Progress {
         || (untilDeleted != null && !untilDeleted.isEmpty());
   }
 
+  /// Takes out the producers' appends that wait, before this leader epoch ends.
+  CarriedAppends carryOver() {
+    var carried = new CarriedAppends();
+    untilCommitted.moveTo(
+        carried.untilCommitted(), (request, _) -> !(request.listener() instanceof Waiter));
+    untilSafe.moveTo(carried.untilSafe(), (_, _) -> true);
+    return carried;
+  }
+
+  /// Takes those that the log still has. Must precede this epoch's first append.
+  ///
+  /// @return whether there are any
+  boolean takeOver(CarriedAppends carried) {
+    if (log.endOffset() != epochStartOffset) {
+      throw new IllegalStateException(log.id() + " has grown since " + epochStartOffset);
+    }
+    carried.untilCommitted().moveTo(untilCommitted, (_, end) -> end <= epochStartOffset);
+    carried.untilSafe().moveTo(untilSafe, (_, end) -> end <= epochStartOffset);
+    return !untilCommitted.isEmpty() || !untilSafe.isEmpty();
+  }
+
+  /// Answers the appends of [#takeOver] that need not wait any longer.
+  void releaseCarried() {
+    waited.run();
+    untilCommitted.release(highWatermark);
+    advance();
+  }
+
   /// Nothing moves any more: gives all who wait their answer.
   void stop(AppendAnswer answer) {
     stopped = answer;

@@ -153,8 +153,11 @@ final class Replica {
     leadership = next;
     repair();
     if (next.leaderEpoch() > before.leaderEpoch() && !(role() instanceof Role.Offline)) {
-
-      resign(firstRole(), Role.Elsewhere.NOT_LEADER);
+      Role first = firstRole();
+      if (first instanceof Role.Opening opening) {
+        opening.succeed(role());
+      }
+      resign(first, Role.Elsewhere.NOT_LEADER);
     } else if (role() instanceof Role.Leading(Leader leader)) {
       partition.counts().isrChanged(before.inSync(), next.inSync());
       leader.changed(settings.leader(), next);
@@ -291,6 +294,7 @@ final class Replica {
     var progress =
         new Progress(
             loop, open, leadership, rules.inSyncReplicasMin(), this::parked, this::committed);
+    boolean carries = progress.takeOver(opening.carried());
     var verifications = new Verifications(partition, open);
     var transactions = new Transactions(loop, open, progress, partition, verifications, listeners);
     var appender =
@@ -322,6 +326,9 @@ final class Replica {
     serveFollowers(leader);
     committed();
     opening.end();
+    if (carries) {
+      progress.releaseCarried();
+    }
   }
 
   private void serveFollowers(Leader leader) {

@@ -32,6 +32,21 @@ sealed interface Role {
 
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private boolean overflowed;
+    private CarriedAppends carried = new CarriedAppends();
+
+    /// Takes the appends that wait in the role before, if that has any.
+    void succeed(Role before) {
+      if (before instanceof Leading(Leader leader)) {
+        carried = leader.progress().carryOver();
+      } else if (before instanceof Opening opening) {
+        carried = opening.carried;
+        opening.carried = new CarriedAppends();
+      }
+    }
+
+    CarriedAppends carried() {
+      return carried;
+    }
 
     @Override
     public Refusal refusal() {
@@ -51,6 +66,8 @@ sealed interface Role {
 
     /// Makes the calls that have waited. The partition has its next role by now.
     void end() {
+      carried.refuse(
+          AppendAnswer.unsettled(Elsewhere.NOT_LEADER.code(), Elsewhere.NOT_LEADER.reason()));
       for (Waiting call; (call = waiting.pollFirst()) != null; ) {
         call.go();
       }
