@@ -12,6 +12,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +38,7 @@ public final class Inference {
 
   private final Set<String> named;
   private final Set<String> computed;
-  private final Shape row = new Shape(0, true);
+  private final Shape row = new Shape(0, "", true);
   private int columnLetters;
   private int fieldLetters;
   private long sampledCount;
@@ -70,8 +71,16 @@ public final class Inference {
   /// Empty if fewer than half of the sample's values are JSON objects.
   ///
   /// @param reserved names that no column may have. A field of such a name keeps its letter case
-  public List<Field> columns(Set<String> reserved) {
-    return 2 * sampledObjectCount >= sampledCount ? row.fields(reserved) : List.of();
+  public List<Field> columns(Set<String> reserved, Numeric numeric) {
+    return 2 * sampledObjectCount >= sampledCount ? row.fields(reserved, numeric) : List.of();
+  }
+
+  /// Fields with numbers and other values that get a numeric type, by their names in upper case.
+  /// The other values then are unreadable.
+  ///
+  /// @param ifMost only if at least half of the values are numbers
+  public record Numeric(Set<String> always, Set<String> ifMost) {
+    public static final Numeric NONE = new Numeric(Set.of(), Set.of());
   }
 
   private static @Nullable JsonTree tree(ByteBuffer value) {
@@ -108,16 +117,23 @@ public final class Inference {
 
   /// The fields of an object whose names differ only in letter case.
   private static final class Spellings {
-    /// Spellings share one shape until an object has two of them.
+    /// Spellings with values of one kind share a shape, so that one can stand in for another.
     private final Map<String, Shape> shapes = new LinkedHashMap<>();
 
     private long lastObject;
+
+    /// Whether an object had two of the spellings.
     private boolean distinct;
+
+    Shape first() {
+      return shapes.values().iterator().next();
+    }
   }
 
   /// The values at one place in the records.
   private final class Shape {
     private final int depth;
+    private final String name;
     private final boolean isComputed;
     private final NumberRange numbers = new NumberRange();
     private final Map<String, Spellings> members = new LinkedHashMap<>();
@@ -125,8 +141,12 @@ public final class Inference {
     private Kind kind = Kind.UNKNOWN;
     private boolean keepsKind;
     private boolean lacksMembers;
+    private long valueCount;
+    private long numberCount;
 
-    Shape(int depth, boolean isComputed) {
+    /// @param name of its field, in upper case
+    Shape(int depth, String name, boolean isComputed) {
+      this.name = name;
       this.depth = depth;
       this.isComputed = isComputed;
     }
@@ -135,17 +155,21 @@ public final class Inference {
       Kind found = depth > DEPTH_MAX ? Kind.TEXT : kindOf(tree);
       if (found == Kind.UNKNOWN) {
         return;
-      } else if (kind == Kind.UNKNOWN) {
+      }
+      valueCount++;
+      if (found == Kind.NUMBER) {
+        numberCount++;
+        numbers.add((JsonTree.Leaf) tree);
+      }
+      if (kind == Kind.UNKNOWN) {
         kind = found;
         keepsKind = sampling && isComputed;
       } else if (kind != found) {
         kind = keepsKind && !sampling ? kind : Kind.TEXT;
         return;
       }
-      if (kind == Kind.NUMBER) {
-        numbers.add((JsonTree.Leaf) tree);
-      } else if (kind == Kind.ARRAY) {
-        element = element == null ? new Shape(depth + 1, isComputed) : element;
+      if (kind == Kind.ARRAY) {
+        element = element == null ? new Shape(depth + 1, name, isComputed) : element;
         ((JsonTree.Items) tree).items().forEach(element::add);
       } else if (kind == Kind.OBJECT) {
         long object = ++objectCount;
@@ -170,12 +194,16 @@ public final class Inference {
       Shape shape = spellings.shapes.get(name);
       if (shape == null) {
         shape =
-            spellings.distinct || spellings.shapes.isEmpty()
-                ? new Shape(depth + 1, computed.contains(upper))
-                : spellings.shapes.values().iterator().next();
+            spellings.shapes.isEmpty() || (spellings.distinct && !spellings.first().isLike(value))
+                ? new Shape(depth + 1, upper, computed.contains(upper))
+                : spellings.first();
         spellings.shapes.put(name, shape);
       }
       shape.add(value);
+    }
+
+    private boolean isLike(JsonTree value) {
+      return kind == Kind.UNKNOWN || kindOf(value) == Kind.UNKNOWN || kindOf(value) == kind;
     }
 
     /// Counts a new name towards the limits, if it is within them.
@@ -193,29 +221,49 @@ public final class Inference {
       return true;
     }
 
-    List<Field> fields(Set<String> reserved) {
+    List<Field> fields(Set<String> reserved, Numeric numeric) {
       List<Field> fields = new ArrayList<>();
       members.forEach(
           (upper, spellings) -> {
-            if (spellings.distinct || reserved.contains(upper)) {
-              spellings.shapes.forEach((name, shape) -> fields.add(new Field(name, shape.type())));
+            Shape first = spellings.first();
+            // A nested type for each spelling would grow exponentially with the depth.
+            boolean sharesNested =
+                (first.kind == Kind.ARRAY || first.kind == Kind.OBJECT)
+                    && Collections.frequency(spellings.shapes.values(), first) > 1;
+            if (reserved.contains(upper)
+                || (spellings.distinct && !(sharesNested && first.isComputed))) {
+              spellings.shapes.forEach(
+                  (name, shape) ->
+                      fields.add(
+                          new Field(
+                              name,
+                              sharesNested && shape == first
+                                  ? Simple.STRING
+                                  : shape.type(numeric))));
             } else {
-              fields.add(new Field(upper, spellings.shapes.values().iterator().next().type()));
+              fields.add(new Field(upper, first.type(numeric)));
             }
           });
       return fields.stream().filter(field -> !reserved.contains(field.name())).toList();
     }
 
-    private SqlType type() {
+    private boolean countsAsNumber(Numeric numeric) {
+      return numberCount > 0
+          && (numeric.always.contains(name)
+              || (numeric.ifMost.contains(name) && 2 * numberCount >= valueCount));
+    }
+
+    private SqlType type(Numeric numeric) {
       return switch (kind) {
-        case UNKNOWN, TEXT -> Simple.STRING;
+        case UNKNOWN -> Simple.STRING;
+        case TEXT -> countsAsNumber(numeric) ? numbers.type() : Simple.STRING;
         case BOOLEAN -> Simple.BOOLEAN;
         case NUMBER -> numbers.type();
-        case ARRAY -> new ArrayOf(requireNonNull(element).type());
+        case ARRAY -> new ArrayOf(requireNonNull(element).type(numeric));
         case OBJECT ->
             members.isEmpty() || (lacksMembers && !isComputed)
                 ? Simple.STRING
-                : new Struct(fields(Set.of()));
+                : new Struct(fields(Set.of(), numeric));
       };
     }
   }

@@ -5,6 +5,7 @@ import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Result;
 import barnabas.sql.format.Format;
 import barnabas.sql.format.Inference;
+import barnabas.sql.format.Inference.Numeric;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.topic.Merge;
 import barnabas.sql.topic.Topics;
@@ -70,7 +71,7 @@ public final class GuessedSource {
   private Source guess() {
     sampleBothEnds();
     inference.endSample();
-    List<Field> columns = inference.columns(RESERVED);
+    List<Field> columns = inference.columns(RESERVED, Numeric.NONE);
     Source sampled = source(columns);
     SqlRefusal refusal = refusal(sampled);
     boolean lacksName = refusal != null && refusal.kind() == SqlRefusal.Kind.UNKNOWN;
@@ -78,9 +79,22 @@ public final class GuessedSource {
       return sampled;
     }
     scan(lacksName || readsAll() ? LONG_SCAN_BYTES_MAX : SHORT_SCAN_BYTES_MAX);
-    Source scanned = source(inference.columns(RESERVED));
-    // With the sample's types the query runs, and reports the records that don't fit.
-    return refusal == null && refusal(scanned) != null ? sampled : scanned;
+    for (Numeric numeric :
+        List.of(names.numeric(), new Numeric(names.computed(), Set.of()), Numeric.NONE)) {
+      Source scanned = source(inference.columns(RESERVED, numeric));
+      if (refusal(scanned) == null) {
+        return scanned;
+      }
+    }
+    // With the sample's types the query runs, and reports the records that don't fit. It would not
+    // report those that have made a name ambiguous.
+    List<Field> scanned = inference.columns(RESERVED, names.numeric());
+    boolean keepsNames =
+        columns.stream()
+            .filter(names::uses)
+            .map(Field::name)
+            .allMatch(scanned.stream().map(Field::name).collect(Collectors.toSet())::contains);
+    return refusal == null && keepsNames ? sampled : source(scanned);
   }
 
   /// A column that the query does not use is a STRING, so that no record is skipped for it.

@@ -1,5 +1,6 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.format.Inference.Numeric;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Operator;
 import barnabas.sql.syntax.Select;
@@ -13,7 +14,31 @@ import java.util.stream.Stream;
 ///
 /// @param computed those whose type matters: all but the ones that are only shown, cast, counted,
 ///   grouped by or tested for equality with something other than a number
-record NamesInQuery(Set<String> all, Set<String> computed, boolean star) {
+/// @param numeric always those that meet a number in a comparison or in arithmetic, and else those
+///   that are put in order
+record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, boolean star) {
+  private static final Set<Operator> ON_NUMBERS =
+      Set.of(
+          Operator.LESS,
+          Operator.AT_MOST,
+          Operator.GREATER,
+          Operator.AT_LEAST,
+          Operator.PLUS,
+          Operator.MINUS,
+          Operator.TIMES,
+          Operator.DIVIDE,
+          Operator.MODULO);
+  private static final Set<String> ORDERING_FUNCTIONS =
+      Set.of(
+          "MIN",
+          "MAX",
+          "TOPK",
+          "TOPKDISTINCT",
+          "GREATEST",
+          "LEAST",
+          "ARRAY_MIN",
+          "ARRAY_MAX",
+          "ARRAY_SORT");
   private static final Set<Operator> ON_ANY_TYPE =
       Set.of(Operator.EQUAL, Operator.UNEQUAL, Operator.IN, Operator.IS_NULL, Operator.LIKE);
 
@@ -22,6 +47,7 @@ record NamesInQuery(Set<String> all, Set<String> computed, boolean star) {
         new NamesInQuery(
             new HashSet<>(),
             new HashSet<>(),
+            new Numeric(new HashSet<>(), new HashSet<>()),
             select.items().stream().anyMatch(Select.All.class::isInstance));
     for (Select.Item item : select.items()) {
       switch (item) {
@@ -33,7 +59,10 @@ record NamesInQuery(Set<String> all, Set<String> computed, boolean star) {
     }
     select.groupBy().forEach(each -> names.add(each, false));
     select.partitionBy().forEach(each -> names.add(each, false));
-    select.orderBy().forEach(each -> names.add(each.value(), true));
+    for (var order : select.orderBy()) {
+      names.add(order.value(), true);
+      nameOf(selected(select, order.value())).forEach(names.numeric.ifMost()::add);
+    }
     select.joins().forEach(join -> join.on().parts().forEach(side -> names.add(side, true)));
     Stream.ofNullable(select.where()).forEach(each -> names.add(each, true));
     Stream.ofNullable(select.having()).forEach(each -> names.add(each, true));
@@ -51,18 +80,41 @@ record NamesInQuery(Set<String> all, Set<String> computed, boolean star) {
         .anyMatch(each -> each instanceof Expression.Literal literal && literal.type().isNumber());
   }
 
-  private void add(Expression expression, boolean typeMatters) {
-    String name =
-        switch (expression) {
-          case Expression.Name column -> column.name();
-          case Expression.FieldOf field -> field.field();
-          default -> null;
-        };
-    if (name != null) {
-      all.add(name.toUpperCase(Locale.ROOT));
-      if (typeMatters) {
-        computed.add(name.toUpperCase(Locale.ROOT));
+  /// The item that ORDER BY refers to by its position or alias, or else the expression itself.
+  private static Expression selected(Select select, Expression order) {
+    for (int i = 0; i < select.items().size(); i++) {
+      if (select.items().get(i) instanceof Select.Single single
+          && (order instanceof Expression.Literal(Integer position, var _)
+              ? position == i + 1
+              : order instanceof Expression.Name name
+                  && name.name().equalsIgnoreCase(single.alias()))) {
+        return single.value();
       }
+    }
+    return order;
+  }
+
+  /// Empty unless it is a column or a field.
+  private static Stream<String> nameOf(Expression expression) {
+    return switch (expression) {
+      case Expression.Name column -> Stream.of(column.name().toUpperCase(Locale.ROOT));
+      case Expression.FieldOf field -> Stream.of(field.field().toUpperCase(Locale.ROOT));
+      default -> Stream.empty();
+    };
+  }
+
+  private void add(Expression expression, boolean typeMatters) {
+    nameOf(expression).forEach(all::add);
+    if (typeMatters) {
+      nameOf(expression).forEach(computed::add);
+    }
+    Stream<String> operands = expression.parts().stream().flatMap(NamesInQuery::nameOf);
+    if (expression instanceof Expression.Operation operation
+        && ON_NUMBERS.contains(operation.operator())) {
+      operands.forEach((hasNumber(operation) ? numeric.always() : numeric.ifMost())::add);
+    } else if (expression instanceof Expression.Call call
+        && ORDERING_FUNCTIONS.contains(call.function())) {
+      operands.forEach(numeric.ifMost()::add);
     }
     boolean onAnyType =
         switch (expression) {

@@ -87,6 +87,6 @@ class InferenceTest {
   }
 
   private List<Field> columns() {
-    return inference.columns(Set.of("ROWTIME"));
+    return inference.columns(Set.of("ROWTIME"), Inference.Numeric.NONE);
   }
 }

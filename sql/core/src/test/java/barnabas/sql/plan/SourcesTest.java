@@ -112,6 +112,6 @@ class SourcesTest {
   private static Source guessed(String sample) {
     var inference = new Inference(Set.of(), Set.of());
     inference.add(UTF_8.encode(sample));
-    return Sources.ofTopic("a-b", inference.columns(Set.of()));
+    return Sources.ofTopic("a-b", inference.columns(Set.of(), Inference.Numeric.NONE));
   }
 }

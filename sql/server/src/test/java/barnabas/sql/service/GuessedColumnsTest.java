@@ -1,13 +1,17 @@
 package barnabas.sql.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.testkit.Barnabas;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Queries of a topic that nobody has declared.
 class GuessedColumnsTest {
@@ -72,6 +76,73 @@ class GuessedColumnsTest {
     assertThat(sql.results("SELECT * FROM t"))
         .containsExactly("[k, 1, 2, 12345678901234567890, 0.1234567890123456789]");
     assertThat(sql.results("SELECT `id`, id FROM t")).containsExactly("[1, 2]");
+  }
+
+  @Test
+  void oneRecordWithTwoLetterCasesHidesNoOtherRecord() {
+    writeInTheMiddle(1_500, "{\"amount\":1,\"AMOUNT\":2.5}");
+
+    assertThat(sql.results("SELECT SUM(amount), COUNT(amount) FROM t"))
+        .containsExactly("[30002.5, 3001]");
+    assertThat(sql.results("SELECT SUM(`amount`) FROM t")).containsExactly("[30001.0]");
+    assertThat(sql.results("SELECT * FROM t WHERE amount > 5")).hasSize(3_000);
+  }
+
+  @Test
+  void twoLetterCasesInsideAndOfAnObjectHideNoOtherRecord() {
+    sql.write(
+        "t",
+        "k",
+        List.of(
+            "{\"o\":{\"n\":1}}",
+            "{\"o\":{\"n\":2,\"N\":20}}",
+            "{\"o\":{\"n\":3},\"O\":{\"n\":300}}"));
+
+    assertThat(sql.results("SELECT SUM(o->n) FROM t")).containsExactly("[321]");
+  }
+
+  @Test
+  void twoLetterCasesOutsideTheSampleMakeAnUnquotedNameAmbiguous() {
+    writeInTheMiddle(1_500, "{\"amount\":10,\"Amount\":7}");
+
+    assertThatThrownBy(() -> sql.results("SELECT SUM(amount) FROM t"))
+        .hasMessageContaining("ambiguous");
+    assertThat(sql.results("SELECT SUM(`amount`) FROM t")).containsExactly("[30010]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      textBlock =
+          """
+      SELECT amount FROM t WHERE amount > 9 ¦ [100] [10]
+      SELECT MIN(amount), MAX(amount) FROM t ¦ [9, 100]
+      SELECT SUM(amount) FROM t ¦ [119]
+      SELECT amount AS a FROM t ORDER BY a ¦ [9] [10] [100]
+      SELECT * FROM t ORDER BY amount DESC LIMIT 1 ¦ [k, 100]
+      """)
+  void aStrayTextInTheSampleIsReportedAndNumbersStayNumbers(String query, String rows) {
+    writeAmounts("\"n/a\"", "9", "100", "10");
+
+    List<String> results = sql.results(query);
+
+    assertThat(results.getFirst()).contains("unreadable", "offset 0", "n/a");
+    assertThat(String.join(" ", results.subList(1, results.size()))).isEqualTo(rows);
+  }
+
+  @Test
+  void codesThatAreMostlyNumbersStayWholeUnlessTheyAreUsedAsNumbers() {
+    writeAmounts("12345", "54321", "\"01234\"");
+
+    assertThat(sql.results("SELECT amount FROM t ORDER BY ROWOFFSET DESC LIMIT 1"))
+        .containsExactly("[01234]");
+    assertThat(sql.results("SELECT LATEST_BY_OFFSET(amount) FROM t")).containsExactly("[01234]");
+    assertThat(sql.results("SELECT MIN(LEN(amount)) FROM t")).containsExactly("[5]");
+    assertThat(sql.results("SELECT MIN(amount) FROM t").getFirst()).contains("unreadable", "01234");
+  }
+
+  private void writeAmounts(String... amounts) {
+    sql.write("t", "k", Stream.of(amounts).map(each -> "{\"amount\":" + each + "}").toList());
   }
 
   private void writeInTheMiddle(int countOnEachSide, String value) {
