@@ -47,13 +47,8 @@ record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings)
         }
       }
     }
-    String initial =
-        InitialControllers.ofFormatOptions(
-            environment.getOrDefault(InitialControllers.VARIABLE, ""));
-    if (initial != null) {
-      String key = InitialControllers.KEY;
-      settings.put(key, setting(key, initial, InitialControllers.VARIABLE, catalogue));
-    }
+    addFormatOptions(
+        environment.getOrDefault(InitialControllers.VARIABLE, ""), catalogue, settings);
     new TreeMap<>(environment)
         .forEach(
             (name, value) -> {
@@ -78,6 +73,20 @@ record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings)
               warnOfVisibleSecret(setting, catalogue, warnings);
             });
     return new GivenSettings(settings, warnings);
+  }
+
+  private static void addFormatOptions(
+      String options, ConfigCatalogue catalogue, Map<String, Setting> settings)
+      throws StartRefused {
+    var values = new TreeMap<String, @Nullable String>();
+    values.put(InitialControllers.KEY, InitialControllers.ofFormatOptions(options));
+    values.put("cluster.id", InitialControllers.clusterId(options));
+    values.forEach(
+        (key, value) -> {
+          if (value != null) {
+            settings.put(key, setting(key, value, InitialControllers.VARIABLE, catalogue));
+          }
+        });
   }
 
   private static Setting setting(

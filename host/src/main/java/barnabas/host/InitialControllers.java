@@ -24,7 +24,16 @@ final class InitialControllers {
           "(?<!\\S)(?:(?:--initial-controllers|-I)[=\\s]*(?<list>\\S*)"
               + "|(?<standalone>--standalone|-s)|--no-initial-controllers|-N)(?!\\S)");
 
+  private static final Pattern CLUSTER_ID =
+      Pattern.compile("(?<!\\S)(?:--cluster-id|-t)[=\\s]+(\\S+)");
+
   private InitialControllers() {}
+
+  /// Null if these options of `kafka-storage format` have no cluster id.
+  static @Nullable String clusterId(String options) {
+    Matcher option = CLUSTER_ID.matcher(options.replaceAll("[\"']", ""));
+    return option.find() ? option.group(1) : null;
+  }
 
   /// The setting's value for the options of `kafka-storage format`; null if they choose no voters.
   static @Nullable String ofFormatOptions(String options) throws StartRefused {

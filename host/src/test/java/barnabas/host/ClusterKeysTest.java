@@ -10,6 +10,7 @@ import barnabas.world.Network.Address;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,6 +195,19 @@ class ClusterKeysTest {
   void contradictoryFormatOptionsAreRefused() {
     assertThatThrownBy(() -> InitialControllers.ofFormatOptions("--standalone -N"))
         .hasMessageContaining("needs one of");
+  }
+
+  @Test
+  void theFormatOptionsAlsoGiveTheClusterId() throws StartRefused {
+    var variables =
+        Map.of(InitialControllers.VARIABLE, "--standalone --cluster-id 4L6g3nShT-eMCtK--X86sw");
+
+    var given =
+        GivenSettings.merged(CommandLine.parse(List.of()), variables, ConfigCatalogue.load());
+
+    assertThat(given.values())
+        .containsEntry("cluster.id", "4L6g3nShT-eMCtK--X86sw")
+        .containsEntry("initial.controllers", "standalone");
   }
 
   @Test
