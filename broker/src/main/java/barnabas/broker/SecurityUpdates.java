@@ -16,6 +16,11 @@ public interface SecurityUpdates {
   /// @param fault gets the reason why not; empty if they would
   void check(Map<String, String> before, Map<String, String> after, Consumer<String> fault);
 
+  /// Checks whether a start would accept the stored configs, with the files as they are now.
+  ///
+  /// @param fault gets the reason why not; empty if it would
+  void checkRestart(Consumer<String> fault);
+
   /// Runs a task once all changes so far have taken effect.
   void whenApplied(Runnable task);
 
@@ -29,6 +34,11 @@ public interface SecurityUpdates {
     @Override
     public void check(
         Map<String, String> before, Map<String, String> after, Consumer<String> fault) {
+      fault.accept("");
+    }
+
+    @Override
+    public void checkRestart(Consumer<String> fault) {
       fault.accept("");
     }
 

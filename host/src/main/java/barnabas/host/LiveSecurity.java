@@ -73,6 +73,21 @@ final class LiveSecurity implements SecurityUpdates {
   }
 
   @Override
+  public synchronized void checkRestart(Consumer<String> fault) {
+    Map<String, String> stored = applied;
+    enqueue(
+        () -> {
+          String found =
+              firstFault(
+                  target -> target.security.live().checkStart(target.part, stored, target.use));
+          return found.isEmpty() || mayFallBack
+              ? ""
+              : "the stored TLS or SASL configs don't work for " + found;
+        },
+        fault);
+  }
+
+  @Override
   public synchronized void whenApplied(Runnable task) {
     var _ = last.thenRun(task);
   }
@@ -101,9 +116,15 @@ final class LiveSecurity implements SecurityUpdates {
         return key + " can be set only in the file; metrics, Connect and SQL follow a listener";
       }
     }
+    return firstFault(
+        target -> target.security.live().check(target.part, before, after, target.use));
+  }
+
+  /// Empty if every part of every listener passes.
+  private String firstFault(Consumer<Target> check) {
     for (Target target : targets) {
       try {
-        target.security.live().check(target.part, before, after, target.use);
+        check.accept(target);
       } catch (IllegalArgumentException e) {
         return "the listener " + target.name + ": " + e.getMessage();
       }

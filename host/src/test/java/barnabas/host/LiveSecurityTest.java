@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.security.pki.Authority;
 import barnabas.security.tls.TlsContext;
 import barnabas.wire.ApiKey;
+import barnabas.wire.DescribeNodeRequest;
+import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import barnabas.wire.IncrementalAlterConfigsRequest.AlterableConfig;
 import barnabas.wire.IncrementalAlterConfigsResponse;
+import barnabas.wire.RestartNodeRequest;
+import barnabas.wire.RestartNodeResponse;
 import barnabas.wire.SaslAuthenticateRequest;
 import barnabas.wire.SaslAuthenticateResponse;
 import barnabas.wire.SaslHandshakeRequest;
@@ -73,7 +77,32 @@ class LiveSecurityTest {
   }
 
   @Test
+  void aCertificateWithOtherNamesIsRefused() throws Exception {
+    Path subject =
+        Certificates.AUTHORITY.issue("CN=other", "127.0.0.1").write(folder.resolve("a.pem"));
+    Path host =
+        Certificates.AUTHORITY.issue("CN=node", "other.example").write(folder.resolve("b.pem"));
+
+    assertThat(alter(KEYSTORE, subject.toString())).contains("CN=other", "ssl.allow.dn.changes");
+    assertThat(alter(KEYSTORE, host.toString())).contains("127.0.0.1", "ssl.allow.san.changes");
+    assertThat(subject()).isEqualTo("CN=node");
+  }
+
+  @Test
+  void aRestartIsRefusedWhileAStoredKeyStoreIsMissing() throws Exception {
+    Path moved = Certificates.NODE.write(folder.resolve("moved.pem"));
+    assertThat(alter(KEYSTORE, moved.toString())).isNull();
+    assertThat(restartRefusal()).doesNotContain("TLS", "another process");
+
+    Files.delete(moved);
+
+    assertThat(restartRefusal()).contains("stored TLS or SASL configs", "moved.pem");
+  }
+
+  @Test
   void aNewKeyStoreServesTheNextConnection() throws Exception {
+    stop();
+    start(Map.of("ssl.allow.dn.changes", "true", "ssl.allow.san.changes", "true"));
     Path renewed =
         Certificates.AUTHORITY.issue("CN=renewed", "127.0.0.1").write(folder.resolve("new.pem"));
 
@@ -157,6 +186,22 @@ class LiveSecurityTest {
           (IncrementalAlterConfigsResponse)
               caller.call(ApiKey.INCREMENTAL_ALTER_CONFIGS, (short) 1, request);
       return answer.responses().getFirst().errorMessage();
+    }
+  }
+
+  private String restartRefusal() throws IOException {
+    try (var caller = new SocketCaller(server, "admin")) {
+      var node =
+          (DescribeNodeResponse)
+              caller.call(
+                  ApiKey.DESCRIBE_NODE, (short) 0, DescribeNodeRequest.DEFAULT.withNodeId(1));
+      var request =
+          RestartNodeRequest.DEFAULT
+              .withNodeId(1)
+              .withStartedMs(node.startedMs())
+              .withValidateOnly(true);
+      return ((RestartNodeResponse) caller.call(ApiKey.RESTART_NODE, (short) 0, request))
+          .errorMessage();
     }
   }
 

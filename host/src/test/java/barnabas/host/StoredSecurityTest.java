@@ -29,6 +29,7 @@ class StoredSecurityTest {
     var keys = new TreeMap<>(Certificates.TRUST);
     keys.putAll(Certificates.KEY);
     keys.put("node.id", "1");
+    keys.put("ssl.allow.dn.changes", "true");
     keys.put("controller.quorum.voters", "1@127.0.0.1:1,2@127.0.0.1:2,3@127.0.0.1:3");
     keys.put("listeners", "BROKERS://127.0.0.1:4,VOTERS://127.0.0.1:1");
     keys.put("listener.security.protocol.map", "BROKERS:SASL_SSL,VOTERS:SASL_SSL");

@@ -88,6 +88,10 @@ public final class ListenerKeys {
     return TlsContext.forServer(name, keys.values());
   }
 
+  boolean isTrue(String key) {
+    return Boolean.parseBoolean(keys.text(key, "").strip());
+  }
+
   boolean hasTrustStore() {
     return keys.has("ssl.truststore.location") || keys.has("ssl.truststore.certificates");
   }

@@ -6,6 +6,8 @@ import barnabas.auth.PlainClient;
 import barnabas.auth.PlainServer;
 import barnabas.auth.ScramClient;
 import barnabas.security.tls.TlsContext;
+import barnabas.world.Certificate;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class LiveListener {
   private static final String FILE_FIRST =
       "a starting node joins the quorum with the settings of its file, so change those: ";
+
+  private static final String ALLOW_DN_CHANGES = "ssl.allow.dn.changes";
+  private static final String ALLOW_SAN_CHANGES = "ssl.allow.san.changes";
 
   private final ListenerKeys initial;
   private final @Nullable TlsContext tls;
@@ -64,6 +69,7 @@ public final class LiveListener {
     if (part == Part.TLS && tls != null) {
       TlsContext next = checkedTls(initial.with(wanted), tls);
       tls.checkReplacement(next);
+      requireNames(tls.certificate(), next.certificate());
       if (use.forQuorum()) {
         requireTrustOfFile(next);
       }
@@ -78,6 +84,12 @@ public final class LiveListener {
         }
       }
     }
+  }
+
+  /// Checks that a starting node could apply one part of its stored configs. Changes nothing.
+  public void checkStart(Part part, Map<String, String> stored, Use use) {
+    var starting = new LiveListener(initial, tls == null ? null : initial.tls(), offers);
+    var _ = starting.apply(part, stored, use);
   }
 
   /// Brings one part of the node's stored dynamic configs into force, or changes nothing.
@@ -103,6 +115,25 @@ public final class LiveListener {
     }
     inForce.put(part, wanted);
     return true;
+  }
+
+  /// KIP-978: other names would change the node's principal, or fail its peers' check of the host.
+  private void requireNames(@Nullable Certificate now, @Nullable Certificate next) {
+    if (now == null || next == null) {
+      return;
+    }
+    if (!next.subject().equals(now.subject()) && !initial.isTrue(ALLOW_DN_CHANGES)) {
+      throw new IllegalArgumentException(
+          "the new certificate's subject is '%s', not '%s'; that needs %s=true in the file"
+              .formatted(next.subject(), now.subject(), ALLOW_DN_CHANGES));
+    }
+    List<String> lost = new ArrayList<>(now.alternativeNames());
+    lost.removeAll(next.alternativeNames());
+    if (!lost.isEmpty() && !initial.isTrue(ALLOW_SAN_CHANGES)) {
+      throw new IllegalArgumentException(
+          "the new certificate lacks the names %s; that needs %s=true in the file"
+              .formatted(String.join(", ", lost), ALLOW_SAN_CHANGES));
+    }
   }
 
   private void requireTrustOfFile(TlsContext next) {

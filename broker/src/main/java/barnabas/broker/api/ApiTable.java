@@ -128,7 +128,8 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.UPDATE_FEATURES, new UpdateFeaturesHandler(calls));
     handlers.put(
         ApiKey.RESTART_NODE,
-        new RestartNodeHandler(parts.nodeId(), parts.process(), calls.loop(), parts.images()));
+        new RestartNodeHandler(
+            parts.nodeId(), parts.process(), parts.security(), calls.loop(), parts.images()));
     handlers.put(ApiKey.DESCRIBE_QUORUM, new DescribeQuorumHandler(calls));
     handlers.put(ApiKey.ADD_RAFT_VOTER, new AddRaftVoterHandler(calls));
     handlers.put(ApiKey.REMOVE_RAFT_VOTER, new RemoveRaftVoterHandler(calls));

@@ -2,6 +2,7 @@ package barnabas.broker.api;
 
 import barnabas.broker.NodeProcess;
 import barnabas.broker.NodeProcess.Successor;
+import barnabas.broker.SecurityUpdates;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Features;
@@ -29,12 +30,19 @@ final class RestartNodeHandler implements Handler {
 
   private final int nodeId;
   private final NodeProcess process;
+  private final Supplier<SecurityUpdates> security;
   private final Loop loop;
   private final Supplier<ClusterImage> image;
 
-  RestartNodeHandler(int nodeId, NodeProcess process, Loop loop, Supplier<ClusterImage> image) {
+  RestartNodeHandler(
+      int nodeId,
+      NodeProcess process,
+      Supplier<SecurityUpdates> security,
+      Loop loop,
+      Supplier<ClusterImage> image) {
     this.nodeId = nodeId;
     this.process = process;
+    this.security = security;
     this.loop = loop;
     this.image = image;
   }
@@ -49,16 +57,29 @@ final class RestartNodeHandler implements Handler {
       context.answer(response(ErrorCode.STALE_BROKER_EPOCH, "another process is at its address"));
       return;
     }
-    process.checkRestart(
-        loop,
-        Outcome.of(
-            successor -> context.step(() -> checked(context, request, successor)),
-            cause -> context.step(() -> refuse(context, cause.getMessage()))));
+    security
+        .get()
+        .checkRestart(
+            fault -> loop.post(() -> context.step(() -> checkProcess(context, request, fault))));
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
     return response(error, message);
+  }
+
+  /// `start --check` reads no metadata, so the stored TLS and SASL configs were checked here.
+  private void checkProcess(
+      RequestContext context, RestartNodeRequest request, String securityFault) {
+    if (!securityFault.isEmpty()) {
+      refuse(context, securityFault);
+      return;
+    }
+    process.checkRestart(
+        loop,
+        Outcome.of(
+            successor -> context.step(() -> checked(context, request, successor)),
+            cause -> context.step(() -> refuse(context, cause.getMessage()))));
   }
 
   private void checked(RequestContext context, RestartNodeRequest request, Successor successor) {
