@@ -1,6 +1,7 @@
 package barnabas.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 
 import barnabas.client.ProducerRecord;
 import java.nio.ByteBuffer;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// CSV without `--fields`. Its first line decides the separator and what a row is: a plain value if
 /// there is one column, a record if the header names a record's parts, and else a row of a
-/// [CsvTable].
+/// [CsvTable]. Release 0.2 knows only the comma, so a first line without one is a single column
+/// unless an option says otherwise.
 final class CsvInput implements LineReader {
 
   /// In the order of preference: a comma is often part of a number or a name.
@@ -23,9 +25,19 @@ final class CsvInput implements LineReader {
   /// A single column that widens within so many rows was a title above a table.
   private static final int TITLE_ROWS_MAX = 10;
 
+  /// After so many empty lines at the start, no header is expected any more.
+  private static final int EMPTY_LINES_MAX = 1_000;
+
   private final @Nullable String absent;
   private final EventOptions options;
   private final List<String> notes = new ArrayList<>();
+
+  /// Before the first row. They are values if the input has a single column.
+  private final List<byte[]> emptyLines = new ArrayList<>();
+
+  /// The separator that would make a header of a single column's first line.
+  private @Nullable String tableSeparator;
+
   private @Nullable String separator;
   private @Nullable LineReader rows;
   private boolean singleColumn;
@@ -41,12 +53,13 @@ final class CsvInput implements LineReader {
 
   @Override
   public int open(byte[] line, int before) {
-    return QuotedFields.isOpen(line, Utf8.bytes(separatorOf(line)), before > 0) ? 1 : 0;
+    String between = isPlainValue(line) ? "," : separatorOf(line);
+    return QuotedFields.isOpen(line, Utf8.bytes(between), before > 0) ? 1 : 0;
   }
 
   @Override
   public @Nullable String checkOnly(byte[] line) {
-    String fields = detectSeparator(line) == null ? "value" : "key,value";
+    String fields = detectSeparator(line) == null || isPlainValue(line) ? "value" : "key,value";
     return LineFormat.of(fields, ",", null).checkOnly(line);
   }
 
@@ -69,8 +82,23 @@ final class CsvInput implements LineReader {
   }
 
   @Override
+  public List<ProducerRecord> released(ProducerRecord usual, boolean ended) {
+    if (emptyLines.isEmpty() || (rows == null && !ended)) {
+      return List.of();
+    }
+    var records = new ArrayList<ProducerRecord>();
+    if (singleColumn || rows == null) {
+      LineReader values = plainValues(separator == null ? "," : separator);
+      // A plain value has no time of its own.
+      emptyLines.forEach(line -> records.add(requireNonNull(values.record(usual, line, 0))));
+    }
+    emptyLines.clear();
+    return records;
+  }
+
+  @Override
   public boolean invalidatesEarlierLines() {
-    return singleColumn && rowCount <= TITLE_ROWS_MAX;
+    return singleColumn && (rowCount <= TITLE_ROWS_MAX || tableSeparator != null);
   }
 
   @Override
@@ -87,7 +115,13 @@ final class CsvInput implements LineReader {
       separator = separator == null ? text.substring(SEPARATOR_LINE.length()) : separator;
       return true;
     }
-    return text.replace(separatorOf(line), "").isBlank();
+    if (!text.replace(separatorOf(line), "").isBlank() || emptyLines.size() == EMPTY_LINES_MAX) {
+      return false;
+    }
+    if (!options.areGiven()) {
+      emptyLines.add(line);
+    }
+    return true;
   }
 
   private LineReader choose(byte[] first) {
@@ -99,7 +133,11 @@ final class CsvInput implements LineReader {
     }
     if (!options.areGiven() && width(first, between) == 1) {
       singleColumn = true;
-      return LineFormat.of("value", between, absent).asQuoted();
+      tableSeparator = otherSeparator(first, between);
+      if (tableSeparator != null) {
+        notes.add("each line became a plain value" + tableAdvice(tableSeparator));
+      }
+      return plainValues(between);
     }
     List<String> header = CsvTable.cells(first, bytes);
     List<String> names = CsvTable.stripped(header);
@@ -123,18 +161,17 @@ final class CsvInput implements LineReader {
     return table;
   }
 
-  /// Release 0.2 knows only the comma. A line with another separator stays one value unless it can
-  /// be a header.
+  private LineReader plainValues(String between) {
+    return LineFormat.of("value", between, absent).asQuoted();
+  }
+
+  /// Whether a line that is to decide the separator has one column by the comma.
   private boolean isPlainValue(byte[] first) {
-    if (separator != null || options.areGiven() || !options.columns.isEmpty()) {
-      return false;
-    }
-    String detected = separatorOf(first);
-    return !detected.equals(",")
-        && (width(first, detected) == 1
-            || CsvTable.stripped(CsvTable.cells(first, Utf8.bytes(detected))).stream()
-                .anyMatch(name -> CsvTable.NUMBER.matcher(name).matches()))
-        && width(first, ",") == 1;
+    return separator == null && !options.areGiven() && width(first, ",") == 1;
+  }
+
+  private static String tableAdvice(String separator) {
+    return "; to read a table, give --separator '%s'".formatted(separator.replace("\t", "\\t"));
   }
 
   private static boolean namesPartsOfARecord(List<String> names) {
@@ -147,14 +184,19 @@ final class CsvInput implements LineReader {
   private void checkSingleColumn(byte[] line) {
     String between = separatorOf(line);
     int width = width(line, between);
+    if (width != 1 && tableSeparator != null) {
+      throw new ToolFailure(
+          "is not a single value, as the first line is" + tableAdvice(tableSeparator));
+    }
     if (width > 1) {
       throw new ToolFailure(
           "has %d fields, but the first line has one; remove the lines above the header, or put a"
                   .formatted(width)
               + " value with separators in quotes");
     }
-    String other = notes.isEmpty() && rowCount <= TITLE_ROWS_MAX ? detectSeparator(line) : null;
-    if (other != null && !other.equals(between)) {
+    String other =
+        notes.isEmpty() && rowCount <= TITLE_ROWS_MAX ? otherSeparator(line, between) : null;
+    if (other != null) {
       notes.add(
           "each line became a plain value, since the first has one column, but a later one has '%s'"
                   .formatted(other)
@@ -162,9 +204,21 @@ final class CsvInput implements LineReader {
     }
   }
 
-  /// The number of fields up to the last one that is not empty; at least 1.
+  /// A separator other than `used` that splits a line into several fields, or null.
+  private @Nullable String otherSeparator(byte[] line, String used) {
+    String other = detectSeparator(line);
+    return other != null && !other.equals(used) && width(line, other) > 1 ? other : null;
+  }
+
+  /// The number of fields up to the last one that is not empty; at least 1. It is 0 if the quotes
+  /// don't fit this separator, which the row's reader reports.
   private static int width(byte[] row, String between) {
-    List<ByteBuffer> cells = QuotedFields.of(row, Utf8.bytes(between));
+    List<ByteBuffer> cells;
+    try {
+      cells = QuotedFields.of(row, Utf8.bytes(between));
+    } catch (ToolFailure misquoted) {
+      return 0;
+    }
     int width = cells.size();
     while (width > 1 && !cells.get(width - 1).hasRemaining()) {
       width--;

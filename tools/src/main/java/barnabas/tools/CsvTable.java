@@ -4,11 +4,8 @@ import barnabas.client.ProducerRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +18,6 @@ final class CsvTable implements LineReader {
   static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+([eE][+-]?\\d{1,3})?|[eE][+-]\\d{1,3})?");
 
-  private static final Pattern LOCAL_NUMBER =
-      Pattern.compile("-?\\d+(,\\d+|([.,' \u00a0\u202f]\\d{3}){1,6}([.,]\\d+)?)");
   private static final Pattern BOOLEAN = Pattern.compile("(?i)true|false");
 
   private final List<String> header;
@@ -30,12 +25,7 @@ final class CsvTable implements LineReader {
   private final ByteBuffer separator;
   private final @Nullable String absent;
   private final EventOptions options;
-  private final Set<String> columnsWithNumbers = new HashSet<>();
-
-  /// By column.
-  private final Map<String, String> firstStrings = new LinkedHashMap<>();
-
-  private @Nullable String localNumberNote;
+  private final NumberNotes numberNotes;
 
   /// Whether the header has blanks around its names, which then are no part of any cell.
   private final boolean padded;
@@ -48,6 +38,7 @@ final class CsvTable implements LineReader {
     this.separator = separator;
     this.absent = absent;
     this.options = options;
+    this.numberNotes = new NumberNotes(options.decimalComma);
     for (String name : this.header) {
       String column = name.isEmpty() ? "column_" + (columns.size() + 1) : name;
       if (columns.contains(column)) {
@@ -107,16 +98,7 @@ final class CsvTable implements LineReader {
 
   @Override
   public List<String> notes() {
-    if (localNumberNote != null) {
-      return List.of(localNumberNote);
-    }
-    return firstStrings.entrySet().stream()
-        .filter(first -> columnsWithNumbers.contains(first.getKey()))
-        .map(
-            first ->
-                "the column %s has numbers and strings, such as '%.40s'; see --text-columns and --null"
-                    .formatted(first.getKey(), first.getValue()))
-        .toList();
+    return numberNotes.lines();
   }
 
   private String json(String column, String cell) {
@@ -126,19 +108,13 @@ final class CsvTable implements LineReader {
     String bare = cell.strip();
     String number = options.decimalComma ? bare.replace(',', '.') : bare;
     if (NUMBER.matcher(number).matches() && !(options.decimalComma && bare.contains("."))) {
-      columnsWithNumbers.add(column);
+      numberNotes.addNumber(column, bare);
       return number;
     }
     if (BOOLEAN.matcher(bare).matches()) {
       return String.valueOf(Boolean.parseBoolean(bare));
     }
-    firstStrings.putIfAbsent(column, cell);
-    if (localNumberNote == null && LOCAL_NUMBER.matcher(bare).matches()) {
-      localNumberNote =
-          "'%s' in the column %s was written as a string; numbers have no thousands separators, and"
-                  .formatted(bare, column)
-              + " a decimal comma needs --decimal-comma";
-    }
+    numberNotes.addString(column, bare);
     return Json.of(cell);
   }
 

@@ -90,12 +90,14 @@ final class InputLines implements AutoCloseable {
         number = taken + 1;
         byte[] line = next(reader);
         if (line == null) {
+          records.addAll(reader.released(usual, true));
           break;
         }
         if (taken == 1 && lines.open()) {
           doubt = reader.checkOnly(line);
         }
         ProducerRecord record = reader.record(usual, line, System.currentTimeMillis());
+        records.addAll(reader.released(usual, false));
         if (record != null) {
           records.add(record);
         }

@@ -14,6 +14,14 @@ interface LineReader {
   /// @throws ToolFailure that says why it holds none
   @Nullable ProducerRecord record(ProducerRecord usual, byte[] line, long nowMs);
 
+  /// Records of earlier lines that had to wait for the format to be known. They precede the result
+  /// of the last [#record].
+  ///
+  /// @param ended whether the input is at its end
+  default List<ProducerRecord> released(ProducerRecord usual, boolean ended) {
+    return List.of();
+  }
+
   /// How many quotes or brackets are open behind a line. A record goes on until none is.
   ///
   /// @param before how many were open before the line

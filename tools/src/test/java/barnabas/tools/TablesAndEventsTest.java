@@ -1,13 +1,19 @@
 package barnabas.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.client.ProducerRecord;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,7 +58,7 @@ class TablesAndEventsTest {
     return List.of(
         TABLE,
         "\ufeff\r\n" + TABLE.replace("\n", ",,\r\n") + ",,,,,\r\n",
-        TABLE.replace(',', ';'),
+        TABLE.replaceAll("[^,\n]+", "\"$0\"").replace(',', ';'),
         "sep=\t\n" + TABLE.replace(',', '\t'),
         TABLE.replace(",", ", "),
         TABLE.replaceAll("[^,\n]+", "\"$0\""),
@@ -76,6 +82,79 @@ class TablesAndEventsTest {
     assertThat(records("%s")).containsExactly(first, second);
   }
 
+  @ParameterizedTest
+  @CsvSource({"';', ';'", "'|', '|'", "'\t', \\t"})
+  void oneColumnWithAnotherSeparatorIsATableOnlyOnRequest(String separator, String typed) {
+    String list = "Smith; John\nDoe; Jane\n".replace(";", separator);
+
+    Ran plain = produce(list, "--csv");
+    produce(list, "--csv --separator " + typed).done();
+    produce(list, "--csv --as-value").done();
+
+    assertThat(plain.err()).contains("plain value", "--separator '" + typed + "'");
+    String row = "{\"Smith\":\"Doe\",\"John\":\"Jane\"}";
+    assertThat(records("%s"))
+        .containsExactly("Smith" + separator + " John", "Doe" + separator + " Jane", row, row);
+  }
+
+  /// Release 0.2 reads `--csv` as `--csv --fields value`.
+  @Test
+  void everyInputWithOneColumnGivesTheRecordsOfRelease02() throws IOException {
+    String[] pieces = {"a", "1", " ", ";", "|", "\t", ",", "\"", "\n", "\n", "\r", "key", "value"};
+    var random = new Random(7);
+    int accepted = 0;
+    for (int i = 0; i < 3_000; i++) {
+      String input =
+          random
+              .ints(random.nextInt(9), 0, pieces.length)
+              .mapToObj(n -> pieces[n])
+              .collect(joining());
+      List<ProducerRecord> expected;
+      try {
+        expected = read(input, LineFormat.of("value", ",", null).asQuoted());
+      } catch (ToolFailure severalColumns) {
+        continue;
+      }
+      accepted++;
+
+      assertThat(read(input, new CsvInput(null, null, new EventOptions())))
+          .as(Json.of(input))
+          .isEqualTo(expected);
+    }
+    assertThat(accepted).isGreaterThan(1_500);
+  }
+
+  @Test
+  void aPointThatMayGroupThousandsIsReportedAmongDecimalCommas() {
+    Ran local = produce("id;amount;rate\n1;1.200;0.125\n2;10,5;1\n", "--csv --separator ;");
+    Ran english = produce("id;amount\n1;1.200\n2;1,200.25\n", "--csv --separator ;");
+
+    assertThat(local.err())
+        .contains("'1.200' in the column amount was written as the number 1.2", "'10,5'")
+        .doesNotContain("0.125");
+    assertThat(english.err()).doesNotContain("as the number");
+  }
+
+  @Test
+  void aDecimalCommaHidesNoOtherNote() {
+    Ran ran = produce("a;b;c\n10,5;n/a;1\n-;7;2,5\n3;8;4\n", "--csv --separator ;");
+
+    assertThat(ran.err())
+        .contains("'10,5' in the column a", "'2,5' in the column c")
+        .contains("the column a has numbers and strings, such as '-'")
+        .contains("the column b has numbers and strings, such as 'n/a'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'1.200,25'", "1.200", "1.5"})
+  void aDeclaredDecimalCommaIsNotAskedForAgain(String cell) {
+    Ran ran = produce("id;amount\n1;" + cell + "\n", "--csv --decimal-comma");
+
+    assertThat(ran.err())
+        .contains("'" + cell + "' in the column amount was written as a string")
+        .doesNotContain("needs --decimal-comma");
+  }
+
   @Test
   void cellsKeepEveryDigitAndCharacter() {
     produce(
@@ -92,7 +171,7 @@ class TablesAndEventsTest {
 
   @Test
   void aDecimalCommaIsReportedUnlessItIsDeclared() {
-    Ran guessed = produce("zip;amount\n8001;10,5\n", "--csv");
+    Ran guessed = produce("zip;amount\n8001;10,5\n", "--csv --separator ;");
     produce("8001;-10,5\n", "--csv --decimal-comma --columns zip,amount --text-columns zip").done();
 
     assertThat(guessed.err()).contains("'10,5' in the column amount", "--decimal-comma");
@@ -160,6 +239,8 @@ class TablesAndEventsTest {
       textBlock =
           """
           1,Anna/2,Bob        | --csv                      | line 1: is not a header, since '1' is a number; name the columns with --columns
+          id;amount/1;10,5    | --csv                      | to read a table, give --separator ';'
+          id;name/"1";"a"     | --csv                      | to read a table, give --separator ';'
           id,id/1,2           | --csv                      | line 1: names the column id twice
           id,name/1,a,b       | --csv                      | line 2: has 3 fields, but there are 2 columns
           id,name/1           | --csv                      | line 2: has 1 field, but there are 2 columns
@@ -191,6 +272,24 @@ class TablesAndEventsTest {
 
     assertThat(broker.run("produce", topic, "--csv", "--file", file.toString()).refused())
         .contains("line 2: is not UTF-8", "iconv");
+  }
+
+  private static List<ProducerRecord> read(String input, LineReader reader) throws IOException {
+    var terminal =
+        new Terminal(
+            new ByteArrayInputStream(input.getBytes(ISO_8859_1)),
+            OutputStream.nullOutputStream(),
+            System.err);
+    var usual = new ProducerRecord("t", 0, 0, null, null, List.of());
+    var records = new ArrayList<ProducerRecord>();
+    try (InputLines lines = InputLines.of(terminal, null, true, 1_000)) {
+      for (var next = lines.next(reader, usual);
+          !next.isEmpty();
+          next = lines.next(reader, usual)) {
+        records.addAll(next);
+      }
+    }
+    return records;
   }
 
   private Ran produce(String input, String options) {
