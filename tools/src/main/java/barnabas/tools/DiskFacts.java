@@ -21,6 +21,11 @@ final class DiskFacts {
   /// Of a broker's free space; the rest is for what producers write meanwhile.
   private static final int ROOM_PERCENT = 90;
 
+  /// Below this, a few batches fill the rest.
+  private static final long USABLE_BYTES_MIN = 4 << 20;
+
+  private final List<Integer> answered = new ArrayList<>();
+  private final List<String> advice = new ArrayList<>();
   private final Map<Integer, List<DescribeLogDirsResult>> online = new HashMap<>();
   private final Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
 
@@ -30,15 +35,31 @@ final class DiskFacts {
         cluster.brokers().keySet().stream().filter(id -> cluster.state(id) == State.UP).toList());
   }
 
+  /// With the current free space. A broker answers with its last measurement, however old, and only
+  /// then takes a new one.
+  static DiskFacts remeasured(Administering admin, ClusterFacts cluster) {
+    return of(admin, of(admin, cluster).answered);
+  }
+
   static DiskFacts of(Administering admin, Collection<Integer> brokerIds) {
     SortedMap<Integer, DescribeLogDirsResponse> answers =
         admin.probe((one, reply) -> new ClusterAdmin(one).logDirs(brokerIds, ANSWER_MS_MAX, reply));
+    return of(answers);
+  }
+
+  static DiskFacts of(SortedMap<Integer, DescribeLogDirsResponse> answers) {
     var facts = new DiskFacts();
+    facts.answered.addAll(answers.keySet());
     answers.forEach((id, answer) -> answer.results().forEach(one -> facts.add(id, one)));
     return facts;
   }
 
   private DiskFacts() {}
+
+  /// A line for each log directory that is full or has failed.
+  List<String> advice() {
+    return advice;
+  }
 
   /// Whether a broker has answered, and has a directory that works.
   boolean isOnline(int brokerId) {
@@ -88,6 +109,16 @@ final class DiskFacts {
   private void add(int brokerId, DescribeLogDirsResult directory) {
     if (directory.errorCode() == ErrorCode.NONE.code()) {
       online.computeIfAbsent(brokerId, _ -> new ArrayList<>()).add(directory);
+      // A file system that does not report its space has a total of 0 or -1.
+      if (directory.totalBytes() > 0 && directory.usableBytes() < USABLE_BYTES_MIN) {
+        advice.add(
+            "Node %d: the log directory %s is full (%s usable). Writes to it fail until space is freed."
+                .formatted(brokerId, directory.logDir(), Sizes.words(directory.usableBytes())));
+      }
+    } else {
+      advice.add(
+          "Node %d: the log directory %s is offline. See the node's log."
+              .formatted(brokerId, directory.logDir()));
     }
     for (var topic : directory.topics()) {
       for (var one : topic.partitions()) {

@@ -7,12 +7,12 @@ import barnabas.wire.DescribeQuorumResponse.Listener;
 import barnabas.wire.DescribeQuorumResponse.ReplicaState;
 import barnabas.world.Network;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,10 +54,10 @@ final class StatusCommand implements Callable<Integer> {
         terminal.err().println("cluster: " + HiddenTopics.WORDS);
       }
       List<String> ofPeers = PeerAdvice.on(admin, cluster);
-      List<String> advice =
-          Stream.concat(ofPeers.stream(), ClusterAdvice.on(cluster).stream().map(LauncherName::in))
-              .toList();
-      DiskFacts disks = DiskFacts.of(admin, cluster);
+      DiskFacts disks = DiskFacts.remeasured(admin, cluster);
+      var advice = new ArrayList<>(ofPeers);
+      advice.addAll(disks.advice());
+      ClusterAdvice.on(cluster).stream().map(LauncherName::in).forEach(advice::add);
       List<String> hints =
           LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster)).stream()
               .map(LauncherName::in)

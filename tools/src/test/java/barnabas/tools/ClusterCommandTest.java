@@ -2,9 +2,15 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.wire.DescribeLogDirsResponse;
+import barnabas.wire.DescribeLogDirsResponse.DescribeLogDirsResult;
+import barnabas.wire.ErrorCode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +65,30 @@ class ClusterCommandTest {
         .contains("\"topic\":\"seen\",\"partition\":0,\"bytes\":0}");
     assertThat(broker.run("cluster", "disks", "--broker", "7").refused())
         .contains("there is no broker 7, but [1]");
+  }
+
+  @Test
+  void aFullOrFailedLogDirectoryIsNamedWithItsNode() {
+    DescribeLogDirsResult roomy =
+        DescribeLogDirsResult.DEFAULT
+            .withLogDir("/a")
+            .withTotalBytes(1L << 30)
+            .withUsableBytes(1L << 29);
+    List<DescribeLogDirsResult> directories =
+        List.of(
+            roomy,
+            roomy.withLogDir("/full").withUsableBytes(0),
+            roomy.withLogDir("/unknown").withTotalBytes(0).withUsableBytes(0),
+            roomy.withLogDir("/failed").withErrorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()));
+
+    DiskFacts disks =
+        DiskFacts.of(
+            new TreeMap<>(Map.of(2, DescribeLogDirsResponse.DEFAULT.withResults(directories))));
+
+    assertThat(disks.advice())
+        .satisfiesExactly(
+            line -> assertThat(line).startsWith("Node 2: the log directory /full is full (0 B"),
+            line -> assertThat(line).startsWith("Node 2: the log directory /failed is offline"));
   }
 
   @Test
