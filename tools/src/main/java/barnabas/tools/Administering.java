@@ -160,6 +160,11 @@ final class Administering implements AutoCloseable {
                 }));
   }
 
+  /// The topics to suggest for a mistyped name; none if the broker refuses or is slow.
+  List<String> topicsToSuggest() {
+    return TopicNames.candidates(loop, admin);
+  }
+
   /// Waits, with the connections open.
   void pause(long ms) {
     loop.<Boolean>await(promise -> loop.loop().after(ms, () -> promise.complete(true)));

@@ -3,9 +3,10 @@ package barnabas.tools;
 import barnabas.client.ConfigAdmin;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.metadata.ConfigKey;
-import barnabas.metadata.ConfigReview;
 import barnabas.wire.DescribeConfigsResponse;
-import barnabas.wire.IncrementalAlterConfigsResponse;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,6 +42,7 @@ final class ConfigsCommand {
 
   private static final byte LOGGER = 6;
   private static final byte GROUP_CONFIG = 8;
+  private static final ErrorCode ABSENT = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
   private final Terminal terminal;
 
@@ -187,24 +189,40 @@ final class ConfigsCommand {
       Administering admin,
       ConfigAdmin.Resource resource,
       SortedMap<String, @Nullable String> changes) {
-    admin.<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>change(
-        (one, reply) -> one.configs().alter(resource, changes, reply));
+    AlterConfigsResourceResponse altered =
+        admin.change(
+            Administering.unless(
+                absence(resource),
+                AlterConfigsResourceResponse.DEFAULT.withErrorCode(ABSENT.code()),
+                (one, reply) -> one.configs().alter(resource, changes, reply)));
+    requirePresent(admin, resource, altered.errorCode());
     ConfigCatalogue catalogue = ConfigCatalogue.load();
+    var ofBrokers = new TreeMap<String, String>();
     changes.forEach(
         (key, value) -> {
           String shown = value;
           if (value != null && resource.kind() == ConfigAdmin.Kind.BROKER) {
             ConfigKey known = catalogue.broker(key.toLowerCase(Locale.ROOT));
             shown = known == null || known.sensitive() ? "set" : value;
-            ConfigReview.of(catalogue, new TreeMap<>(Map.of(key, value)))
-                .unknown()
-                .values()
-                .forEach(line -> terminal.err().println("configs: stored without effect: " + line));
+            ofBrokers.put(key, value);
           }
           terminal
               .out()
               .println(shown == null ? key + " is the default again" : key + " is " + shown);
         });
+    ConfigWarnings.of(admin, catalogue, resource, ofBrokers)
+        .forEach(line -> terminal.err().println("configs: " + line));
+  }
+
+  private static List<ErrorCode> absence(ConfigAdmin.Resource resource) {
+    return resource.kind() == ConfigAdmin.Kind.TOPIC ? List.of(ABSENT) : List.of();
+  }
+
+  private static void requirePresent(
+      Administering admin, ConfigAdmin.Resource resource, short error) {
+    if (error == ABSENT.code()) {
+      throw TopicNames.missing(admin.topicsToSuggest(), resource.name());
+    }
   }
 
   /// What a resource's configuration changes, or all of it.
@@ -220,13 +238,15 @@ final class ConfigsCommand {
     return table;
   }
 
-  private static List<DescribeConfigsResponse.DescribeConfigsResourceResult> configs(
+  static List<DescribeConfigsResponse.DescribeConfigsResourceResult> configs(
       Administering admin, ConfigAdmin.Resource resource) {
-    return admin
-        .<DescribeConfigsResponse.DescribeConfigsResult>ask(
-            (one, reply) -> one.configs().describe(resource, reply))
-        .configs()
-        .stream()
+    DescribeConfigsResult described =
+        admin.askUnless(
+            absence(resource),
+            DescribeConfigsResult.DEFAULT.withErrorCode(ABSENT.code()),
+            (one, reply) -> one.configs().describe(resource, reply));
+    requirePresent(admin, resource, described.errorCode());
+    return described.configs().stream()
         .sorted(Comparator.comparing(DescribeConfigsResponse.DescribeConfigsResourceResult::name))
         .toList();
   }

@@ -60,13 +60,13 @@ final class Connecting {
   Map<String, String> properties = new LinkedHashMap<>();
 
   /// Read once, since it may be a pipe.
-  private @Nullable Map<String, String> filed;
+  private @Nullable PropertiesFile file;
 
-  /// For the same cluster, with no other properties than those of `file`.
-  Connecting withOnly(String file) {
+  /// For the same cluster, with no other properties than those of the file at `path`.
+  Connecting withOnly(String path) {
     var other = new Connecting();
     other.bootstrap = servers();
-    other.config = file;
+    other.config = path;
     return other;
   }
 
@@ -81,9 +81,10 @@ final class Connecting {
   }
 
   private SortedMap<String, String> given(Map<String, String> ofCommand) {
-    if (filed == null) {
-      filed = config == null || config.isEmpty() ? Map.of() : PropertiesFile.read(Path.of(config));
+    if (file == null && config != null && !config.isEmpty()) {
+      file = PropertiesFile.of(Path.of(config));
     }
+    Map<String, String> filed = file == null ? Map.of() : file.settings();
     properties.forEach(Passwords::refuseAsArgument);
     var given = new TreeMap<>(filed);
     given.putAll(ofCommand);
@@ -125,6 +126,11 @@ final class Connecting {
     }
     settings.putAll(given(ofCommand));
     try {
+      // Without a port, the client would take these characters for part of a host name.
+      if (!PropertiesFile.remedy(servers()).isEmpty()) {
+        throw new IllegalArgumentException(
+            "%s: '%s' is not a list of HOST:PORT".formatted(SERVERS, servers()));
+      }
       S parsed = parse.apply(settings);
       List<String> strange =
           unknown.apply(settings).stream().filter(properties::containsKey).toList();
@@ -134,19 +140,18 @@ final class Connecting {
       }
       return parsed;
     } catch (IllegalArgumentException e) {
-      String line = String.valueOf(e.getMessage());
-      throw ToolFailure.usage(origin(line) + line);
+      throw ToolFailure.usage(withOrigin(String.valueOf(e.getMessage())));
     }
   }
 
-  /// Where the setting that a message begins with was given.
-  private String origin(String message) {
+  /// Adds where the setting that a message begins with was given.
+  private String withOrigin(String message) {
     if (message.startsWith(SERVERS) && bootstrap != null) {
-      return "-b: ";
+      return "-b: " + message;
     }
-    return config == null || properties.keySet().stream().anyMatch(message::startsWith)
-        ? "-X "
-        : config + ": ";
+    return file == null || properties.keySet().stream().anyMatch(message::startsWith)
+        ? "-X " + message
+        : file.explain(message);
   }
 
   /// Kafka's console tools have properties for what is an option here.
@@ -227,6 +232,6 @@ final class Connecting {
         + words.replace(servers() + ": ", "")
         + (words.contains("no answer")
             ? "); if it runs, see its log: a node serves no clients until it has found its quorum"
-            : "); start one with './barnabas start', or name another with -b HOST:PORT");
+            : "); start one with './barnabas start', or name another with -b HOST:PORT; a node of a cluster keeps its port closed until it has its quorum");
   }
 }

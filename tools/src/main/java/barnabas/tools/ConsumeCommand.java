@@ -5,6 +5,7 @@ import barnabas.client.ConsumerSettings;
 import barnabas.client.Topology;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +128,7 @@ final class ConsumeCommand implements Callable<Integer> {
     ConsumerSettings settings = settings(start);
     try (ToolLoop loop = connecting.loop()) {
       List<String> distinct = topics.stream().distinct().toList();
-      reportAbsent(distinct, connecting.reach(loop, distinct));
+      reportAbsent(loop, distinct);
       var wish = new Reading.Wish(distinct, partitions, start, untilMs, count, key, follow);
       Reading reading =
           loop.await(
@@ -139,15 +140,16 @@ final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  private void reportAbsent(List<String> names, Topology known) {
-    for (String name : names) {
-      if (TopicNames.isAbsent(known, name)) {
-        String suggestion = TopicNames.suggestion(connecting, name);
-        if (!follow) {
-          throw new ToolFailure(TopicNames.absent(name, suggestion));
-        }
-        terminal.err().println("consume: waiting for topic " + name + " to be made" + suggestion);
+  private void reportAbsent(ToolLoop loop, List<String> names) {
+    Topology known = connecting.reach(loop, names);
+    List<String> absent = names.stream().filter(name -> TopicNames.isAbsent(known, name)).toList();
+    List<String> others = absent.isEmpty() ? List.of() : TopicNames.candidates(loop, connecting);
+    for (String name : absent) {
+      if (!follow) {
+        throw TopicNames.missing(others, name);
       }
+      String suggestion = TopicNames.suggestion(others, name);
+      terminal.err().println("consume: waiting for topic " + name + " to be made" + suggestion);
     }
   }
 
@@ -186,6 +188,14 @@ final class ConsumeCommand implements Callable<Integer> {
     if (group != null) {
       settings.put("group.id", group);
     }
-    return connecting.settings(settings, ConsumerSettings::of, ConsumerSettings::unknownKeys);
+    return connecting.settings(settings, ConsumerSettings::of, ConsumeCommand::unknownKeys);
+  }
+
+  /// Kafka's `max.poll.records` only sizes the portions that an application gets, and so does not
+  /// change what is printed.
+  private static List<String> unknownKeys(Map<String, String> settings) {
+    return ConsumerSettings.unknownKeys(settings).stream()
+        .filter(key -> !key.equals("max.poll.records"))
+        .toList();
   }
 }

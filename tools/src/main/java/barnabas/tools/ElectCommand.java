@@ -65,7 +65,8 @@ final class ElectCommand implements Runnable {
     try (var admin = new Administering(connecting)) {
       ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.withLeader(admin));
       if (topic != null && cluster.partitions(this::isChosen).isEmpty()) {
-        throw new ToolFailure(Administering.line(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ""));
+        TopicsCommand.existing(admin, topic);
+        throw new ToolFailure(topic + " has no such partition");
       }
       List<Partition> needy =
           cluster.partitions(

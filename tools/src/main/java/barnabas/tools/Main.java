@@ -206,7 +206,7 @@ public final class Main {
       }
       return choices.isEmpty()
           ? "'%s' is one argument too many".formatted(word)
-          : "there is no command '%s'; the commands are %s".formatted(word, choices);
+          : OtherTools.unknownCommand(command, word);
     }
     if (!choices.isEmpty() && problem.getArgSpec() == null) {
       return "a command is missing: " + choices;

@@ -1,9 +1,11 @@
 package barnabas.tools;
 
+import barnabas.metadata.NearName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -132,6 +134,10 @@ final class OtherTools {
       left.add("--" + word);
       return;
     }
+    if (isInPlaceOfACommand(word) && (left.contains("--help") || left.contains("-h"))) {
+      // The parser would print the help and ignore the word.
+      throw new CommandLine.ParameterException(command, unknownCommand(command, word));
+    }
     if (word.equals("--")) {
       ours.add(word);
       ours.addAll(left);
@@ -165,6 +171,20 @@ final class OtherTools {
     } else {
       ours.add(meaning.replace("%s", left.removeFirst()));
     }
+  }
+
+  static String unknownCommand(CommandLine parent, String word) {
+    Set<String> names = parent.getSubcommands().keySet();
+    return "there is no command '%s'; the commands are %s%s"
+        .formatted(word, String.join(", ", names), NearName.question(names, word));
+  }
+
+  private boolean isInPlaceOfACommand(String word) {
+    CommandSpec spec = command.getCommandSpec();
+    return !word.startsWith("-")
+        && !spec.subcommands().isEmpty()
+        && spec.positionalParameters().isEmpty()
+        && (ours.isEmpty() || ours.getLast().equals(spec.name()));
   }
 
   private boolean isGiven(String option) {

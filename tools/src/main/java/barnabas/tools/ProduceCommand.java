@@ -75,8 +75,7 @@ final class ProduceCommand implements Callable<Integer> {
   @Option(
       names = "--separator",
       paramLabel = "TEXT",
-      description =
-          "What separates fields (default: a tab, with --csv a comma or that of the header).")
+      description = "What separates fields (default: a tab, with --csv a comma).")
   @Nullable String separator;
 
   @Option(
@@ -172,7 +171,8 @@ final class ProduceCommand implements Callable<Integer> {
     try (InputLines lines = InputLines.of(terminal, file, json || csv, lineBytesMax);
         ToolLoop loop = connecting.loop()) {
       boolean isNew = TopicNames.isAbsent(connecting.reach(loop, List.of(topic)), topic);
-      String suggestion = isNew ? TopicNames.suggestion(connecting, topic) : "";
+      String suggestion =
+          isNew ? TopicNames.suggestion(TopicNames.candidates(loop, connecting), topic) : "";
       if (file == null && terminal.screens().in()) {
         terminal.err().println("produce: each line is a record; Ctrl-D ends");
       }

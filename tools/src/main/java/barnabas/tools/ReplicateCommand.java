@@ -57,7 +57,9 @@ final class ReplicateCommand extends MovingCommand {
     }
     for (String topic : topics) {
       if (cluster.partitions(one -> one.name().topic().equals(topic)).isEmpty()) {
-        throw new ToolFailure(TopicNames.absent(topic, ""));
+        throw TopicNames.missing(
+            cluster.partitions().stream().map(one -> one.name().topic()).distinct().toList(),
+            topic);
       }
     }
   }

@@ -1,15 +1,22 @@
 package barnabas.tools;
 
+import barnabas.client.Admin;
+import barnabas.client.ClientSettings;
+import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.metadata.NearName;
 import barnabas.wire.ErrorCode;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /// Messages about a topic that does not exist, with the name that the user may have meant.
 final class TopicNames {
 
   /// Any short name is a few letters away from any other.
   private static final int LETTERS_MIN = 4;
+
+  private static final long CANDIDATES_TIMEOUT_MS = 1_000;
 
   private TopicNames() {}
 
@@ -20,24 +27,47 @@ final class TopicNames {
   }
 
   /// Such as `; did you mean flights?`. Empty if no topic that this user may see is near.
-  static String suggestion(Administering admin, String name) {
-    if (name.length() < LETTERS_MIN) {
-      return "";
+  static String suggestion(Collection<String> topics, String name) {
+    List<String> others = topics.stream().filter(topic -> !topic.equals(name)).toList();
+    List<String> inOtherCase = others.stream().filter(name::equalsIgnoreCase).toList();
+    if (!inOtherCase.isEmpty()) {
+      return NearName.question(inOtherCase, name);
     }
-    Topology all = admin.ask((one, reply) -> one.describe(null, reply));
-    List<String> others =
-        all.topics().values().stream()
-            .filter(topic -> topic.error() == ErrorCode.NONE && !topic.name().equals(name))
-            .map(Topology.Topic::name)
-            .toList();
-    return NearName.question(others, name);
+    return name.length() < LETTERS_MIN ? "" : NearName.question(others, name);
   }
 
-  /// The same for a command that has no admin client.
-  static String suggestion(Connecting connecting, String name) {
-    try (var admin = new Administering(connecting)) {
-      return suggestion(admin, name);
-    }
+  /// The topics to suggest from; none if the broker refuses or is slow.
+  ///
+  /// @param admin lives on `loop`
+  static List<String> candidates(ToolLoop loop, Admin admin) {
+    return loop.<List<String>>await(
+        promise -> {
+          loop.loop().after(CANDIDATES_TIMEOUT_MS, () -> promise.complete(List.of()));
+          admin.describe(
+              null,
+              Reply.of(all -> promise.complete(names(all)), (_, _) -> promise.complete(List.of())));
+        });
+  }
+
+  /// The same for a command with a producer or consumer, whose keys `-X` may have.
+  static List<String> candidates(ToolLoop loop, Connecting connecting) {
+    ClientSettings settings = connecting.settings(Map.of(), ClientSettings::of, _ -> List.of());
+    Admin admin =
+        loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
+    List<String> names = candidates(loop, admin);
+    loop.loop().post(admin::close);
+    return names;
+  }
+
+  private static List<String> names(Topology topology) {
+    return topology.topics().values().stream()
+        .filter(topic -> topic.error() == ErrorCode.NONE)
+        .map(Topology.Topic::name)
+        .toList();
+  }
+
+  static ToolFailure missing(Collection<String> topics, String name) {
+    return new ToolFailure(absent(name, suggestion(topics, name)));
   }
 
   static String absent(String name, String suggestion) {

@@ -256,7 +256,7 @@ final class TopicsCommand {
         terminal.out().println("deleted " + topic);
       }
       if (!absent.isEmpty()) {
-        String suggestion = TopicNames.suggestion(admin, absent.getLast());
+        String suggestion = TopicNames.suggestion(admin.topicsToSuggest(), absent.getLast());
         throw new ToolFailure(
             "there is no such topic: "
                 + String.join(", ", absent)
@@ -276,7 +276,7 @@ final class TopicsCommand {
   static Topology.Topic existing(Administering admin, String name) {
     Topology.Topic topic = known(admin, name);
     if (topic == null) {
-      throw new ToolFailure(TopicNames.absent(name, TopicNames.suggestion(admin, name)));
+      throw TopicNames.missing(admin.topicsToSuggest(), name);
     }
     if (topic.error() != ErrorCode.NONE) {
       throw new ToolFailure(Administering.line(topic.error(), name + ": " + topic.error()));

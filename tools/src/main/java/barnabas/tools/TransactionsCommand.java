@@ -266,8 +266,11 @@ final class TransactionsCommand {
     List<TopicPartition> chosen =
         ofTopic.stream().filter(one -> choice.has(one.partition())).toList();
     if (topic != null && chosen.isEmpty()) {
-      throw new ToolFailure(
-          ofTopic.isEmpty() ? TopicNames.absent(topic, "") : topic + " has no such partition");
+      List<String> topics =
+          all.partitions().stream().map(TopicPartition::topic).distinct().toList();
+      throw ofTopic.isEmpty()
+          ? TopicNames.missing(topics, topic)
+          : new ToolFailure(topic + " has no such partition");
     }
     List<TopicPartition> offline = chosen.stream().filter(one -> !all.isLed(one)).toList();
     if (!offline.isEmpty()) {

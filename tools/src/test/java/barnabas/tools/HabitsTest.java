@@ -1,11 +1,20 @@
 package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.client.ClientSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,10 +76,82 @@ class HabitsTest {
         "consume flights fligts",
         "topics describe fligts",
         "topics delete fligts",
+        "consume fligts -X isolation.level=read_committed",
+        "consume fligts -X max.poll.records=5",
+        "configs describe --topic fligts",
+        "configs set --topic fligts retention.ms=1",
+        "configs delete --topic fligts retention.ms",
+        "cluster elect --topic fligts",
+        "cluster replicate --topic fligts",
+        "transactions find-hanging --topic fligts",
         "groups reset g --topic fligts --to-earliest"
       })
   void aMistypedTopicGetsASuggestion(String command) {
     assertThat(broker.run(command.split(" ")).refused()).endsWith("fligts; did you mean flights?");
+  }
+
+  @Test
+  void aNewTopicIsProducedWithSettingsOfTheProducer() {
+    assertThat(broker.input("a\n", "produce", "flightless", "-X", "acks=1").err().lines())
+        .containsExactly("produce: created topic flightless", "1 record acknowledged");
+  }
+
+  @Test
+  @Timeout(5)
+  void aSuggestionIsGivenUpIfTheBrokerDoesNotAnswer() throws IOException {
+    try (var mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      var connecting = new Connecting();
+      connecting.bootstrap = "127.0.0.1:" + mute.getLocalPort();
+      connecting.properties.put("max.poll.records", "5");
+
+      try (ToolLoop loop = connecting.loop()) {
+        assertThat(TopicNames.candidates(loop, connecting)).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aShortNameIsSuggestedOnlyIfItDiffersInCase() {
+    broker.run("topics", "create", "FAR").done();
+
+    assertThat(broker.run("consume", "far").refused()).endsWith("far; did you mean FAR?");
+    assertThat(broker.run("consume", "fat").refused()).doesNotContain("did you mean");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "help topcs, topcs, topics",
+    "topcs --help, topcs, topics",
+    "topcs list, topcs, topics",
+    "help topics creat, creat, create"
+  })
+  void aMistypedCommandGetsASuggestion(String command, String typed, String meant) {
+    assertThat(Ran.of("", command.split(" ")).misused())
+        .contains("there is no command '" + typed + "'", "did you mean " + meant + "?");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          bootstrap.servers="a:9092","b:9092" | remove the quotes
+          bootstrap.servers="a","b"           | remove the quotes
+          bootstrap.servers=a:9092 #local     | move the comment to a line of its own
+          bootstrap.servers=a #local          | move the comment to a line of its own
+          security.protocol : SSL #secure     | move the comment to a line of its own
+          request.timeout.ms=soon             | 'soon'
+          """)
+  void aFaultInClientPropertiesIsNamedWithItsLineAndCause(
+      String line, String cause, @TempDir Path own) throws IOException {
+    Path file = Files.writeString(own.resolve("client.properties"), "# c\nclient.id=a\n" + line);
+    var connecting = new Connecting();
+    connecting.bootstrap = null;
+    connecting.config = file.toString();
+
+    assertThatThrownBy(() -> connecting.settings(Map.of(), ClientSettings::of, _ -> List.of()))
+        .hasMessageStartingWith(file + ", line 3: ")
+        .hasMessageContaining(cause);
   }
 
   @Test

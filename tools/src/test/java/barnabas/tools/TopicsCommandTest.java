@@ -176,7 +176,7 @@ class TopicsCommandTest {
     broker.run("topics", "create", "plain").done();
 
     assertThat(broker.run("configs", "describe", "--topic", "nothing").refused())
-        .contains("no such topic");
+        .contains("there is no topic nothing");
     assertThat(broker.run("configs", "describe", "--broker", "7").refused())
         .contains("there is no broker 7, but [1]");
     assertThat(broker.run("configs", "describe", "--topic", "plain", "--key", "no.key").refused())

@@ -226,7 +226,7 @@ class UsageTest {
 
     assertThat(ran.refused())
         .contains("no broker answers at 127.0.0.1:" + port + " (connection refused)")
-        .contains("./barnabas start");
+        .contains("./barnabas start", "keeps its port closed until it has its quorum");
     assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
   }
 
