@@ -14,6 +14,9 @@ public sealed interface InitialUser {
   /// @param freshSalt used unless the user brings a salt
   ScramCredential credential(byte[] freshSalt);
 
+  /// Whether a stored credential has this password. May take milliseconds: not for a loop.
+  boolean matches(ScramCredential stored);
+
   /// Reads lines in the form of `kafka-storage format --add-scram` (KIP-900).
   ///
   /// @throws IllegalArgumentException with the number of the line, and nothing of its text
@@ -28,6 +31,11 @@ public sealed interface InitialUser {
     public ScramCredential credential(byte[] freshSalt) {
       return scram.credential(password, freshSalt, iterations);
     }
+
+    @Override
+    public boolean matches(ScramCredential stored) {
+      return scram.credential(password, stored.salt(), stored.iterations()).equals(stored);
+    }
   }
 
   /// One that has its salt and keys.
@@ -40,6 +48,12 @@ public sealed interface InitialUser {
     @Override
     public ScramCredential credential(byte[] freshSalt) {
       return given;
+    }
+
+    /// The same password with another salt can't be recognized.
+    @Override
+    public boolean matches(ScramCredential stored) {
+      return given.equals(stored);
     }
   }
 }

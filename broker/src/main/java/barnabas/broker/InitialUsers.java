@@ -2,23 +2,36 @@ package barnabas.broker;
 
 import barnabas.auth.InitialUser;
 import barnabas.auth.Scram;
+import barnabas.auth.ScramCredential;
 import barnabas.auth.Secret;
 import barnabas.metadata.AlterUsers;
+import barnabas.metadata.Users;
 import barnabas.metadata.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Gives a cluster that has never had a SCRAM user those of a starting node's settings. Owned by
 /// the quorum's loop.
 ///
+/// Later starts only warn of differences: stored users may have been changed on purpose, and the
+/// nodes' settings differ during a rolling restart.
+///
 /// If they can't be stored, the node starts all the same, and its next start tries again: a cluster
 /// in the middle of an upgrade needs it to reach the level at which they can.
 final class InitialUsers {
   private static final Logger LOG = LoggerFactory.getLogger(InitialUsers.class);
   private static final int TIMEOUT_MS = 60_000;
+  private static final String WARN_UNLISTED = "initial.users.warn.unlisted";
+  private static final int NAMES_MAX = 20;
 
   private final Node node;
   private final World world;
@@ -29,8 +42,8 @@ final class InitialUsers {
   }
 
   void store(Runnable done) {
-    if (node.image().users().hasBegun()) {
-      LOG.info("the initial users are ignored, since the cluster has had users before");
+    if (node.image().users().hasBegun() || node.settings().initialUsers().isEmpty()) {
+      compare();
       done.run();
       return;
     }
@@ -54,8 +67,77 @@ final class InitialUsers {
             TIMEOUT_MS,
             answer -> {
               answer.users().forEach(InitialUsers::tell);
+              if (answer.users().isEmpty()) {
+                // Another node has stored its initial users first.
+                compare();
+              }
               done.run();
             });
+  }
+
+  /// The start does not wait for the result.
+  private void compare() {
+    List<InitialUser> configured = node.settings().initialUsers();
+    Users stored = node.image().users();
+    boolean unlisted =
+        Boolean.parseBoolean(node.settings().configs().broker(node.image(), WARN_UNLISTED).strip());
+    if (stored.hasBegun() && (unlisted || !configured.isEmpty())) {
+      world
+          .work()
+          .run(
+              world.quorumLoop(),
+              () -> differences(configured, stored, unlisted),
+              lines -> lines.forEach(LOG::warn));
+    }
+  }
+
+  /// A warning for each kind of difference. Derives keys: not for a loop.
+  static List<String> differences(List<InitialUser> configured, Users stored, boolean unlisted) {
+    SortedSet<String> others = new TreeSet<>(stored.names());
+    SortedSet<String> missing = new TreeSet<>();
+    SortedSet<String> changed = new TreeSet<>();
+    for (InitialUser user : configured) {
+      ScramCredential credential = stored.find(user.name(), user.scram());
+      if (!others.contains(user.name())) {
+        missing.add(user.name());
+      } else if (credential == null || !user.matches(credential)) {
+        changed.add(user.name());
+      }
+    }
+    configured.forEach(user -> others.remove(user.name()));
+    return Stream.of(
+            warning("these have another stored password, which still logs in", "password", changed),
+            warning("these are not stored and can't log in by SCRAM", "add", missing),
+            warning(
+                "these are not listed, but are stored and can still log in",
+                "remove",
+                unlisted ? others : Set.of()))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<String> warning(String fault, String command, Set<String> users) {
+    if (users.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> names = users.stream().limit(NAMES_MAX).map(InitialUsers::argument).toList();
+    return Optional.of(
+        "the initial users differ from the cluster's SCRAM users and are not applied again; %s: %s%s. Unless that is intended, run: %s"
+            .formatted(
+                fault,
+                String.join(", ", names),
+                users.size() > NAMES_MAX ? " and " + (users.size() - NAMES_MAX) + " more" : "",
+                names.stream()
+                    .map(name -> name.startsWith("-") ? "-- " + name : name)
+                    .map(name -> "barnabas users " + command + " " + name)
+                    .collect(Collectors.joining("; "))));
+  }
+
+  /// A name that is safe in a log and in a shell.
+  private static String argument(String name) {
+    return name.matches("[\\w.@-]+")
+        ? name
+        : "'" + name.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?").replace("'", "'\\''") + "'";
   }
 
   private static void tell(String user, Verdict verdict) {

@@ -178,11 +178,7 @@ final class NodeStart {
     admitted = true;
     node.feed().begin();
     autoJoin.request();
-    if (node.settings().initialUsers().isEmpty()) {
-      awaitFounders(FOUNDERS_WAIT_MS_MAX);
-    } else {
-      new InitialUsers(node).store(step(() -> awaitFounders(FOUNDERS_WAIT_MS_MAX)));
-    }
+    new InitialUsers(node).store(step(() -> awaitFounders(FOUNDERS_WAIT_MS_MAX)));
   }
 
   /// The nodes of a new cluster register one by one. A client that was served in between would get

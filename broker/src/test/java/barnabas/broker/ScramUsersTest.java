@@ -6,9 +6,11 @@ import static barnabas.broker.SaslNodes.SALT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.auth.InitialUser;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramClient;
 import barnabas.metadata.Features;
+import barnabas.metadata.Users;
 import barnabas.wire.AlterUserScramCredentialsRequest;
 import barnabas.wire.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
 import barnabas.wire.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
@@ -78,6 +80,28 @@ class ScramUsersTest {
     assertThat(described(broker)).isEmpty();
     assertThat(broker.logIn(broker.caller(), ALICE).errorCode()).isNotZero();
     assertThat(saltOfNobody(broker, 1)).isEqualTo(salt);
+  }
+
+  @Test
+  void initialUsersThatDifferFromTheStoredOnesAreNamedWithTheCommands() {
+    var broker = new SaslNodes(1, 0, Map.of());
+    alter(broker.nodes.caller(1), List.of(CAROL.withName("o'$(x)")));
+    Users stored = broker.nodes.image().users();
+    var same = InitialUser.parse("SCRAM-SHA-256=[name=alice,password=pencil]");
+    var otherMechanism = InitialUser.parse("SCRAM-SHA-512=[name=alice,password=pencil]");
+    var changed =
+        InitialUser.parse(
+            "SCRAM-SHA-256=[name=alice,password=hidden]\nSCRAM-SHA-256=[name=carl,password=hidden]");
+
+    assertThat(InitialUsers.differences(same, stored, false)).isEmpty();
+    assertThat(InitialUsers.differences(otherMechanism, stored, false)).hasSize(1);
+    assertThat(InitialUsers.differences(changed, stored, true))
+        .noneMatch(line -> line.contains("hidden"))
+        .map(line -> line.substring(line.indexOf("run: ")))
+        .containsExactly(
+            "run: barnabas users password alice",
+            "run: barnabas users add carl",
+            "run: barnabas users remove bob; barnabas users remove 'o'\\''$(x)'");
   }
 
   @Test
