@@ -115,6 +115,8 @@ translate_logins() {
     default_setting sasl.mechanism.controller.protocol "${mechanisms%%,*}"
   fi
   write_scram_users "$mechanisms" >"$private/users"
+  # A user who is removed from the variables stays in the metadata.
+  if [[ ${mechanisms^^} = *SCRAM-* && -z $(setting initial.users.file) ]]; then default_setting initial.users.warn.unlisted true; fi
   if [ -s "$private/users" ]; then default_setting initial.users.file "$private/users"; fi
 }
 

@@ -14,7 +14,8 @@ kafka_folders=(
 
 # Prints the mount point of the writable volume that holds a path; nothing for the container's own file system or a
 # tmpfs. With `lasting`, also nothing for an emptyDir or an anonymous volume, which has 64 hex digits in its source.
-#   volume_of PATH [lasting]
+# `any` is like `lasting`, but includes read-only volumes.
+#   volume_of PATH [lasting|any]
 volume_of() {
   local source point options rest found='' usable=''
   [ -r "$root/proc/self/mountinfo" ] || return 0
@@ -22,8 +23,8 @@ volume_of() {
     point=${point//\\040/ }
     [[ $1/ = "$point"/* && ${#point} -ge ${#found} ]] || continue
     found=$point usable=$point
-    [[ $options = rw* && ! " $rest" =~ \ -\ (tmpfs|ramfs)\  ]] || usable=
-    [[ -z ${2:-} || ! $source/ =~ /([0-9a-f]{64}|kubernetes.io~empty-dir)/ ]] || usable=
+    [[ ($options = rw* || ${2:-} = any) && ! " $rest" =~ \ -\ (tmpfs|ramfs)\  ]] || usable=
+    [[ -z ${2:-} || ! $source/ =~ /([0-9a-f]{64}|kubernetes.io~(empty-dir|configmap))/ ]] || usable=
   done <"$root/proc/self/mountinfo"
   printf '%s' "$usable"
 }
@@ -46,9 +47,46 @@ folder_setting() {
   setting "$1" | sed -E "s/\s+#.*//; s/[\"']//g; s/^\s+|[[:space:],]+\$//g"
 }
 
+# Prints the first path in a folder that passes the tests of `find`. Files of Git, desktops and file servers are skipped.
+#   first_file FOLDER TEST...
+first_file() (
+  cd "$1" 2>/dev/null || return 0
+  find . -regextype posix-extended -mindepth 1 \
+    -iregex '.*/([.@#][^/]*|lost\+found|thumbs\.db|desktop\.ini|readme[^/]*)' -prune -o "${@:2}" -print -quit 2>/dev/null || true
+)
+
 # /kafka is also a usual place for certificates and scripts.
-has_other_files() {
-  [ -n "$(find "$1" -mindepth 1 -maxdepth 1 ! -name data ! -name lost+found ! -name 'kafka-logs*' -print -quit 2>/dev/null)" ]
+has_other_files() { [ -n "$(first_file "$1" -prune ! -name data ! -name 'kafka-logs*')" ]; }
+
+has_only_configuration() {
+  local names='.*/(conf|config|certs|secrets|ssl|tls|scripts)/.*|.*(creds|credentials|password|keystore|truststore)'
+  names+='|.*\.(properties|conf|config|cfg|json|ya?ml|xml|sh|jar|jks|p12|pfx|pem|crt|cer|csr|srl|key|keytab)'
+  [ -n "$(first_file "$1" ! -type d)" ] &&
+    [ -z "$(first_file "$1" ! -type d \( -name meta.properties -o ! -iregex "$names" \))" ]
+}
+
+# For a data folder that may be temporary, while a volume at another image's path is read-only or has other files.
+# Ends the script, unless the folder has data already or the volume holds only configuration.
+check_unused_volumes() {
+  local entry path point fault remedy
+  [ -z "$(volume_of "$(readlink -m "$1")" lasting)" ] || return 0
+  for entry in "${kafka_folders[@]}"; do
+    path=$root${entry%:*}
+    point=$(volume_of "$path" any)
+    [[ -n $point && $point/ = "$root${entry##*:}"/* ]] || continue
+    fault='has other files' remedy="set KAFKA_LOG_DIRS=$path"
+    [ -n "$(volume_of "$path")" ] || fault='is read-only' remedy="mount it writable and $remedy"
+    if has_only_configuration "$point"; then
+      warn "the volume at $point holds only configuration and is not used for data; $1 is lost with the container." \
+        "To keep the data, mount a volume at $own."
+    elif data_at "$1" >/dev/null; then
+      warn "the volume at $point is not used, and $1 is lost with the container." \
+        "To use the volume, stop the broker, copy the content of $1 to $path, $remedy."
+    else
+      refuse "the volume at $point $fault, and data in $1 would be lost with the container. To use the volume, $remedy." \
+        "Or mount a volume at $own. For temporary data, set KAFKA_LOG_DIRS=$own."
+    fi
+  done
 }
 
 # Sets `folder` to the data folder on another image's volume, and `volume` to its mount point; fails if none is mounted.
@@ -68,7 +106,9 @@ find_kafka_volume() {
       return
     fi
     if [ "$point" = "$root/kafka" ] && has_other_files "$point"; then continue; fi
-    [ -n "$folder" ] || folder=$path volume=$point
+    if [[ -z $folder || (-z $(volume_of "$folder" lasting) && -n $(volume_of "$path" lasting)) ]]; then
+      folder=$path volume=$point
+    fi
   done
   [ -n "$folder" ] || return 1
   point=$(volume_of "$own" lasting)
@@ -100,11 +140,14 @@ check_named_folders() {
   [[ $1 =~ ^/[[:alnum:]/._-]+(\ *,\ */[[:alnum:]/._-]+)*$ ]] || return 0
   IFS=', ' read -ra paths <<<"$1"
   if data=$(data_at "$1") && [ "$data" != "$1" ]; then use_folder "$data"; fi
-  find_kafka_volume || return 0
   for path in "${paths[@]}"; do
     [ -n "$(volume_of "$(readlink -m "$path")")" ] || unmounted+=("$path")
   done
   [ ${#unmounted[@]} -gt 0 ] || return 0
+  if ! find_kafka_volume; then
+    check_unused_volumes "${unmounted[0]}"
+    return
+  fi
   local fault="log.dirs has ${unmounted[*]}, which is on no volume and is deleted with the container"
   for path in "${paths[@]}"; do
     if data_at "$path" >/dev/null; then
@@ -114,6 +157,7 @@ check_named_folders() {
   done
   [ ${#paths[@]} -eq 1 ] || refuse "$fault. Name only folders on volumes, such as $folder."
   check_volume
+  check_unused_volumes "$folder"
   warn "$fault; the data is kept in $folder instead, on the volume at $volume."
   use_folder "$folder"
 }
@@ -174,9 +218,14 @@ choose_data_folder() {
     if [ -z "$(volume_of "$data" lasting)" ] && find_kafka_volume; then
       warn "the data is in $data, not on the volume at $volume, and is lost with the container:" \
         "stop the broker, copy the content of $data to $folder, and set KAFKA_LOG_DIRS=$folder."
+    else
+      check_unused_volumes "$data"
     fi
   elif find_kafka_volume; then
     check_volume
+    check_unused_volumes "$folder"
     use_folder "$folder"
+  else
+    check_unused_volumes "$(data_folders)"
   fi
 }

@@ -65,16 +65,53 @@ start KAFKA_LOG_DIR=/data/kafka
 keeps_data_in /data/kafka
 
 # Other mounts are not.
-container /tmp /kafka:ro /bitnami/kafka/config /var/lib/kafka-ui
+container /tmp /bitnami/kafka/config /var/lib/kafka-ui
 start
 leaves_log_dirs && lacks barnabas: && has 'Data folder: /var/lib/barnabas, on a temporary volume'
 container /tmp/kafka-logs:tmpfs /var/lib/kafka/data:tmpfs /kafka
 put /kafka/broker.keystore.jks
 start
-leaves_log_dirs && lacks barnabas:
+leaves_log_dirs && has 'the volume at /kafka holds only configuration'
 put /kafka/data/barnabas.identity
 start
 keeps_data_in /kafka/data && has 'Data folder: /kafka/data, on the volume at /kafka'
+
+# Files of Git, desktops and file servers do not count.
+container /kafka
+for name in .gitkeep .DS_Store .snapshot/daily/x lost+found/1 @eaDir/x Thumbs.db README.md; do put "/kafka/$name"; done
+start
+keeps_data_in /kafka/data && lacks barnabas:
+container /var/lib/kafka/data:anonymous /bitnami
+start
+keeps_data_in /bitnami/kafka/data
+
+# A volume that is not used stops a first start whose data would be temporary.
+for mount in /kafka /kafka:ro /bitnami/kafka:ro /tmp/kafka-logs:ro; do
+  container $mount
+  [ $mount != /kafka ] || put /kafka/orders.csv
+  start
+  refuses "the volume at ${mount%:*} " KAFKA_LOG_DIRS=/var/lib/barnabas
+  start KAFKA_LOG_DIRS=/tmp/x
+  refuses "the volume at ${mount%:*} "
+  start KAFKA_LOG_DIRS=/var/lib/barnabas
+  leaves_log_dirs && lacks barnabas:
+  put /var/lib/barnabas/barnabas.identity
+  start
+  leaves_log_dirs && has "the volume at ${mount%:*} " 'copy the content of /var/lib/barnabas'
+done
+container /kafka /var/lib/kafka/data:anonymous
+put /kafka/broker.keystore.jks && put /kafka/kafka-logs-1/meta.properties
+start
+refuses 'the volume at /kafka has other files' KAFKA_LOG_DIRS=/kafka/data
+start KAFKA_LOG_DIRS=/kafka/data
+leaves_log_dirs && lacks barnabas:
+container /kafka:ro /var/lib/barnabas
+start
+leaves_log_dirs && lacks barnabas:
+container /bitnami:ro
+put /bitnami/kafka/config/certs/ca
+start
+leaves_log_dirs && has 'the volume at /bitnami holds only configuration'
 
 # A volume that the user has mounted at the image's own folder comes first, unless the other one has the data.
 container /var/lib/barnabas /tmp/kafka-logs
@@ -184,6 +221,7 @@ put /run/secret of-controllers
 start "${sasl[@]}" "${cluster[@]}" KAFKA_CLIENT_USERS='ann, bob' KAFKA_CLIENT_PASSWORDS='one;t"w\o' \
   KAFKA_INTER_BROKER_USER=node KAFKA_INTER_BROKER_PASSWORD=of-brokers KAFKA_CONTROLLER_PASSWORD_FILE=/run/secret
 has KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512 KAFKA_INITIAL_USERS_FILE=/tmp/ login.config=/tmp/ 'exit 0'
+has KAFKA_INITIAL_USERS_WARN_UNLISTED=true
 lacks _PASSWORD of-brokers _USER= barnabas:
 show jaas.conf
 has 'PlainLoginModule required username="node" password="of-brokers" user_ann="one" user_bob="t\"w\\o" user_node="of-brokers";' \
