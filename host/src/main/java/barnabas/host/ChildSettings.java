@@ -16,10 +16,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What the settings of Kafka Connect and of SQL have in common. They are read anew for each start
 /// of a process, so a file that was corrected needs no restart of the broker.
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param listening where the node's listeners have come to listen, as `NAME://host:port`
 record ChildSettings(
     ServerSettings settings, GivenSettings given, Supplier<List<String>> listening) {
+  private static final Logger LOG = LoggerFactory.getLogger(ChildSettings.class);
   private static final int USUAL_BROKER_PORT = 9092;
   private static final String CLIENT_AUTH = "client.auth";
   private static final String TRUSTSTORE = "truststore.";
@@ -68,6 +72,9 @@ record ChildSettings(
       if (!http.secure()) {
         HttpSetting.isOpen(key, listener, values);
       }
+      if (!HttpSetting.hasOwnUsers(name, values)) {
+        loginNotice(key).ifPresent(LOG::info);
+      }
       return listener;
     } catch (StartRefused e) {
       throw new IOException(e.getMessage(), e);
@@ -88,7 +95,7 @@ record ChildSettings(
       boolean listensThere = everywhere || bind.host().equals(each.bind().host());
       hosts.put(each.name(), listensThere && (tls == null || tls.isFor(host)) ? host : fallback);
     }
-    var advertised = new Network.Address(hosts.getOrDefault(interBrokerListener(), fallback), 0);
+    var advertised = new Network.Address(hosts.getOrDefault(listenerOfChildren(), fallback), 0);
     return new ListenerSetting(name, bind, advertised, security, hosts);
   }
 
@@ -123,10 +130,8 @@ record ChildSettings(
     boolean ownUsers = HttpSetting.hasOwnUsers(name, values);
     ListenerSecurity sessions = own.sessions();
     ListenerSecurity users =
-        settings.listeners().stream()
-            .filter(each -> !ownUsers && protocolOf(each).hasSasl())
-            .filter(each -> each.equals(first()) || !each.name().equals(interBrokerListener()))
-            .findFirst()
+        listenerWithUsers()
+            .filter(_ -> !ownUsers)
             .map(ListenerSetting::security)
             .map(ServerSecurity::sessions)
             .orElse(sessions);
@@ -137,6 +142,30 @@ record ChildSettings(
             List.of(new ListenerSecurity.Offer(login, 0)),
             login.orCertificate() ? sessions.principalRules() : NO_PRINCIPAL,
             sessions.limits()));
+  }
+
+  private Optional<ListenerSetting> listenerWithUsers() {
+    return settings.listeners().stream()
+        .filter(each -> protocolOf(each).hasSasl())
+        .filter(each -> each.equals(first()) || !each.name().equals(interBrokerListener()))
+        .findFirst();
+  }
+
+  /// Explains a login that clients of the first listener don't have.
+  Optional<String> loginNotice(String key) {
+    if (!needsLogin() || first().authenticates() || listenerWithUsers().isPresent()) {
+      return Optional.empty();
+    }
+    String reason =
+        settings.listeners().stream()
+            .filter(ListenerSetting::authenticates)
+            .map(each -> "the listener " + each.name() + " authenticates its clients")
+            .findFirst()
+            .orElse("the cluster has ACLs");
+    return Optional.of(
+        "%s requires the name and password of a SCRAM user, since %s; 'barnabas users add NAME'"
+                .formatted(key, reason)
+            + " creates one");
   }
 
   /// All values, with the TLS of an endpoint. It asks for, trusts and maps client certificates as
@@ -180,7 +209,7 @@ record ChildSettings(
   ///
   /// @param clientKey of the setting that has given the protocol
   Network.Address broker(String protocol, String clientKey) throws IOException {
-    String ofBrokers = interBrokerListener();
+    String ofBrokers = listenerOfChildren();
     ListenerSetting chosen =
         settings.listeners().stream()
             .filter(listener -> protocolOf(listener).name().equalsIgnoreCase(protocol))
@@ -197,6 +226,27 @@ record ChildSettings(
     return new Network.Address(
         chosen.advertised().host(),
         ListenerSetting.port(bound.substring(bound.lastIndexOf(':') + 1)));
+  }
+
+  /// The inter-broker listener, or else its default `PLAINTEXT`. A single node starts even if it
+  /// can't reach that one, so it counts only if it is nearer than the first listener without
+  /// security. The two have the same principal.
+  private String listenerOfChildren() {
+    String named = interBrokerListener();
+    List<ListenerSetting> plain =
+        settings.listeners().stream()
+            .filter(each -> protocolOf(each) == SecurityProtocol.PLAINTEXT)
+            .toList();
+    if (!named.isEmpty()) {
+      return named;
+    }
+    return plain.stream()
+        .skip(1)
+        .filter(each -> each.name().equals("PLAINTEXT"))
+        .filter(each -> Route.to(each).compareTo(Route.to(plain.getFirst())) < 0)
+        .map(ListenerSetting::name)
+        .findFirst()
+        .orElse("");
   }
 
   /// A single node has no such listener for other brokers, but its settings may still name one.
@@ -242,6 +292,28 @@ record ChildSettings(
       return given.resolved(System.getenv()).values();
     } catch (StartRefused e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// The way from this machine to a listener's advertised address, the most reliable first.
+  private enum Route {
+    DIRECT,
+    /// Through another host, such as a load balancer.
+    REMOTE,
+    /// An unknown host, or a port that is mapped only outside of a container.
+    DOUBTFUL;
+
+    static Route to(ListenerSetting listener) {
+      String host = listener.advertised().host();
+      int port = listener.advertised().port();
+      String bound = listener.bind().host();
+      if (!HostNames.isKnown(host)) {
+        return DOUBTFUL;
+      } else if (!HostNames.isThisMachine(host)) {
+        return REMOTE;
+      }
+      boolean listensThere = ListenerSetting.isWildcard(bound) || HostNames.areSame(host, bound);
+      return listensThere && (port == 0 || port == listener.bind().port()) ? DIRECT : DOUBTFUL;
     }
   }
 }

@@ -19,6 +19,14 @@ final class HostNames {
     }
   }
 
+  static boolean isKnown(String host) {
+    try {
+      return InetAddress.getAllByName(host).length > 0;
+    } catch (UnknownHostException _) {
+      return false;
+    }
+  }
+
   static boolean areSame(String one, String other) {
     try {
       return InetAddress.getByName(one).equals(InetAddress.getByName(other));

@@ -31,6 +31,22 @@ class ChildSettingsTest {
   }
 
   @Test
+  void childrenOfASingleNodeUseThePlaintextListenerIfItIsNearer() throws Exception {
+    values.remove("inter.broker.listener.name");
+    values.put("listeners", "OUTSIDE://0.0.0.0:32400,PLAINTEXT://0.0.0.0:32401");
+    values.put("listener.security.protocol.map", "OUTSIDE:PLAINTEXT,PLAINTEXT:PLAINTEXT");
+
+    assertThat(bootstrap("localhost:1", "localhost:32401")).isEqualTo("localhost:32401");
+    assertThat(bootstrap("192.0.2.200:32400", "localhost:32401")).isEqualTo("localhost:32401");
+    assertThat(new ConnectSettings(settings()).rest().advertised().host()).isEqualTo("localhost");
+    assertThat(bootstrap("localhost:1", "192.0.2.200:32401")).isEqualTo("192.0.2.200:32401");
+
+    assertThat(bootstrap("localhost:32400", "localhost:1")).isEqualTo("localhost:32400");
+    assertThat(bootstrap("192.0.2.200:32400", "localhost:1")).isEqualTo("192.0.2.200:32400");
+    assertThat(bootstrap("localhost:32400", "192.0.2.200:32401")).isEqualTo("localhost:32400");
+  }
+
+  @Test
   void aToolGetsTheHostOfItsListener() throws Exception {
     ListenerSetting rest = new ConnectSettings(settings()).rest();
 
@@ -93,6 +109,24 @@ class ChildSettingsTest {
 
     var login = (PasswordLogin) security.sessions().offer("PLAIN").mechanism();
     assertThat(login.listener().offer("PLAIN").mechanism()).isEqualTo(new PlainServer(Map.of()));
+  }
+
+  @Test
+  void aLoginThatTheFirstListenerLacksIsExplained() throws Exception {
+    assertThat(settings().loginNotice("sql.listener")).isEmpty();
+
+    values.putAll(Certificates.KEY);
+    values.putAll(Certificates.TRUST);
+    values.put("listener.security.protocol.map", "OUTSIDE:PLAINTEXT,INSIDE:SSL");
+    values.put("ssl.client.auth", "required");
+
+    assertThat(settings().loginNotice("sql.listener").orElseThrow())
+        .contains("SCRAM user, since the listener INSIDE authenticates", "barnabas users add NAME");
+  }
+
+  private String bootstrap(String outside, String plaintext) throws Exception {
+    values.put("advertised.listeners", "OUTSIDE://" + outside + ",PLAINTEXT://" + plaintext);
+    return new ConnectSettings(settings()).worker().get("bootstrap.servers");
   }
 
   private ChildSettings settings() throws StartRefused {
