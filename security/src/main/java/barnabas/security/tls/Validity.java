@@ -24,10 +24,10 @@ final class Validity {
   static Optional<String> fault(X509Certificate certificate, Instant now) {
     Instant begin = certificate.getNotBefore().toInstant();
     if (now.isBefore(begin)) {
-      return Optional.of(subject(certificate) + " is not valid before " + begin);
+      return Optional.of(name(certificate) + " is not valid before " + begin);
     }
     return now.isAfter(end(certificate))
-        ? Optional.of(subject(certificate) + " expired at " + end(certificate))
+        ? Optional.of(name(certificate) + " expired at " + end(certificate))
         : Optional.empty();
   }
 
@@ -42,16 +42,24 @@ final class Validity {
   static String describe(List<X509Certificate> certificates) {
     X509Certificate first = certificates.getFirst();
     int more = certificates.size() - 1;
-    return subject(first)
+    return name(first)
         + " (valid until "
         + end(first)
         + ")"
         + (more > 0 ? " and " + more + " more" : "");
   }
 
+  /// The subject, or the alternative names if it is empty.
+  private static String name(X509Certificate certificate) {
+    String subject = subject(certificate);
+    return subject.isEmpty()
+        ? String.join(", ", CertificateNames.of(certificate).alternativeNames())
+        : subject;
+  }
+
   private static Optional<String> notice(X509Certificate certificate, Instant now) {
     return now.plus(NOTICE).isBefore(end(certificate))
         ? Optional.empty()
-        : Optional.of(subject(certificate) + " expires at " + end(certificate));
+        : Optional.of(name(certificate) + " expires at " + end(certificate));
   }
 }

@@ -71,4 +71,23 @@ final class Certificates {
   static String chain(Identity identity) {
     return BRANCH.identity().certificatePem() + identity.certificatePem();
   }
+
+  /// For `DNS:kafka-1` and `IP:127.0.0.1`, made with OpenSSL.
+  static X509Certificate withoutSubject() throws CertificateException {
+    String pem =
+        """
+        -----BEGIN CERTIFICATE-----
+        MIIBTjCB9aADAgECAhR2EoFKeU00zJfECccLYOXEAZQg2TAKBggqhkjOPQQDAjAP
+        MQ0wCwYDVQQDDARyb290MB4XDTI2MTIyNjEwMzk0OFoXDTM2MTIyMzEwMzk0OFow
+        ADBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABKKWUDYWlJJAFXFIsyZd3no//46N
+        RqokTexKz+5hdaXkfoOIkjOnG7ihEnF8QtbR+VVkG09xI4PH9E1wo8i4LBijPjA8
+        MBsGA1UdEQEB/wQRMA+CB2thZmthLTGHBH8AAAEwHQYDVR0OBBYEFHFbTvMvXK+5
+        o/LtjXT6LmXQ7dZ+MAoGCCqGSM49BAMCA0gAMEUCIFpxd004EgL4JEbeY/KjoRES
+        iG2vFmGqgHmYAkLhn2i4AiEAnEgN7Nn8reG2uBXN/B8dgUvXUvVAx6bsVkUu9nRq
+        whw=
+        -----END CERTIFICATE-----
+        """;
+    var stream = new ByteArrayInputStream(pem.getBytes(ISO_8859_1));
+    return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(stream);
+  }
 }

@@ -137,6 +137,19 @@ class SettingsTest {
         .containsExactly("CN=broker expired at " + end);
   }
 
+  @Test
+  void aCertificateWithoutASubjectIsDescribedByItsAlternativeNames() throws Exception {
+    var certificate = Certificates.withoutSubject();
+    Instant end = Validity.end(certificate);
+
+    assertThat(Validity.describe(List.of(certificate)))
+        .isEqualTo("DNS:kafka-1, IP:127.0.0.1 (valid until " + end + ")");
+    assertThat(Validity.warnings(List.of(certificate), end))
+        .containsExactly("DNS:kafka-1, IP:127.0.0.1 expires at " + end);
+    assertThat(Validity.fault(certificate, end.plusSeconds(1)))
+        .contains("DNS:kafka-1, IP:127.0.0.1 expired at " + end);
+  }
+
   private static void assertRefused(Map<String, String> settings, String key, String reason) {
     assertThatThrownBy(() -> TlsContext.forServer("SSL", settings))
         .isInstanceOf(IllegalArgumentException.class)
