@@ -103,7 +103,8 @@ final class Catalogue {
       case PG_SETTINGS -> settings.all().forEach((name, value) -> out.add(name, value));
       case PG_TYPE -> {
         for (PgType type : PgType.values()) {
-          out.add((long) type.oid, type.shortName(), (long) type.bytes, type.shortName() + "in");
+          String name = type.shortName();
+          out.add((long) type.oid, name, (long) type.bytes, name + "in", type.category());
         }
       }
       case PG_CLASS ->

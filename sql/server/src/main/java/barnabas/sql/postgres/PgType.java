@@ -61,6 +61,18 @@ enum PgType {
     };
   }
 
+  /// The code in `pg_type.typcategory`.
+  String category() {
+    return switch (this) {
+      case BOOL -> "B";
+      case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> "D";
+      case INT2, INT4, INT8, OID, FLOAT4, FLOAT8, NUMERIC -> "N";
+      case NAME, TEXT, BPCHAR, VARCHAR -> "S";
+      case BYTEA, JSON, UUID -> "U";
+      case UNKNOWN -> "X";
+    };
+  }
+
   static @Nullable PgType withOid(long oid) {
     for (PgType type : values()) {
       if (type.oid == oid) {

@@ -32,7 +32,8 @@ enum Relation {
       """),
   PG_TYPE(
       """
-      oid# typname typlen# typinput typnamespace#=11 typowner#=10 typtype=b typnotnull?=f typisdefined?=t
+      oid# typname typlen# typinput typcategory typnamespace#=11 typowner#=10 typtype=b
+      typnotnull?=f typisdefined?=t
       typbasetype#=0 typtypmod#=-1 typelem#=0 typarray#=0 typrelid#=0 typcollation#=0 typdelim=,
       typstorage=p typdefault=
       """),

@@ -73,6 +73,28 @@ final class CatalogueTest {
   }
 
   @Test
+  void theTypesAreListedAsDbeaverAsks() {
+    assertThat(
+            rows(
+                """
+                SELECT t.oid,t.*,c.relkind,format_type(nullif(t.typbasetype, 0), t.typtypmod) as base_type_name, d.description
+                FROM pg_catalog.pg_type t
+                LEFT OUTER JOIN pg_catalog.pg_class c ON c.oid=t.typrelid
+                LEFT OUTER JOIN pg_catalog.pg_description d ON t.oid=d.objoid
+                WHERE t.typname IS NOT null AND t.typcategory <> 'A' AND c.relkind is null or c.relkind = 'c'
+                """))
+        .hasSize(PgType.values().length);
+    assertThat(
+            rows(
+                """
+                SELECT typname, typcategory FROM pg_type
+                WHERE typname IN ('bool', 'bytea', 'oid', 'text', 'unknown', 'date') ORDER BY 1
+                """))
+        .containsExactly(
+            "[bool, B]", "[bytea, U]", "[date, D]", "[oid, N]", "[text, S]", "[unknown, X]");
+  }
+
+  @Test
   void aResultWithMoreColumnsThanTheProtocolCountsIsRefused() {
     var sent = new ByteArrayOutputStream();
     List<Field> columns = Collections.nCopies(70_000, new Field("n", SqlType.Simple.INTEGER));
