@@ -5,20 +5,28 @@ import static java.util.stream.Collectors.joining;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// The data folder that `workshop/releases/store-sql` has made with release 0.2, at another path.
-/// It has 5,000 events, replies to the first 100, and three queries with RocksDB's files.
+/// The data folders that `workshop/releases/store-sql` has made with releases, at another path.
+/// Each has 5,000 events, replies to the first 100, and three queries with RocksDB's files.
 final class SqlStoredFolder {
-  private static final Path ARCHIVE = Path.of("../releases/src/test/resources/sql/4c8392b.zip");
+  private static final Path ARCHIVES = Path.of("../releases/src/test/resources/sql");
   private static final int KEYS = 5_000;
 
   private SqlStoredFolder() {}
 
-  static Path unpack(Path folder) throws IOException {
-    try (var zip = new ZipFile(ARCHIVE.toFile())) {
+  static List<Path> archives() throws IOException {
+    try (Stream<Path> files = Files.list(ARCHIVES)) {
+      return files.filter(file -> file.toString().endsWith(".zip")).sorted().toList();
+    }
+  }
+
+  static Path unpack(Path archive, Path folder) throws IOException {
+    try (var zip = new ZipFile(archive.toFile())) {
       for (ZipEntry entry : zip.stream().filter(each -> !each.isDirectory()).toList()) {
         Path file = folder.resolve(entry.getName());
         Files.createDirectories(file.getParent());

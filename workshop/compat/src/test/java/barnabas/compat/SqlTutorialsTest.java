@@ -3,6 +3,7 @@ package barnabas.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -18,27 +19,32 @@ import org.junit.jupiter.api.TestFactory;
 class SqlTutorialsTest {
   private static final long PATIENCE_S = 150;
 
+  private static List<Path> archives;
   private static BuiltBroker broker;
   private static SqlUser user;
 
   @BeforeAll
   static void start() throws Exception {
+    archives = SqlStoredFolder.archives();
     int port = Ports.free();
-    // The tutorials' dates are old, and any producer would bring a deleted topic back.
-    broker =
-        BuiltBroker.start(
-            SqlStoredFolder.unpack(BuiltBroker.newFolder("moved data")),
-            Setup.of(
-                List.of(),
-                String.join(
-                    "\n",
-                    "log.retention.ms=-1",
-                    "sql.node=1",
-                    "sql.listener=127.0.0.1:" + port,
-                    "sql.postgres.listener=off"),
-                List.of()));
+    broker = startOn(archives.getFirst(), port);
     Cli.of(broker).run("sql", "SHOW STREAMS");
     user = new SqlUser(broker, "http://127.0.0.1:" + port);
+  }
+
+  private static BuiltBroker startOn(Path archive, int sqlPort) throws Exception {
+    // The tutorials' dates are old, and any producer would bring a deleted topic back.
+    return BuiltBroker.start(
+        SqlStoredFolder.unpack(archive, BuiltBroker.newFolder("moved data")),
+        Setup.of(
+            List.of(),
+            String.join(
+                "\n",
+                "log.retention.ms=-1",
+                "sql.node=1",
+                "sql.listener=127.0.0.1:" + sqlPort,
+                "sql.postgres.listener=off"),
+            List.of()));
   }
 
   @AfterAll
@@ -52,7 +58,7 @@ class SqlTutorialsTest {
   @TestFactory
   List<DynamicTest> tutorials() {
     return List.of(
-        begin("the queries of release 0.2 go on at another path", () -> SqlStoredFolder.goOn(user)),
+        begin(storedTestName(archives.getFirst()), () -> SqlStoredFolder.goOn(user)),
         begin("rows come as events do", SqlTutorialsTest::spending),
         begin("the quick start finds its riders", SqlTutorialsTest::riders),
         begin("page views are joined, filtered and counted", SqlTutorialsTest::pageViews),
@@ -67,6 +73,26 @@ class SqlTutorialsTest {
         begin("a query without its topic says so, and another goes on", SqlTutorialsTest::deleted),
         begin("a query is paused, replaced and ended", SqlTutorialsTest::life),
         begin("the flights' sums are those of Kafka Streams", () -> SqlFlights.compare(user)));
+  }
+
+  /// The first stored folder shares the tutorials' broker; each other one needs its own.
+  @TestFactory
+  Stream<DynamicTest> otherStoredFolders() {
+    return DynamicTest.stream(
+        archives.stream().skip(1), SqlTutorialsTest::storedTestName, SqlTutorialsTest::restore);
+  }
+
+  private static String storedTestName(Path archive) {
+    return "the queries of " + archive.getFileName() + " go on at another path";
+  }
+
+  private static void restore(Path archive) throws Exception {
+    int port = Ports.free();
+    try (BuiltBroker own = startOn(archive, port);
+        var ownUser = new SqlUser(own, "http://127.0.0.1:" + port)) {
+      Cli.of(own).run("sql", "SHOW STREAMS");
+      SqlStoredFolder.goOn(ownUser);
+    }
   }
 
   private static void spending() {
