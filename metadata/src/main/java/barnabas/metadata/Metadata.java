@@ -131,6 +131,11 @@ public final class Metadata {
         });
   }
 
+  /// See [Consensus#bootstrapFaults].
+  public List<String> bootstrapFaults() {
+    return consensus.bootstrapFaults();
+  }
+
   /// The quorum as its leader sees it; if that does not answer, as this node does, with leader -1.
   public void quorum(int timeoutMs, Consumer<QuorumStatus> answer) {
     requests.submit(

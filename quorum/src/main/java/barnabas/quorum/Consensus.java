@@ -72,6 +72,9 @@ public interface Consensus {
   /// The quorum as this node sees it.
   QuorumStatus status();
 
+  /// One line for each configured bootstrap server that can't be in this node's cluster.
+  List<String> bootstrapFaults();
+
   /// Who takes part.
   Membership membership();
 

@@ -184,6 +184,11 @@ public final class Quorum implements Consensus {
   }
 
   @Override
+  public List<String> bootstrapFaults() {
+    return transport == null ? List.of() : transport.bootstrapFaults();
+  }
+
+  @Override
   public Identity identity() {
     return Objects.requireNonNull(identity, "not part of a cluster yet");
   }

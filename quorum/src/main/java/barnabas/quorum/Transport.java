@@ -148,6 +148,10 @@ final class Transport implements Channel.Listener {
   @Override
   public void greeted(Channel channel) {
     if (local != null && running != null) {
+      if (isSecondCluster(channel.peer())) {
+        refuseSecondCluster(channel.peer());
+        return;
+      }
       warnOfStranger(channel.peer());
       if (channel.wasDialled()) {
         channels.dial(contacts());
@@ -263,6 +267,50 @@ final class Transport implements Channel.Listener {
         && peer.hasJoined()
         && peer.stemsFrom(state().founders())
         && peer.key().nodeId() != local.self.nodeId();
+  }
+
+  /// Whether this node is the only voter of a cluster that it has formed on an empty disk, while
+  /// another disk of this node votes in the peer's cluster.
+  private boolean isSecondCluster(Introduction peer) {
+    NodeKey self = local().self.key();
+    return isOnlyVoter()
+        && peer.hasJoined()
+        && !peer.stemsFrom(state().founders())
+        && peer.voters().voting().size() > 1
+        && peer.voters().nodeIds().contains(self.nodeId());
+  }
+
+  private void refuseSecondCluster(Introduction peer) {
+    owner.refuse(
+        ("node %1$d has formed a second cluster on an empty disk: node %2$d belongs to the first, in which"
+                + " node %1$d is a voter. Records that were written here since are in no other node. Copy"
+                + " them from a start without controller.quorum.bootstrap.servers and on other ports; then"
+                + " empty the log directories and start with initial.controllers=none")
+            .formatted(local().self.nodeId(), peer.key().nodeId()));
+  }
+
+  private boolean isOnlyVoter() {
+    return local != null && voters.nodeIds().equals(List.of(local.self.nodeId()));
+  }
+
+  /// The configured bootstrap servers that are up and can't be in this node's cluster. A refusal
+  /// counts only for a lone voter: in a larger cluster it may be that of a node that was removed.
+  List<String> bootstrapFaults() {
+    List<String> faults = new ArrayList<>();
+    Map<Network.Address, Introduction> answers = channels.answers();
+    for (Network.Address address :
+        running == null ? List.<Network.Address>of() : discovery.bootstrap()) {
+      Introduction peer = answers.get(address);
+      if (peer != null && peer.hasJoined() && !peer.stemsFrom(state().founders())) {
+        faults.add(address + " belongs to a cluster that was formed separately");
+      }
+      channels.missing().stream()
+          .filter(
+              each ->
+                  isOnlyVoter() && each.address().equals(address) && !each.rejection().isEmpty())
+          .forEach(each -> faults.add(address + " refuses this node: " + each.rejection()));
+    }
+    return faults;
   }
 
   private void warnOfStranger(Introduction peer) {

@@ -231,6 +231,47 @@ class FormationTest {
     assertThat(all).noneMatch(each -> cluster.medium(each.id).exists(Identity.FILE));
   }
 
+  @Test
+  void aWipedStandaloneNodeThatHasFormedAgainStopsWhenItsClusterReturns() {
+    var named = new Identity.Wanted("flights", 1);
+    SimMedium.Image empty = cluster.medium(1).image();
+    for (int id = 1; id <= 3; id++) {
+      cluster.start(
+          new Identity.Wanted("flights", id),
+          new Discovery(cluster.voters, List.of(), true),
+          Cluster.address(id).port());
+    }
+    cluster.commitEverywhere("old");
+    cluster.killAll();
+    cluster.medium(1).become(empty);
+    Follower wiped = cluster.start(named, standalone(1), Cluster.address(1).port());
+    cluster.until(wiped::leads);
+
+    List<Follower> others = List.of(cluster.start(2), cluster.start(3));
+    cluster.world.runFor(5_000);
+
+    assertThat(wiped.failures).singleElement().asString().contains("second cluster", "node 1");
+    assertThat(others).allMatch(each -> each.failures.isEmpty() && each.state.contains("old"));
+  }
+
+  @Test
+  void aLoneVoterNamesTheBootstrapServersThatRefuseIt() {
+    Follower first = cluster.start(1, standalone(1));
+    cluster.until(first::leads);
+    cluster.kill(1);
+    Follower second = cluster.start(2, standalone(2));
+    cluster.until(second::leads);
+    assertThat(second.voter.bootstrapFaults()).isEmpty();
+
+    cluster.start(1, standalone(1));
+    cluster.world.runFor(5_000);
+
+    assertThat(second.voter.bootstrapFaults())
+        .singleElement()
+        .asString()
+        .contains(Cluster.address(1).toString(), "belongs to cluster");
+  }
+
   private Discovery standalone(int id) {
     List<Network.Address> all = cluster.voters.stream().map(Peer::address).toList();
     return new Discovery(List.of(cluster.voters.get(id - 1)), all, true);

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Finds running brokers that can't connect to each other, and so can't replicate.
+/// Finds running brokers that can't connect to each other, and so can't replicate, and those whose
+/// bootstrap servers are in another cluster.
 final class PeerAdvice {
   /// Apache Kafka lacks the request, and a broker may stop while it is asked.
   private static final List<ErrorCode> NO_RESULT =
@@ -31,7 +32,7 @@ final class PeerAdvice {
     List<String> lines = new ArrayList<>();
     for (var broker : cluster.brokers().values()) {
       int id = broker.brokerId();
-      if (up.size() < 2 || !up.contains(id)) {
+      if (!up.contains(id)) {
         continue;
       }
       var address = new Network.Address(broker.host(), broker.port());
@@ -41,6 +42,8 @@ final class PeerAdvice {
                   NO_RESULT,
                   DescribeNodeResponse.DEFAULT,
                   (one, reply) -> new NodeAdmin(one, id, address).checkPeers(reply)));
+      node.bootstrapFaults()
+          .forEach(fault -> lines.add("Node %d's bootstrap server %s.".formatted(id, fault)));
       Map<String, List<Integer>> byReason = new TreeMap<>();
       for (FailedPeer peer : node.failedPeers()) {
         if (up.contains(peer.nodeId())) {

@@ -90,7 +90,8 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.OFFSET_DELETE, new OffsetDeleteHandler(parts));
     handlers.put(
         ApiKey.DESCRIBE_NODE,
-        new DescribeNodeHandler(parts.brokerId(), parts.process(), new PeerCheck(parts.shard())));
+        new DescribeNodeHandler(
+            parts.brokerId(), parts.process(), parts.quorum(), new PeerCheck(parts.shard())));
     handlers.put(ApiKey.DESCRIBE_PRODUCERS, new DescribeProducersHandler(parts));
     handlers.put(ApiKey.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(parts));
     handlers.put(ApiKey.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnHandler(parts));
@@ -113,7 +114,8 @@ public final class ApiTable implements Requests {
     handlers.put(ApiKey.API_VERSIONS, versions);
     handlers.put(ApiKey.DESCRIBE_CLUSTER, DescribeClusterHandler.ofControllers(quorum));
     handlers.put(
-        ApiKey.DESCRIBE_NODE, new DescribeNodeHandler(parts.nodeId(), parts.process(), null));
+        ApiKey.DESCRIBE_NODE,
+        new DescribeNodeHandler(parts.nodeId(), parts.process(), parts.quorum(), null));
     serveAdministration(parts);
   }
 

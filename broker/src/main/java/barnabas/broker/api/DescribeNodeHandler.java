@@ -11,6 +11,7 @@ import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.ResponseMessage;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// DescribeNode, key 1700, version 0: tells a node's release and when it was started (not in Apache
@@ -18,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class DescribeNodeHandler implements Handler {
   private final int nodeId;
   private final NodeProcess process;
+  private final QuorumCalls quorum;
   private final @Nullable PeerCheck peers;
 
   /// @param peers null on a controller listener
-  DescribeNodeHandler(int nodeId, NodeProcess process, @Nullable PeerCheck peers) {
+  DescribeNodeHandler(
+      int nodeId, NodeProcess process, QuorumCalls quorum, @Nullable PeerCheck peers) {
+    this.quorum = quorum;
     this.peers = peers;
     this.nodeId = nodeId;
     this.process = process;
@@ -55,7 +59,8 @@ final class DescribeNodeHandler implements Handler {
             .withConnectWorker(
                 seesSettings ? process.connectWorker(context.session().listener()) : null);
     if (request.checkPeers() && peers != null) {
-      peers.run(failed -> context.step(() -> context.answer(whole.withFailedPeers(failed))));
+      peers.run(
+          failed -> context.step(() -> addBootstrapFaults(context, whole.withFailedPeers(failed))));
     } else {
       context.answer(whole);
     }
@@ -83,5 +88,12 @@ final class DescribeNodeHandler implements Handler {
 
   private static DescribeNodeResponse refusal(ErrorCode error, String message) {
     return DescribeNodeResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+
+  private void addBootstrapFaults(RequestContext context, DescribeNodeResponse answer) {
+    quorum.<List<String>>ask(
+        context,
+        (metadata, back) -> back.accept(metadata.bootstrapFaults()),
+        faults -> context.answer(answer.withBootstrapFaults(faults)));
   }
 }

@@ -57,7 +57,7 @@ public record QuorumCalls(Loop loop, Control control) {
         answer);
   }
 
-  private <A> void ask(
+  <A> void ask(
       RequestContext context, BiConsumer<Metadata, Consumer<A>> question, Consumer<A> answer) {
     control.ask(loop, question, given -> context.step(() -> answer.accept(given)));
   }
