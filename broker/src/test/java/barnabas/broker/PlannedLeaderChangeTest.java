@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.ElectLeaders;
 import barnabas.metadata.Handover;
+import barnabas.metadata.MovePartitions;
 import barnabas.metadata.PartitionId;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;
@@ -74,6 +75,23 @@ final class PlannedLeaderChangeTest {
     assertThat(cluster.state().leaderEpoch()).isGreaterThan(leaderEpoch);
     assertThat(waiting.error()).isEqualTo(ErrorCode.NONE);
     assertThat(cluster.look(leader, Partition::highWatermark)).isEqualTo(1);
+  }
+
+  @Test
+  void aRequestThatNamesAPartitionTwiceEndsAtItsLastTarget() {
+    cluster.send(1, 1, "early");
+    var targets =
+        List.of(
+            new MovePartitions.Wanted(TOPIC, 0, List.of(2, 3)),
+            new MovePartitions.Wanted(TOPIC, 0, List.of(3)));
+
+    MovePartitions.Answer answer = nodes.submit(new MovePartitions(targets, true, ""));
+    nodes.await("the move ends", () -> cluster.state().move() == null);
+    cluster.world.runFor(100);
+
+    assertThat(answer.partitions()).hasSize(2).noneMatch(each -> each.refused());
+    assertThat(cluster.state().replicas()).containsExactly(3);
+    assertThat(cluster.look(3, Partition::highWatermark)).isEqualTo(1);
   }
 
   @Test

@@ -21,10 +21,11 @@ interface Drained {
   /// A drain is valid only in its partition epoch.
   static Drained of(Collection<Handover> handovers) {
     Map<PartitionId, Handover> byId = handovers.stream().collect(toMap(Handover::id, each -> each));
-    return (id, partition) ->
-        byId.get(id) instanceof Handover drain
-                && drain.partitionEpoch() == partition.partitionEpoch()
-            ? replica -> replica == drain.successorId()
-            : null;
+    return (id, partition) -> {
+      Handover drain = byId.get(id);
+      return drain == null || drain.partitionEpoch() != partition.partitionEpoch()
+          ? null
+          : replica -> replica == drain.successorId();
+    };
   }
 }

@@ -134,7 +134,8 @@ final class Elections {
     Topic topic = topic(id);
     PartitionState was = Objects.requireNonNull(partition(id));
     Eligibility eligibility = new Eligibility(was, after::isActive, rules(topic)::minIsr);
-    if (drained.successors(id, was) instanceof IntPredicate successors) {
+    IntPredicate successors = drained.successors(id, was);
+    if (successors != null) {
       eligibility.leaderIsDrained(successors);
     }
     happened.accept(eligibility);

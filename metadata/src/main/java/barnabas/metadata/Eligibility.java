@@ -182,27 +182,16 @@ final class Eligibility {
 
   /// Whether a planned change of the leader loses nothing. One that is elected by this change has
   /// acknowledged nothing yet.
-  private boolean mayReplaceLeader() {
-    return drainedTo != null || !keepsLeader();
-  }
-
-  private boolean keepsLeader() {
-    return !deposed && leader == before.leader() && leader != NO_LEADER;
-  }
-
-  /// The drain's successor was chosen by an earlier decision on the same partition epoch.
-  private int plannedSuccessor(int replica) {
-    if (keepsLeader() && (drainedTo == null || !drainedTo.test(replica))) {
-      throw new IllegalStateException("leader " + leader + " is not drained to " + replica);
-    }
-    return replica;
+  private boolean mayPassLeadTo(int successor) {
+    boolean keepsLeader = !deposed && leader == before.leader() && leader != NO_LEADER;
+    return !keepsLeader || (drainedTo != null && drainedTo.test(successor));
   }
 
   /// Gives the lead to the first replica, if that is in sync and the leader is drained.
   void preferFirst() {
     int first = replicas.getFirst();
-    if (isr.contains(first) && mayReplaceLeader()) {
-      lead(first == leader ? first : plannedSuccessor(first));
+    if (isr.contains(first) && mayPassLeadTo(first)) {
+      lead(first);
     }
   }
 
@@ -304,24 +293,26 @@ final class Eligibility {
   /// Takes away the replicas that the move can do without by now.
   private void advance(Move moving) {
     List<Integer> spare = moving.spare(state(before.partitionEpoch()), minIsrInForce());
-    remove(spare.stream().filter(this::mayRemove).toList());
+    remove(mayRemove(spare) ? spare : spare.stream().filter(each -> each != leader).toList());
     PartitionState now = state(before.partitionEpoch());
-    if (moving.isDone(now, minIsr) && moving.removing(now).stream().allMatch(this::mayRemove)) {
+    if (moving.isDone(now, minIsr) && mayRemove(moving.removing(now))) {
       move = null;
       remove(moving.removing(now));
       settleEligible();
     }
   }
 
-  private boolean mayRemove(int replica) {
-    return replica != leader || mayReplaceLeader();
+  private boolean mayRemove(List<Integer> gone) {
+    return !gone.contains(leader)
+        || mayPassLeadTo(
+            ordered(isr).stream().filter(each -> !gone.contains(each)).findFirst().orElseThrow());
   }
 
   private void remove(List<Integer> gone) {
     replicas.removeAll(gone);
     List.of(isr, elr, doubtful, adding, lost).forEach(each -> each.removeAll(gone));
     if (gone.contains(leader)) {
-      leader = plannedSuccessor(ordered(isr).getFirst());
+      leader = ordered(isr).getFirst();
     }
   }
 

@@ -51,8 +51,13 @@ final class ParkedAppends {
 
   /// Moves those that match to the end of `target`, with their answers and deadlines.
   void moveTo(ParkedAppends target, BiPredicate<AppendRequest, Long> byRequiredEnd) {
-    parked.removeIf(
-        entry -> byRequiredEnd.test(entry.request, entry.requiredEnd) && target.parked.add(entry));
+    for (Iterator<Parked> each = parked.iterator(); each.hasNext(); ) {
+      Parked entry = each.next();
+      if (byRequiredEnd.test(entry.request, entry.requiredEnd)) {
+        each.remove();
+        target.parked.addLast(entry);
+      }
+    }
   }
 
   /// Refuses those who have waited too long.

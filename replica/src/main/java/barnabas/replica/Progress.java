@@ -210,13 +210,11 @@ final class Progress {
     return carried;
   }
 
-  /// Takes those that the log still has. Must precede this epoch's first append.
+  /// Takes those out of `carried` that the log had when this epoch began; the caller refuses the
+  /// rest.
   ///
   /// @return whether there are any
   boolean takeOver(CarriedAppends carried) {
-    if (log.endOffset() != epochStartOffset) {
-      throw new IllegalStateException(log.id() + " has grown since " + epochStartOffset);
-    }
     carried.untilCommitted().moveTo(untilCommitted, (_, end) -> end <= epochStartOffset);
     carried.untilSafe().moveTo(untilSafe, (_, end) -> end <= epochStartOffset);
     return !untilCommitted.isEmpty() || !untilSafe.isEmpty();

@@ -155,7 +155,7 @@ final class Replica {
     if (next.leaderEpoch() > before.leaderEpoch() && !(role() instanceof Role.Offline)) {
       Role first = firstRole();
       if (first instanceof Role.Opening opening) {
-        opening.succeed(role());
+        opening.carryOverFrom(role());
       }
       resign(first, Role.Elsewhere.NOT_LEADER);
     } else if (role() instanceof Role.Leading(Leader leader)) {

@@ -35,7 +35,7 @@ sealed interface Role {
     private CarriedAppends carried = new CarriedAppends();
 
     /// Takes the appends that wait in the role before, if that has any.
-    void succeed(Role before) {
+    void carryOverFrom(Role before) {
       if (before instanceof Leading(Leader leader)) {
         carried = leader.progress().carryOver();
       } else if (before instanceof Opening opening) {
