@@ -91,6 +91,10 @@ class LiveSecurityTest {
   @Test
   void aRestartIsRefusedWhileAStoredKeyStoreIsMissing() throws Exception {
     Path moved = Certificates.NODE.write(folder.resolve("moved.pem"));
+    Files.delete(folder.resolve("node.pem"));
+    assertThat(restartRefusal())
+        .as("the file's stores are for start --check")
+        .doesNotContain("TLS");
     assertThat(alter(KEYSTORE, moved.toString())).isNull();
     assertThat(restartRefusal()).doesNotContain("TLS", "another process");
 

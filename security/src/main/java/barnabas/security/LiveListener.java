@@ -88,8 +88,19 @@ public final class LiveListener {
 
   /// Checks that a starting node could apply one part of its stored configs. Changes nothing.
   public void checkStart(Part part, Map<String, String> stored, Use use) {
-    var starting = new LiveListener(initial, tls == null ? null : initial.tls(), offers);
-    var _ = starting.apply(part, stored, use);
+    Map<String, String> wanted = initial.select(part, stored);
+    if (wanted.isEmpty()) {
+      return;
+    }
+    ListenerKeys next = initial.with(wanted);
+    if (part == Part.TLS && tls != null) {
+      var _ = checkedTls(next, tls);
+    } else if (part == Part.SASL && !offers.isEmpty()) {
+      var _ = next.offers();
+      if (use.mechanismKey() != null) {
+        var _ = next.login(use.mechanismKey(), true);
+      }
+    }
   }
 
   /// Brings one part of the node's stored dynamic configs into force, or changes nothing.
