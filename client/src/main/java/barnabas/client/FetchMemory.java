@@ -21,11 +21,16 @@ final class FetchMemory {
     this.limit = limit;
   }
 
-  /// Reports the current size.
+  /// Reports the current size, and reserves the size that was refused if the consumer is to fetch.
   ///
-  /// @return false while the size that was refused is still not available
-  boolean mayFetch() {
-    return !isLimited() || ask(0);
+  /// @return false while that size is not available
+  boolean reserve() {
+    if (!isLimited()) {
+      return true;
+    }
+    return positions.stream().anyMatch(FetchPosition::fetchable)
+        ? ask(0)
+        : limit.allows(bytes(), 0);
   }
 
   /// Whether a broker's response may be read to its end.
@@ -33,7 +38,7 @@ final class FetchMemory {
     if (!isLimited() || receivingBytes.containsKey(broker)) {
       return true;
     }
-    boolean allowed = mayGrow(responseBytes);
+    boolean allowed = growOrDropAll(responseBytes, 0);
     if (allowed) {
       receivingBytes.put(broker, responseBytes);
     }
@@ -46,11 +51,11 @@ final class FetchMemory {
   }
 
   /// Whether these decompressed records may be handed over.
-  boolean mayHandOver(FetchedBatches.Portion portion) {
+  boolean mayHandOver(FetchedBatches.Portion portion, FetchedBatches from) {
     if (!isLimited()) {
       return true;
     }
-    boolean allowed = mayGrow(portion.copiedBytes());
+    boolean allowed = growOrDropAll(portion.copiedBytes(), from.bytes());
     if (allowed) {
       reservedBytes = 0;
     }
@@ -58,11 +63,13 @@ final class FetchMemory {
   }
 
   /// A refusal drops all fetched batches, so that waiting consumers don't block each other.
-  private boolean mayGrow(long moreBytes) {
+  ///
+  /// @param sourceBytes held bytes without which the next attempt can't get that far
+  private boolean growOrDropAll(long moreBytes, long sourceBytes) {
     if (ask(moreBytes)) {
       return true;
     }
-    reservedBytes = Math.max(reservedBytes, bytes() + moreBytes);
+    reservedBytes = Math.max(reservedBytes, sourceBytes + moreBytes);
     positions.forEach(position -> position.hold(null));
     var _ = ask(0);
     return false;
@@ -83,7 +90,8 @@ final class FetchMemory {
       bytes += each;
     }
     for (FetchPosition position : positions) {
-      bytes += position.held() instanceof FetchedBatches held ? held.bytes() : 0;
+      FetchedBatches held = position.held();
+      bytes += held == null ? 0 : held.bytes();
     }
     return bytes;
   }

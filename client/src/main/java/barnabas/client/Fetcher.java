@@ -94,7 +94,7 @@ final class Fetcher {
     }
     closeDropped();
     long now = loop.nanos();
-    if (!memory.mayFetch()) {
+    if (!memory.reserve()) {
       pumpAt(nanosIn(MEMORY_BACKOFF_MS), now);
       return;
     }
@@ -292,7 +292,7 @@ final class Fetcher {
       unreadable(position, ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, unusable);
       return;
     }
-    if (!memory.mayHandOver(portion)) {
+    if (!memory.mayHandOver(portion, fetched)) {
       fetched.close();
       return;
     }

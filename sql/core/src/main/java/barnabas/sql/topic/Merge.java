@@ -104,17 +104,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
       Map<TopicPartition, Long> ends,
       Ending ending,
       Function<Received, T> reading) {
-    this(topics, starts, ends, ending, reading, ReaderMemory.PROCESS);
-  }
-
-  Merge(
-      Topics topics,
-      Map<TopicPartition, Long> starts,
-      Map<TopicPartition, Long> ends,
-      Ending ending,
-      Function<Received, T> reading,
-      ReaderMemory.Budget budget) {
-    this.budget = budget;
+    budget = topics.budget();
     memory = new ReaderMemory(budget);
     this.reading = reading;
     this.ending = ending;
@@ -149,7 +139,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
   /// Whether the readers of this process hold more than their budget, as when their clients stall.
   public static boolean isOverdrawn() {
-    return ReaderMemory.PROCESS.isExceeded();
+    return ReaderMemory.CLIENTS.isExceeded();
   }
 
   /// Null unless the record is a placeholder for one that is too large to read.
@@ -272,7 +262,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   private boolean isFull() {
     return heldBytes > HELD_BYTES_MAX
         || (heldBytes > FETCH_BYTES && budget.isHalfUsed())
-        || (heldBytes > 0 && memory.isWaiting());
+        || (heldBytes > 0 && memory.isStarved());
   }
 
   private void distribute(List<Received> records) {

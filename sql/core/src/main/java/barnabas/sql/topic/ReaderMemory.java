@@ -4,15 +4,24 @@ import barnabas.client.MemoryLimit;
 import barnabas.sql.type.SqlRefusal;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// One reader's share of the heap that all readers of this process have for records: a quarter.
 /// Shared by the reader and its consumer's thread, and guarded by this object.
 final class ReaderMemory implements MemoryLimit, AutoCloseable {
-  static final Budget PROCESS =
-      new Budget(Runtime.getRuntime().maxMemory() / 4, Duration.ofSeconds(20), new AtomicLong());
+  private static final long PROCESS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+  private static final AtomicLong PROCESS_BYTES = new AtomicLong();
 
-  /// Never refused, so that small records flow while other readers hold the whole budget.
-  private static final long GUARANTEED_BYTES = 256 << 10;
+  /// For queries of the SQL server's clients. They may be many, and their clients may stall.
+  static final Budget CLIENTS =
+      new Budget(PROCESS_BYTES_MAX, 256 << 10, Duration.ofSeconds(20), PROCESS_BYTES);
+
+  /// For the catalogue, table views and queries on Flink: a usual response and its first records
+  /// are never refused, and a wait fails nothing.
+  static final Budget INTERNAL = new Budget(PROCESS_BYTES_MAX, 4 << 20, null, PROCESS_BYTES);
+
+  /// After so long without memory a reader gives up the order of its partitions.
+  private static final long ORDER_WAIT_NANOS = 1_000_000_000;
 
   /// Larger records get half of the budget, because their readers make several copies of them.
   private static final long LARGE_BYTES = 4 << 20;
@@ -20,12 +29,18 @@ final class ReaderMemory implements MemoryLimit, AutoCloseable {
   private final Budget budget;
   private long consumerBytes;
   private long polledBytes;
-  private boolean waiting;
-  private long waitingSinceNanos;
+
+  /// 0 unless the consumer waits for memory.
+  private long refusedBytes;
+
+  private long refusedSinceNanos;
+  private long releasedNanos = System.nanoTime();
   private boolean closed;
 
-  /// @param waitMax how long a reader waits for memory before it fails
-  record Budget(long bytesMax, Duration waitMax, AtomicLong usedBytes) {
+  /// @param guaranteedBytes a reader gets these also while others hold the whole budget
+  /// @param waitMax how long a reader waits for memory before it fails; null for ever
+  record Budget(
+      long bytesMax, long guaranteedBytes, @Nullable Duration waitMax, AtomicLong usedBytes) {
     boolean isHalfUsed() {
       return usedBytes.get() > bytesMax / 2;
     }
@@ -47,11 +62,11 @@ final class ReaderMemory implements MemoryLimit, AutoCloseable {
     budget.usedBytes.addAndGet(heldBytes - consumerBytes);
     consumerBytes = heldBytes;
     if (moreBytes > 0 && !fits(moreBytes)) {
-      waitingSinceNanos = waiting ? waitingSinceNanos : System.nanoTime();
-      waiting = true;
+      refusedSinceNanos = refusedBytes > 0 ? refusedSinceNanos : System.nanoTime();
+      refusedBytes = moreBytes;
       return false;
     }
-    waiting = false;
+    refusedBytes = 0;
     consumerBytes += moreBytes;
     budget.usedBytes.addAndGet(moreBytes);
     return true;
@@ -63,24 +78,40 @@ final class ReaderMemory implements MemoryLimit, AutoCloseable {
   synchronized void addPolled(long more) {
     if (!closed) {
       polledBytes += more;
-      assert polledBytes >= 0 : polledBytes;
+      if (polledBytes < 0) {
+        throw new IllegalStateException("more bytes released than polled: " + polledBytes);
+      } else if (more < 0 && refusedBytes > 0) {
+        releasedNanos = System.nanoTime();
+      }
       budget.usedBytes.addAndGet(more);
     }
   }
 
-  /// Whether the consumer can't fetch for lack of memory.
-  synchronized boolean isWaiting() {
-    return waiting;
+  /// Whether the consumer has been unable to fetch for a while.
+  synchronized boolean isStarved() {
+    return refusedBytes > 0 && System.nanoTime() - refusedSinceNanos > ORDER_WAIT_NANOS;
   }
 
-  /// @throws SqlRefusal if the consumer has waited too long
+  /// The wait counts from the reader's last release, which may have freed enough.
+  ///
+  /// @throws SqlRefusal if the consumer has waited too long, or can never get its memory
   synchronized void requireProgress() {
-    if (waiting && System.nanoTime() - waitingSinceNanos > budget.waitMax.toNanos()) {
+    Duration waitMax = budget.waitMax;
+    if (refusedBytes > budget.bytesMax) {
+      throw SqlRefusal.limit(
+          "The next batch needs %d MiB, and all queries together may hold %d MiB of records. Raise -Xmx."
+              .formatted(refusedBytes >> 20, budget.bytesMax >> 20));
+    } else if (refusedBytes > 0 && waitMax != null && waitedNanos() > waitMax.toNanos()) {
       throw SqlRefusal.limit(
           ("No memory for the next records for %d s: all queries together may hold %d MiB of"
                   + " records. Close queries whose clients don't read, or raise -Xmx.")
-              .formatted(budget.waitMax.toSeconds(), budget.bytesMax >> 20));
+              .formatted(waitMax.toSeconds(), budget.bytesMax >> 20));
     }
+  }
+
+  private long waitedNanos() {
+    long now = System.nanoTime();
+    return Math.min(now - refusedSinceNanos, now - releasedNanos);
   }
 
   @Override
@@ -96,6 +127,6 @@ final class ReaderMemory implements MemoryLimit, AutoCloseable {
     long used = budget.usedBytes.get();
     boolean othersHoldLittle = used - own <= budget.bytesMax / 8;
     long bytesMax = more > LARGE_BYTES && !othersHoldLittle ? budget.bytesMax / 2 : budget.bytesMax;
-    return own + more <= GUARANTEED_BYTES || used + more <= bytesMax;
+    return own + more <= budget.guaranteedBytes || used + more <= bytesMax;
   }
 }

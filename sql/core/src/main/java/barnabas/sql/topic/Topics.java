@@ -29,6 +29,7 @@ public final class Topics implements AutoCloseable {
 
   private final Cluster cluster;
   private final Admin admin;
+  private final ReaderMemory.Budget budget;
 
   /// @param id tells it from an earlier topic of the same name
   /// @param replicas how many each partition has
@@ -41,8 +42,27 @@ public final class Topics implements AutoCloseable {
   }
 
   public Topics(Cluster cluster) {
+    this(cluster, cluster.admin(), ReaderMemory.INTERNAL);
+  }
+
+  private Topics(Cluster cluster, Admin admin, ReaderMemory.Budget budget) {
     this.cluster = cluster;
-    this.admin = cluster.admin();
+    this.admin = admin;
+    this.budget = budget;
+  }
+
+  /// The same for clients' queries, which fail if they wait long for memory. It needs no closing.
+  public Topics forClients() {
+    return with(ReaderMemory.CLIENTS);
+  }
+
+  Topics with(ReaderMemory.Budget other) {
+    return new Topics(cluster, admin, other);
+  }
+
+  /// The memory of those who read these topics.
+  ReaderMemory.Budget budget() {
+    return budget;
   }
 
   /// Waits for the cluster's answer.

@@ -57,7 +57,7 @@ public final class SqlService implements Sql, AutoCloseable {
             Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
     views = new Views(cluster);
     persistent = new PersistentQueries(cluster, catalog, engine, producer);
-    clients = new ClientQueries(topics, catalog, access, engine, views);
+    clients = new ClientQueries(topics.forClients(), catalog, access, engine, views);
     info = new Info(release, topics.clusterId(), "");
   }
 

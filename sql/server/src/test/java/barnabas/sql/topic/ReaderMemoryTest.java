@@ -73,6 +73,15 @@ class ReaderMemoryTest {
     assertThat(usedBytes).hasValue(BUDGET_BYTES);
   }
 
+  @Test
+  void aBatchAboveTheWholeBudgetIsRefusedWithoutAWait() {
+    write("huge", "none", 1, BUDGET_BYTES + RECORD_BYTES);
+
+    try (var reader = reader("huge", 1, Duration.ofHours(1))) {
+      assertThatThrownBy(reader::await).hasMessageContaining("needs 9 MiB");
+    }
+  }
+
   private List<Long> readAll(AtomicLong peakBytes) {
     List<Long> offsets = new ArrayList<>();
     try (var reader = reader("large", 3, Duration.ofMinutes(1))) {
@@ -88,18 +97,17 @@ class ReaderMemoryTest {
   private Merge<Merge.Plain> reader(String topic, long end, Duration waitMax) {
     var partition = new TopicPartition(topic, 0);
     return new Merge<>(
-        topics,
+        topics.with(new ReaderMemory.Budget(BUDGET_BYTES, 256 << 10, waitMax, usedBytes)),
         Map.of(partition, 0L),
         Map.of(partition, end),
         Merge.Ending.STOPS,
-        Merge.Plain::new,
-        new ReaderMemory.Budget(BUDGET_BYTES, waitMax, usedBytes));
+        Merge.Plain::new);
   }
 
   private void write(String topic, String codec, int count, int bytes) {
-    cluster.admin().createTopic(topic, 1, Map.of("max.message.bytes", "2000000")).join();
+    cluster.admin().createTopic(topic, 1, Map.of("max.message.bytes", "20000000")).join();
     try (Producer producer =
-        cluster.producer(Map.of("compression.type", codec, "max.request.size", "2000000"))) {
+        cluster.producer(Map.of("compression.type", codec, "max.request.size", "20000000"))) {
       for (int i = 0; i < count; i++) {
         producer.send(topic, "k", "v".repeat(bytes)).join();
       }
