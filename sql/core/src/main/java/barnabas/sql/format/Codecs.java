@@ -48,6 +48,11 @@ public final class Codecs {
     };
   }
 
+  /// For the columns of [Inference]: see [GuessedValues].
+  public static Codec ofGuessedJson(List<Field> columns) {
+    return new JsonCodec(columns, true, true);
+  }
+
   /// @param text is written. A value is never null, because that would be no row
   private record NoColumns(@Nullable String text) implements Codec {
     @Override

@@ -12,7 +12,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Guesses columns from JSON values. Each gets a type that holds all its values without loss. Names
 /// are in upper case, unless one object has a name in several letter cases. Owned by one thread.
 public final class Inference {
+  /// Before a name in [Numeric] that is a struct's field.
+  public static final String FIELD_PREFIX = "->";
+
   private static final int COLUMNS_MAX = 1_000;
 
   /// An object with more fields is a STRING.
@@ -78,8 +80,8 @@ public final class Inference {
   /// Fields with numbers and other values that get a numeric type, by their names in upper case.
   /// The other values then are unreadable.
   ///
-  /// @param ifMost only if at least half of the values are numbers
-  public record Numeric(Set<String> always, Set<String> ifMost) {
+  /// @param ifMajority only if at least half of the values are numbers
+  public record Numeric(Set<String> always, Set<String> ifMajority) {
     public static final Numeric NONE = new Numeric(Set.of(), Set.of());
   }
 
@@ -144,7 +146,7 @@ public final class Inference {
     private long valueCount;
     private long numberCount;
 
-    /// @param name of its field, in upper case
+    /// @param name as [Numeric] has it
     Shape(int depth, String name, boolean isComputed) {
       this.name = name;
       this.depth = depth;
@@ -195,7 +197,8 @@ public final class Inference {
       if (shape == null) {
         shape =
             spellings.shapes.isEmpty() || (spellings.distinct && !spellings.first().isLike(value))
-                ? new Shape(depth + 1, upper, computed.contains(upper))
+                ? new Shape(
+                    depth + 1, depth == 0 ? upper : FIELD_PREFIX + upper, computed.contains(upper))
                 : spellings.first();
         spellings.shapes.put(name, shape);
       }
@@ -203,7 +206,7 @@ public final class Inference {
     }
 
     private boolean isLike(JsonTree value) {
-      return kind == Kind.UNKNOWN || kindOf(value) == Kind.UNKNOWN || kindOf(value) == kind;
+      return kind != Kind.UNKNOWN && kindOf(value) == kind;
     }
 
     /// Counts a new name towards the limits, if it is within them.
@@ -225,32 +228,32 @@ public final class Inference {
       List<Field> fields = new ArrayList<>();
       members.forEach(
           (upper, spellings) -> {
-            Shape first = spellings.first();
-            // A nested type for each spelling would grow exponentially with the depth.
-            boolean sharesNested =
-                (first.kind == Kind.ARRAY || first.kind == Kind.OBJECT)
-                    && Collections.frequency(spellings.shapes.values(), first) > 1;
-            if (reserved.contains(upper)
-                || (spellings.distinct && !(sharesNested && first.isComputed))) {
+            if (spellings.distinct || reserved.contains(upper)) {
               spellings.shapes.forEach(
-                  (name, shape) ->
-                      fields.add(
-                          new Field(
-                              name,
-                              sharesNested && shape == first
-                                  ? Simple.STRING
-                                  : shape.type(numeric))));
+                  (name, shape) -> fields.add(new Field(name, typeOf(shape, spellings, numeric))));
             } else {
-              fields.add(new Field(upper, first.type(numeric)));
+              fields.add(new Field(upper, spellings.first().type(numeric)));
             }
           });
       return fields.stream().filter(field -> !reserved.contains(field.name())).toList();
     }
 
+    /// A spelling that had only nulls takes the type of the first. A nested type is repeated only
+    /// twice and near the top, since repetitions multiply with the depth.
+    private SqlType typeOf(Shape shape, Spellings spellings, Numeric numeric) {
+      Shape typed = shape.kind == Kind.UNKNOWN ? spellings.first() : shape;
+      boolean repeated =
+          typed == spellings.first()
+              && (typed.kind == Kind.ARRAY || typed.kind == Kind.OBJECT)
+              && spellings.shapes.size() > 1;
+      boolean affordable = typed.isComputed && spellings.shapes.size() == 2 && depth < 2;
+      return repeated && !affordable ? Simple.STRING : typed.type(numeric);
+    }
+
     private boolean countsAsNumber(Numeric numeric) {
       return numberCount > 0
           && (numeric.always.contains(name)
-              || (numeric.ifMost.contains(name) && 2 * numberCount >= valueCount));
+              || (numeric.ifMajority.contains(name) && 2 * numberCount >= valueCount));
     }
 
     private SqlType type(Numeric numeric) {

@@ -26,6 +26,10 @@ final class JsonCodec implements Codec {
   private final JsonReader reader;
 
   JsonCodec(List<Field> columns, boolean wrapped) {
+    this(columns, wrapped, false);
+  }
+
+  JsonCodec(List<Field> columns, boolean wrapped, boolean guessed) {
     for (Field column : columns) {
       if (!holds(column.type())) {
         throw Scalars.cannotHold("JSON", column, "A MAP's key can't be an ARRAY, MAP or STRUCT.");
@@ -34,7 +38,7 @@ final class JsonCodec implements Codec {
     this.columns = List.copyOf(columns);
     this.wrapped = wrapped || columns.size() > 1;
     type = this.wrapped ? new Struct(this.columns) : columns.getFirst().type();
-    reader = new JsonReader(type);
+    reader = new JsonReader(type, guessed);
   }
 
   @Override

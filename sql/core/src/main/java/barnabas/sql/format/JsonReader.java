@@ -35,15 +35,20 @@ final class JsonReader {
 
   private final SqlType type;
   private final List<Field> fields;
+  private final boolean exactNumbers;
+  private final List<GuessedValues.Fallback> fallbacks;
 
   /// Of a struct's fields, an array's elements or a map's values.
   private final JsonReader[] parts;
 
   private final Map<String, Match> matches = new ConcurrentHashMap<>();
 
-  JsonReader(SqlType type) {
+  /// @param guessed whether the rules of [GuessedValues] apply
+  JsonReader(SqlType type, boolean guessed) {
     this.type = type;
+    exactNumbers = guessed && type.isNumber();
     fields = type instanceof Struct struct ? struct.fields() : List.of();
+    fallbacks = guessed ? GuessedValues.fallbacks(fields) : List.of();
     parts = new JsonReader[type instanceof ArrayOf || type instanceof MapOf ? 1 : fields.size()];
     for (int i = 0; i < parts.length; i++) {
       parts[i] =
@@ -52,7 +57,8 @@ final class JsonReader {
                 case ArrayOf array -> array.element();
                 case MapOf map -> map.value();
                 default -> fields.get(i).type();
-              });
+              },
+              guessed);
     }
   }
 
@@ -65,8 +71,8 @@ final class JsonReader {
       return token.isStructStart() ? Json.source(in) : in.getText();
     }
     return switch (token) {
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(in, token);
-      case VALUE_STRING -> Scalars.ofText(in.getText(), type);
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> checked(number(in, token), in);
+      case VALUE_STRING -> checked(Scalars.ofText(in.getText(), type), in);
       case VALUE_TRUE, VALUE_FALSE -> {
         require(type == Simple.BOOLEAN, in);
         yield token == JsonToken.VALUE_TRUE;
@@ -101,6 +107,11 @@ final class JsonReader {
         values[match.index] = parts[match.index].read(in, budget);
       } catch (SqlRefusal reason) {
         throw Scalars.within(what, fields.get(match.index), reason);
+      }
+    }
+    for (GuessedValues.Fallback each : fallbacks) {
+      if (!settled[each.upper()] && settled[each.other()]) {
+        values[each.upper()] = values[each.other()];
       }
     }
     return values;
@@ -141,6 +152,15 @@ final class JsonReader {
   private static boolean isSameButForCase(String field, String name) {
     return field.equalsIgnoreCase(name)
         || (field.length() > name.length() && field.equals(name.toUpperCase(Locale.ROOT)));
+  }
+
+  private Object checked(Object value, JsonParser in) throws IOException {
+    if (exactNumbers
+        && (type != Simple.BIGINT || in.currentToken() != JsonToken.VALUE_NUMBER_INT)) {
+      GuessedValues.requireExact(
+          value, in.getText(), in.currentToken() == JsonToken.VALUE_STRING, type);
+    }
+    return value;
   }
 
   private Object number(JsonParser in, JsonToken token) throws IOException {

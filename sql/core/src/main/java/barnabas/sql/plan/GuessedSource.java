@@ -79,8 +79,7 @@ public final class GuessedSource {
       return sampled;
     }
     scan(lacksName || readsAll() ? LONG_SCAN_BYTES_MAX : SHORT_SCAN_BYTES_MAX);
-    for (Numeric numeric :
-        List.of(names.numeric(), new Numeric(names.computed(), Set.of()), Numeric.NONE)) {
+    for (Numeric numeric : numericChoices()) {
       Source scanned = source(inference.columns(RESERVED, numeric));
       if (refusal(scanned) == null) {
         return scanned;
@@ -95,6 +94,13 @@ public final class GuessedSource {
             .map(Field::name)
             .allMatch(scanned.stream().map(Field::name).collect(Collectors.toSet())::contains);
     return refusal == null && keepsNames ? sampled : source(scanned);
+  }
+
+  /// In the order in which they are tried. A join can't be planned here, so it gets the safest.
+  private List<Numeric> numericChoices() {
+    return select.joins().isEmpty()
+        ? List.of(names.numeric(), names.numericWhereComputed(), Numeric.NONE)
+        : List.of(new Numeric(names.numeric().always(), Set.of()));
   }
 
   /// A column that the query does not use is a STRING, so that no record is skipped for it.

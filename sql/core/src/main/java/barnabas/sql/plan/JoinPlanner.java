@@ -28,7 +28,6 @@ final class JoinPlanner {
   private final Relation left;
   private final Select.Join join;
   private final Source source;
-  private final Language language;
 
   /// A client finds a row's tombstone by the key column, and the left one is NULL without a match.
   private final boolean keyIsRightColumn;
@@ -46,9 +45,14 @@ final class JoinPlanner {
 
   /// @param source the right side
   /// @param persistent whether the query's rows go to a topic
-  JoinPlanner(Flow flow, Relation left, Select.Join join, Source source, Language language, boolean persistent) {
+  JoinPlanner(
+      Flow flow,
+      Relation left,
+      Select.Join join,
+      Source source,
+      Language language,
+      boolean persistent) {
     keyIsRightColumn = join.keepsRight() && (language == Language.V1 || !persistent);
-    this.language = language;
     this.flow = flow;
     this.left = left;
     this.join = join;

@@ -1,5 +1,6 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.format.Inference;
 import barnabas.sql.format.Inference.Numeric;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Operator;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 ///
 /// @param computed those whose type matters: all but the ones that are only shown, cast, counted,
 ///   grouped by or tested for equality with something other than a number
-/// @param numeric always those that meet a number in a comparison or in arithmetic, and else those
+/// @param numeric always: names that are compared or combined with a number. By majority: names
 ///   that are put in order
 record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, boolean star) {
   private static final Set<Operator> ON_NUMBERS =
@@ -61,7 +62,7 @@ record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, bool
     select.partitionBy().forEach(each -> names.add(each, false));
     for (var order : select.orderBy()) {
       names.add(order.value(), true);
-      nameOf(selected(select, order.value())).forEach(names.numeric.ifMost()::add);
+      numericName(selected(select, order.value())).forEach(names.numeric.ifMajority()::add);
     }
     select.joins().forEach(join -> join.on().parts().forEach(side -> names.add(side, true)));
     Stream.ofNullable(select.where()).forEach(each -> names.add(each, true));
@@ -94,6 +95,20 @@ record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, bool
     return order;
   }
 
+  /// By majority, all names whose type matters.
+  Numeric numericWhereComputed() {
+    Set<String> names = new HashSet<>(computed);
+    computed.forEach(each -> names.add(Inference.FIELD_PREFIX + each));
+    return new Numeric(numeric.always(), names);
+  }
+
+  private static Stream<String> numericName(Expression expression) {
+    return nameOf(expression)
+        .map(
+            name ->
+                expression instanceof Expression.FieldOf ? Inference.FIELD_PREFIX + name : name);
+  }
+
   /// Empty unless it is a column or a field.
   private static Stream<String> nameOf(Expression expression) {
     return switch (expression) {
@@ -108,13 +123,13 @@ record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, bool
     if (typeMatters) {
       nameOf(expression).forEach(computed::add);
     }
-    Stream<String> operands = expression.parts().stream().flatMap(NamesInQuery::nameOf);
+    Stream<String> operands = expression.parts().stream().flatMap(NamesInQuery::numericName);
     if (expression instanceof Expression.Operation operation
         && ON_NUMBERS.contains(operation.operator())) {
-      operands.forEach((hasNumber(operation) ? numeric.always() : numeric.ifMost())::add);
+      operands.forEach((hasNumber(operation) ? numeric.always() : numeric.ifMajority())::add);
     } else if (expression instanceof Expression.Call call
         && ORDERING_FUNCTIONS.contains(call.function())) {
-      operands.forEach(numeric.ifMost()::add);
+      operands.forEach(numeric.ifMajority()::add);
     }
     boolean onAnyType =
         switch (expression) {

@@ -45,7 +45,9 @@ public final class Planner {
     relation = flow.read(first(), select.sources().getFirst().alias(), tombstones);
     for (int i = 1; i < sources.size(); i++) {
       Select.Join join = select.joins().get(i - 1);
-      relation = new JoinPlanner(flow, relation, join, sources.get(i), select.language(), persistent).plan();
+      relation =
+          new JoinPlanner(flow, relation, join, sources.get(i), select.language(), persistent)
+              .plan();
     }
     if (sources.stream().anyMatch(source -> Texts.isOf(source.keyFormat())) && persistent) {
       throw SqlRefusal.invalid(

@@ -75,7 +75,7 @@ final class Records {
     keys = codec(source, Place.KEY);
     values =
         Texts.isOf(source.keyFormat()) && source.valueFormat().name().equals("JSON")
-            ? new GuessedJson(source.valueFormat(), source.fields(Place.VALUE))
+            ? Codecs.ofGuessedJson(source.fields(Place.VALUE))
             : codec(source, Place.VALUE);
     keyIndexes = indexes(column -> column.place() == Place.KEY);
     valueIndexes = indexes(column -> column.place() == Place.VALUE);

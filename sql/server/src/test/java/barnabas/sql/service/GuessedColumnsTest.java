@@ -141,6 +141,39 @@ class GuessedColumnsTest {
     assertThat(sql.results("SELECT MIN(amount) FROM t").getFirst()).contains("unreadable", "01234");
   }
 
+  @Test
+  void anExactNameWinsAlsoWithNullAndNestedNamesStayApart() {
+    sql.write("t", "k", List.of("{\"n\":1,\"N\":2,\"b\":[1],\"B\":[2]}", "{\"n\":5,\"N\":null}"));
+
+    assertThat(sql.results("SELECT `n`, `N`, `b`[1], `B`[1] FROM t"))
+        .containsExactly("[1, 2, 1, 2]", "[5, null, null, null]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 12E4", "1, +4930", "1, -012", "1.5, 012"})
+  void aQuotedCodeIsNoNumber(String number, String code) {
+    writeAmounts(number, number, '"' + code + '"');
+
+    assertThat(sql.results("SELECT MAX(amount) FROM t"))
+        .satisfiesExactly(
+            problem -> assertThat(problem).contains("unreadable", code),
+            row -> assertThat(row).isEqualTo("[" + number + "]"));
+  }
+
+  @Test
+  void aNumericUseOfOneFieldChangesNoOther() {
+    sql.write(
+        "t",
+        "k",
+        List.of(
+            "{\"id\":1,\"o\":{\"id\":6},\"n\":1}",
+            "{\"id\":\"a\",\"o\":{\"id\":7},\"n\":2}",
+            "{\"id\":\"b\",\"n\":\"n/a\"}"));
+
+    assertThat(sql.results("SELECT id FROM t WHERE o->id > 5")).containsExactly("[1]", "[a]");
+    assertThat(sql.results("SELECT SUM(n), MAX(id) FROM t")).endsWith("[3, a]");
+  }
+
   private void writeAmounts(String... amounts) {
     sql.write("t", "k", Stream.of(amounts).map(each -> "{\"amount\":" + each + "}").toList());
   }

@@ -1,0 +1,53 @@
+package barnabas.sql.format;
+
+import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
+import barnabas.sql.type.SqlType;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// The additional rules for reading JSON whose columns were guessed. A declared BIGINT drops a
+/// fraction, as in ksqlDB, and a DECIMAL rounds. A guessed one refuses the record.
+final class GuessedValues {
+  /// A code such as `"01234"`, `"+4930"` or `"12E4"` is no number.
+  private static final Pattern PLAIN_NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?");
+
+  /// Positions of a field in upper case, which an unquoted name means, and of the same name in
+  /// another letter case. The second stands in where a record lacks the first.
+  record Fallback(int upper, int other) {}
+
+  private GuessedValues() {}
+
+  static List<Fallback> fallbacks(List<Field> fields) {
+    List<String> names = fields.stream().map(Field::name).toList();
+    List<Fallback> fallbacks = new ArrayList<>();
+    for (int i = 0; i < fields.size(); i++) {
+      int upper = names.indexOf(names.get(i).toUpperCase(Locale.ROOT));
+      if (upper >= 0 && upper != i && fields.get(upper).type().equals(fields.get(i).type())) {
+        fallbacks.add(new Fallback(upper, i));
+      }
+    }
+    return fallbacks;
+  }
+
+  /// @param number as it was read from `text`
+  /// @param quoted whether the text was a JSON string
+  /// @throws SqlRefusal if the number has lost something of the text
+  static void requireExact(Object number, String text, boolean quoted, SqlType type) {
+    boolean exact =
+        (!quoted || PLAIN_NUMBER.matcher(text).matches())
+            && switch (number) {
+              case Long whole -> BigDecimal.valueOf(whole).compareTo(new BigDecimal(text)) == 0;
+              case BigDecimal decimal -> decimal.compareTo(new BigDecimal(text)) == 0;
+              default -> true;
+            };
+    if (!exact) {
+      throw SqlRefusal.invalid(
+          "It is %s, but the topic's samples showed a %s. Give its type with CREATE STREAM."
+              .formatted(Scalars.shown(text), type));
+    }
+  }
+}
