@@ -126,16 +126,11 @@ public final class CompactionKeeps implements Checker {
   private boolean mayHaveUnseenTombstone(
       TopicPartition name, Inventory.Content found, int key, Last last) {
     Set<Long> known = knownOffsets.getOrDefault(name, Set.of());
-    SentRecord value = sent.get((int) last.id);
     return LongStream.range(last.offset, found.end()).anyMatch(offset -> !known.contains(offset))
         && tombstonesInDoubt.stream()
             .map(id -> sent.get(id.intValue()))
             .filter(each -> each.key() == key && each.topic().equals(name.topic()))
-            .anyMatch(
-                each ->
-                    each.id() > last.id
-                        || !each.session().equals(value.session())
-                        || !each.idempotent());
+            .anyMatch(each -> each.id() > last.id);
   }
 
   /// The last record of a key.
