@@ -69,6 +69,15 @@ final class Health {
     stage.figures().time("until a new producer has written to each partition, " + fault, ms);
   }
 
+  /// The finalized `barnabas.version`; 0 if there is none.
+  int featureLevel() throws InterruptedException {
+    var range =
+        LastLook.got(admin.describeFeatures().featureMetadata())
+            .finalizedFeatures()
+            .get("barnabas.version");
+    return range == null ? 0 : range.maxVersionLevel();
+  }
+
   QuorumInfo quorum() throws InterruptedException {
     return LastLook.got(admin.describeMetadataQuorum().quorumInfo());
   }

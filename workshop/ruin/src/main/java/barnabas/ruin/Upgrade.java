@@ -1,5 +1,6 @@
 package barnabas.ruin;
 
+import barnabas.metadata.Features;
 import barnabas.ruin.Machines.Machine;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
@@ -9,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A cluster of the oldest release that knows clusters is upgraded, taken back, upgraded again and
-/// finalized. On the way, each node of the mixed cluster is killed once.
+/// A cluster of an earlier release is upgraded, taken back, upgraded again and finalized. On the
+/// way, each node of the mixed cluster is killed once.
 ///
 /// @param earlier the launcher of that release
 record Upgrade(Operator operator, String earlier) implements OperatedCluster.Procedure {
@@ -27,7 +28,12 @@ record Upgrade(Operator operator, String earlier) implements OperatedCluster.Pro
       operator.cluster().awaitServing();
     }
     roll("upgrade", operator.launcher(), 2);
-    operator.isRefused(replicate(2), "barnabas cluster finalize");
+    if (operator.cluster().health().featureLevel() < Features.MOVES_LEVEL) {
+      operator.isRefused(replicate(2), "barnabas cluster finalize");
+    } else {
+      operator.run(replicate(2));
+      operator.run(replicate(3));
+    }
     Pulse.during(operator.stage(), "going back", () -> roll("restart", earlier, 3));
     Pulse.during(
         operator.stage(), "rolling upgrade", () -> roll("upgrade", operator.launcher(), 3));
