@@ -409,6 +409,8 @@ final class BrokerLink {
             && bytes > 0
             && !inFlight.isEmpty()
             && !inFlight.element().call.admits().test(bytes)) {
+          // The broker is healthy: no warning that it can't be reached.
+          answers(this);
           abandon("no memory for a response of " + bytes + " bytes");
         }
       } catch (MalformedMessageException e) {

@@ -6,7 +6,9 @@ import barnabas.sql.format.Codec;
 import barnabas.sql.format.Format;
 import barnabas.sql.type.Values;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,8 @@ public final class Texts implements Codec {
 
   /// A window's bounds are below this, which is in the year 2527.
   private static final long TIME_MS_MAX = 1L << 44;
+
+  private static final int PART_CHARS_MAX = 4 << 10;
 
   static boolean isOf(Format format) {
     return format.name().equals(FORMAT.name());
@@ -83,15 +87,30 @@ public final class Texts implements Codec {
   }
 
   private static @Nullable String text(ByteBuffer bytes) {
-    try {
-      String text = UTF_8.newDecoder().decode(bytes.duplicate()).toString();
-      return text.chars().anyMatch(letter -> letter < '\t') ? null : text;
-    } catch (CharacterCodingException _) {
-      return null;
-    }
+    return isText(bytes) ? new String(Values.bytes(bytes), UTF_8) : null;
+  }
+
+  /// UTF-8 without the first control characters. Decodes in parts, since a value may be large.
+  private static boolean isText(ByteBuffer bytes) {
+    ByteBuffer in = bytes.duplicate();
+    CharsetDecoder decoder = UTF_8.newDecoder();
+    CharBuffer part = CharBuffer.allocate(Math.clamp(in.remaining(), 2, PART_CHARS_MAX));
+    CoderResult result;
+    do {
+      result = decoder.decode(in, part.clear(), true);
+      if (result.isError() || part.flip().chars().anyMatch(letter -> letter < '\t')) {
+        return false;
+      }
+    } while (result.isOverflow());
+    return true;
   }
 
   private static String hexadecimal(ByteBuffer bytes) {
-    return "0x" + HexFormat.of().withUpperCase().formatHex(Values.bytes(bytes));
+    var digits = HexFormat.of().withUpperCase();
+    var text = new StringBuilder(2 + 2 * bytes.remaining()).append("0x");
+    for (int i = bytes.position(); i < bytes.limit(); i++) {
+      digits.toHexDigits(text, bytes.get(i));
+    }
+    return text.toString();
   }
 }

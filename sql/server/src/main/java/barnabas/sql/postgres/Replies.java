@@ -2,6 +2,7 @@ package barnabas.sql.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.sql.plan.Allowance;
 import barnabas.sql.type.Field;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -104,20 +105,35 @@ final class Replies {
 
   void row(List<Field> columns, List<@Nullable Object> values, Formats formats) throws IOException {
     requireCountable(columns);
-    begin('D').count(columns.size());
-    for (int i = 0; i < columns.size(); i++) {
-      Object value = values.get(i);
-      if (value == null) {
-        integer(-1);
-      } else {
-        byte[] bytes =
-            formats.isBinary(i)
-                ? Cells.binary(value, columns.get(i).type())
-                : Cells.text(value, columns.get(i).type()).getBytes(UTF_8);
-        integer(bytes.length).room(bytes.length).put(bytes);
+    try (var memory = new Allowance("A row in PostgreSQL's format")) {
+      var cells = new byte[columns.size()][];
+      for (int i = 0; i < cells.length; i++) {
+        Object value = values.get(i);
+        if (value != null) {
+          cells[i] =
+              formats.isBinary(i)
+                  ? Cells.binary(value, columns.get(i).type())
+                  : Cells.text(value, columns.get(i).type()).getBytes(UTF_8);
+          memory.take(cells[i].length);
+        }
+      }
+      dataRow(cells, Math.toIntExact(memory.bytes()));
+    }
+  }
+
+  private void dataRow(byte[][] cells, int cellBytes) throws IOException {
+    int length = Integer.BYTES + Short.BYTES + Integer.BYTES * cells.length + cellBytes;
+    // The cells may be large, so they are not copied into one message.
+    out.write(
+        scratch.clear().put((byte) 'D').putInt(length).putShort((short) cells.length).array(),
+        0,
+        scratch.position());
+    for (byte[] cell : cells) {
+      out.write(scratch.putInt(0, cell == null ? -1 : cell.length).array(), 0, Integer.BYTES);
+      if (cell != null) {
+        out.write(cell);
       }
     }
-    end();
   }
 
   /// @param severity ERROR, or FATAL if the connection ends
@@ -153,6 +169,7 @@ final class Replies {
   private void end() throws IOException {
     message.putInt(1, message.position() - 1);
     out.write(message.array(), 0, message.position());
+    message = scratch;
   }
 
   private Replies octet(int value) {

@@ -1,16 +1,13 @@
 package barnabas.sql.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
 /// An answer that comes bit by bit, as lines or as a JSON array. Owned by the thread that writes.
 final class Items {
-  private static final int HELD_BYTES_MAX = 32 << 10;
-
   private final Exchange exchange;
   private final Style style;
-  private final ByteArrayOutputStream held = new ByteArrayOutputStream(512);
+  private final ChunkedOutput held;
   private final JsonGenerator json;
   private boolean empty = true;
 
@@ -33,6 +30,7 @@ final class Items {
   Items(Exchange exchange, Style style) throws IOException {
     this.exchange = exchange;
     this.style = style;
+    this.held = new ChunkedOutput(exchange::write);
     this.json = Trees.JSON.createGenerator(held);
     if (isArray()) {
       json.writeRaw('[');
@@ -48,7 +46,7 @@ final class Items {
     if (style != Style.ARRAY) {
       json.writeRaw(style == Style.OPEN_ARRAY ? ",\n" : "\n");
     }
-    if (style == Style.FRAMES || held.size() >= HELD_BYTES_MAX) {
+    if (style == Style.FRAMES) {
       flush();
     }
   }
@@ -65,9 +63,8 @@ final class Items {
   /// Sends what is held, or else only the head of the answer, if that is still to be sent.
   void flush() throws IOException {
     json.flush();
-    if (held.size() > 0 || !exchange.isBegun()) {
-      exchange.write(held.toByteArray(), false);
-      held.reset();
+    if (!held.isEmpty() || !exchange.isBegun()) {
+      held.send(false);
     }
   }
 
@@ -76,7 +73,7 @@ final class Items {
       json.writeRaw("]\n");
     }
     json.close();
-    exchange.write(held.toByteArray(), true);
+    held.send(true);
   }
 
   private void put(Item item) throws IOException {

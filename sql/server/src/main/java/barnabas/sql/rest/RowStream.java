@@ -171,7 +171,7 @@ final class RowStream {
     if (result instanceof Result.Row row) {
       rowCount++;
       if (text) {
-        items.add(out -> out.writeRaw(printed(row.values())));
+        items.add(out -> print(out, row.values()));
       } else if (form == Form.V1 || !row.tombstone() || exchange.isShell()) {
         items.add(out -> write(out, row));
       }
@@ -243,14 +243,27 @@ final class RowStream {
   }
 
   /// A record of PRINT, on one line.
-  private static String printed(List<@Nullable Object> values) {
-    return "rowtime: %s, key: %s, value: %s, partition: %s"
-        .formatted(
-            values.get(0) instanceof Instant time ? ROWTIME.format(time) : "N/A",
-            Objects.toString(values.get(1), "<null>"),
-            Objects.toString(values.get(2), "<null>"),
-            values.get(3))
-        .replace("\n", "\\n")
-        .replace("\r", "\\r");
+  private static void print(JsonGenerator out, List<@Nullable Object> values) throws IOException {
+    out.writeRaw(
+        "rowtime: " + (values.get(0) instanceof Instant time ? ROWTIME.format(time) : "N/A"));
+    out.writeRaw(", key: ");
+    printOnOneLine(out, Objects.toString(values.get(1), "<null>"));
+    out.writeRaw(", value: ");
+    printOnOneLine(out, Objects.toString(values.get(2), "<null>"));
+    out.writeRaw(", partition: " + values.get(3));
+  }
+
+  /// Makes no copy of the text, which may be large.
+  private static void printOnOneLine(JsonGenerator out, String text) throws IOException {
+    int start = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char letter = text.charAt(i);
+      if (letter == '\n' || letter == '\r') {
+        out.writeRaw(text, start, i - start);
+        out.writeRaw(letter == '\n' ? "\\n" : "\\r");
+        start = i + 1;
+      }
+    }
+    out.writeRaw(text, start, text.length() - start);
   }
 }

@@ -20,6 +20,9 @@ final class FeedCursor implements Cursor {
 
   private static final long SECOND_NANOS = 1_000_000_000;
 
+  /// A larger row counts twice, since a text may take two bytes for each character.
+  private static final long LARGE_ROW_BYTES = 1 << 20;
+
   private final Feed feed;
   private final long limit;
   private final Deadline deadline;
@@ -28,6 +31,9 @@ final class FeedCursor implements Cursor {
 
   /// The rows that the reader has got last, and may still be sending.
   private final Allowance unsent = new Allowance("The rows that a client has not read yet");
+
+  /// The rows of a step that has ended and that the reader has not taken yet.
+  private final Allowance untaken = new Allowance("The rows that a client has not read yet");
 
   private @Nullable Task<Step> step;
   private volatile CompletableFuture<Boolean> nudge = new CompletableFuture<>();
@@ -113,6 +119,10 @@ final class FeedCursor implements Cursor {
     long startNanos = System.nanoTime();
     List<Result> results = new ArrayList<>();
     boolean more = feed.step(results);
+    long bytes = bytes(results);
+    synchronized (this) {
+      untaken.take(bytes);
+    }
     return new Step(
         results, more, feed.available(), Duration.ofNanos(System.nanoTime() - startNanos));
   }
@@ -125,6 +135,7 @@ final class FeedCursor implements Cursor {
         return null;
       }
       step = null;
+      untaken.close();
       done = task.result();
       done.results.removeIf(result -> !count(result));
       hold(done.results);
@@ -148,9 +159,16 @@ final class FeedCursor implements Cursor {
   /// @throws SqlRefusal if the clients of all queries hold too much
   private synchronized void hold(List<Result> results) {
     unsent.close();
+    unsent.take(bytes(results));
+  }
+
+  private static long bytes(List<Result> results) {
+    long bytes = 0;
     for (Result result : results) {
-      unsent.take(result instanceof Result.Row row ? Weights.of(row.values()) : 0);
+      long rowBytes = result instanceof Result.Row row ? Weights.of(row.values()) : 0;
+      bytes += rowBytes > LARGE_ROW_BYTES ? 2 * rowBytes : rowBytes;
     }
+    return bytes;
   }
 
   /// A step under way is cancelled, and the feed is closed after it.
@@ -174,6 +192,9 @@ final class FeedCursor implements Cursor {
   }
 
   private void release() {
+    synchronized (this) {
+      untaken.close();
+    }
     atClose.run();
     feed.close();
   }

@@ -3,6 +3,7 @@ package barnabas.sql.service;
 import barnabas.application.Received;
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Result;
+import barnabas.sql.plan.Allowance;
 import barnabas.sql.plan.Texts;
 import barnabas.sql.plan.Weights;
 import barnabas.sql.syntax.Statement;
@@ -30,6 +31,9 @@ final class PrintFeed implements Feed {
 
   private static final int STEP_RECORDS_MAX = 256;
   private static final int STEP_BYTES_MAX = 256 << 10;
+
+  /// Hexadecimal digits take two, and a copy is made on the way.
+  private static final int TEXT_BYTES_PER_BYTE = 3;
 
   private final Follower<Merge.Plain> follower;
   private final int interval;
@@ -63,18 +67,24 @@ final class PrintFeed implements Feed {
         results.add(tooLarge);
       } else if (count++ % interval == 0) {
         bytes += Weights.of(record.key()) + Weights.of(record.value());
-        results.add(
-            new Result.Row(
-                Arrays.asList(
-                    Instant.ofEpochMilli(record.timestampMs()),
-                    Texts.ofKey(record.key()),
-                    Texts.of(record.value()),
-                    record.partition().partition(),
-                    record.offset()),
-                false));
+        results.add(row(record));
       }
     }
     return true;
+  }
+
+  private static Result.Row row(Received record) {
+    try (var memory = new Allowance("The text of a record")) {
+      memory.take(TEXT_BYTES_PER_BYTE * (Weights.of(record.key()) + Weights.of(record.value())));
+      return new Result.Row(
+          Arrays.asList(
+              Instant.ofEpochMilli(record.timestampMs()),
+              Texts.ofKey(record.key()),
+              Texts.of(record.value()),
+              record.partition().partition(),
+              record.offset()),
+          false);
+    }
   }
 
   @Override
