@@ -84,7 +84,9 @@ final class Brokers {
   /// Takes the leader that an error response names (KIP-951). True if it is a newer one.
   boolean redirect(TopicPartition partition, int leaderId, int epoch) {
     Topic topic = topics.get(partition.topic());
-    boolean newer = topic != null && leaderId != NO_LEADER && epoch > leader(partition).epoch;
+    Leader known = topic == null ? null : topic.leaders.get(partition.partition());
+    boolean newer =
+        topic != null && leaderId != NO_LEADER && (known == null || epoch > known.epoch);
     if (topic != null && newer) {
       topic.leaders.put(partition.partition(), new Leader(leaderId, epoch));
     }

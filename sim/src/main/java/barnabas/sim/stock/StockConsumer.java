@@ -199,9 +199,19 @@ public final class StockConsumer {
           FetchResponse response = answer instanceof FetchResponse fetched ? fetched : null;
           fetching.remove(brokerId);
           session.answered(response);
+          if (request.sessionEpoch() <= 0 && response != null) {
+            wanted.keySet().forEach(name -> requireAnswered(response, name));
+          }
           wanted.forEach((name, asked) -> fetched(of(name), asked, part(response, name)));
           poll();
         });
+  }
+
+  /// kafka-clients discards a full response that lacks a partition, unless it is throttled.
+  private static void requireAnswered(FetchResponse full, TopicPartition name) {
+    if (full.errorCode() == 0 && full.throttleTimeMs() == 0 && part(full, name) == null) {
+      throw new Violation("a full fetch response has every partition", name + " is missing");
+    }
   }
 
   private static FetchResponse.@Nullable PartitionData part(
