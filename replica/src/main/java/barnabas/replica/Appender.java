@@ -91,6 +91,7 @@ final class Appender {
   void append(AppendRequest request) {
     Refusal refusal = progress.refusal(request.acks());
     if (refusal != null) {
+      refused.addRetried(request.records());
       refuse(request, refusal);
       return;
     }
@@ -279,6 +280,12 @@ final class Appender {
         tell(batch, "a repetition of one before", endOffset);
         progress.await(request, endOffset, refused(OLDER_DUPLICATE));
       }
+      // After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka bumps its epoch and sends all again, also a
+      // batch that an earlier attempt has stored.
+      case ProducerDecision.Refused(Refusal refusal, _)
+          when refusal.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+              && refused.takeSuccessor(batch) ->
+          refuse(request, SEND_AGAIN);
       case ProducerDecision.Refused(Refusal refusal, long dependsOn) -> {
         tell(batch, "refused:", refusal.reason());
         progress.await(request, dependsOn, refused(refusal));

@@ -15,15 +15,27 @@ import org.jspecify.annotations.Nullable;
 final class RefusedProducers {
   private static final int COUNT_MAX = 1_000;
 
+  /// A producer has at most five batches in flight.
+  private static final int SUCCESSORS_MAX = 4;
+
   private final Map<Long, First> firsts = new LinkedHashMap<>(0);
 
   /// Notes that a batch was refused, unless one before it was. Looks at bytes of any kind.
   void add(ByteBuffer records) {
+    add(records, 0);
+  }
+
+  /// The same for a batch that its producer will send again: see [#takeSuccessor].
+  void addRetried(ByteBuffer records) {
+    add(records, SUCCESSORS_MAX);
+  }
+
+  private void add(ByteBuffer records, int successors) {
     RecordBatch batch = batchIn(records);
     if (batch == null || !batch.hasProducerId()) {
       return;
     }
-    First refused = new First(batch.producerEpoch(), batch.baseSequence());
+    First refused = new First(batch.producerEpoch(), batch.baseSequence(), successors);
     firsts.merge(batch.producerId(), refused, First::earlier);
     if (firsts.size() > COUNT_MAX) {
       Iterator<Long> oldestFirst = firsts.keySet().iterator();
@@ -41,6 +53,18 @@ final class RefusedProducers {
     return refused != null
         && refused.epoch == batch.producerEpoch()
         && isAfter(batch.baseSequence(), refused.sequence);
+  }
+
+  /// Whether a batch may have been in flight behind one that will come again. Only so many are, so
+  /// a producer that has given that one up still learns of its gap.
+  boolean takeSuccessor(RecordBatch batch) {
+    First refused = firsts.get(batch.producerId());
+    if (refused == null || refused.successors == 0 || !isBehind(batch)) {
+      return false;
+    }
+    firsts.put(
+        batch.producerId(), new First(refused.epoch, refused.sequence, refused.successors - 1));
+    return true;
   }
 
   /// Whether a batch comes again that is the first of its producer's refused ones. One of an older
@@ -79,12 +103,17 @@ final class RefusedProducers {
   }
 
   /// The first refused batch of a producer.
-  private record First(short epoch, int sequence) {
+  ///
+  /// @param successors how many more batches [#takeSuccessor] accepts
+  private record First(short epoch, int sequence, int successors) {
     First earlier(First other) {
       if (epoch != other.epoch) {
         return epoch > other.epoch ? this : other;
       }
-      return isAfter(sequence, other.sequence) ? other : this;
+      return new First(
+          epoch,
+          isAfter(sequence, other.sequence) ? other.sequence : sequence,
+          Math.max(successors, other.successors));
     }
   }
 }
