@@ -51,6 +51,12 @@ record ClusterRoutes(Insight insight, SimRandomness chance) implements Routes {
     return all.get(chance.nextInt(all.size()));
   }
 
+  @Override
+  public boolean knows(RequestMessage request) {
+    PartitionState state = partition(request);
+    return state != null && !state.leaderless();
+  }
+
   static boolean isInternal(String topic) {
     return topic.equals(OFFSETS) || topic.equals(TRANSACTIONS);
   }

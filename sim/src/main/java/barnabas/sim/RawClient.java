@@ -42,6 +42,10 @@ final class RawClient implements Surroundings.Transport {
     this.timeoutMs = timeoutMs;
   }
 
+  Routes routes() {
+    return routes;
+  }
+
   /// Sends a request; the answer, or null if there was none in time.
   void call(RequestMessage request, short version, Consumer<@Nullable ResponseMessage> answer) {
     call(routes.of(request), request, version, answer);

@@ -167,6 +167,9 @@ final class RepeaterClient extends Client {
 
   /// Until it is answered well, since nobody knows whether it was done.
   private void first(Batch batch) {
+    // Any broker may be a deposed leader, which lacks the later batches. Real clients don't return
+    // to an earlier leader epoch.
+    boolean toAnyBroker = !raw.routes().knows(batch.request(partition));
     raw.call(
         batch.request(partition),
         PRODUCE_VERSION,
@@ -182,7 +185,8 @@ final class RepeaterClient extends Client {
               answered.removeFirst();
             }
             done();
-          } else if (code.retriable()) {
+          } else if (code.retriable()
+              || (toAnyBroker && code == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)) {
             later(() -> first(batch));
           } else {
             giveUp(code);

@@ -24,4 +24,9 @@ interface Routes {
   static Routes to(Network.Address broker) {
     return () -> List.of(broker);
   }
+
+  /// Whether [#of] knows the broker for a request, or else picks any.
+  default boolean knows(RequestMessage request) {
+    return true;
+  }
 }

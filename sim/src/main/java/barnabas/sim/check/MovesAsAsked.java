@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A partition has the replicas that it was made with, or ones that were asked for. A move takes
@@ -48,7 +49,15 @@ public final class MovesAsAsked {
       throw new Violation(PROMISE, "%s was %s, and nobody asked for %s".formatted(name, was, is));
     }
     boolean shrunk = !is.replicas().containsAll(was.replicas());
-    if (!is.replicas().containsAll(was.original())
+    // One image may show the end of a move and then the growth of an internal topic.
+    boolean endedFirst =
+        is.partitionEpoch() > was.partitionEpoch() + 1
+            && known.contains(
+                is.replicas().stream()
+                    .filter(id -> !is.adding().contains(id))
+                    .collect(Collectors.toSet()));
+    if (!endedFirst
+        && !is.replicas().containsAll(was.original())
         && is.adding().stream()
             .anyMatch(id -> is.original().contains(id) && !was.original().contains(id))) {
       throw new Violation(
