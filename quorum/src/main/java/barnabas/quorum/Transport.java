@@ -269,13 +269,16 @@ final class Transport implements Channel.Listener {
         && peer.key().nodeId() != local.self.nodeId();
   }
 
+  private boolean isInOtherCluster(Introduction peer) {
+    return peer.hasJoined() && !peer.stemsFrom(state().founders());
+  }
+
   /// Whether this node is the only voter of a cluster that it has formed on an empty disk, while
   /// another disk of this node votes in the peer's cluster.
   private boolean isSecondCluster(Introduction peer) {
     NodeKey self = local().self.key();
     return isOnlyVoter()
-        && peer.hasJoined()
-        && !peer.stemsFrom(state().founders())
+        && isInOtherCluster(peer)
         && peer.voters().voting().size() > 1
         && peer.voters().nodeIds().contains(self.nodeId());
   }
@@ -301,7 +304,7 @@ final class Transport implements Channel.Listener {
     for (Network.Address address :
         running == null ? List.<Network.Address>of() : discovery.bootstrap()) {
       Introduction peer = answers.get(address);
-      if (peer != null && peer.hasJoined() && !peer.stemsFrom(state().founders())) {
+      if (peer != null && isInOtherCluster(peer)) {
         faults.add(address + " belongs to a cluster that was formed separately");
       }
       channels.missing().stream()
@@ -317,7 +320,7 @@ final class Transport implements Channel.Listener {
     int ownId = local().self.nodeId();
     if (peer.key().nodeId() == ownId && peer.life() != life) {
       LOG.error("another process has node.id {} too, and is ignored", ownId);
-    } else if (peer.hasJoined() && !peer.stemsFrom(state().founders())) {
+    } else if (isInOtherCluster(peer)) {
       LOG.error(
           "node {} ignores node {}: their clusters were formed separately, so their metadata differs. Empty the log directories of the node that is to join the other",
           ownId,
