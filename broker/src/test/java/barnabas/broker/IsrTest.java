@@ -1,15 +1,14 @@
 package barnabas.broker;
 
+import static barnabas.broker.ThreeReplicas.idempotent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.ElectLeaders;
-import barnabas.record.BatchBuilder;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ErrorCode;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -38,31 +37,23 @@ class IsrTest {
 
   @Test
   void batchesInFlightBehindOneThatFoundTooFewReplicasAreRetriable() {
-    assertThat(three.send(1, -1, sequenced(0)).error()).isEqualTo(ErrorCode.NONE);
+    assertThat(three.send(1, -1, idempotent(0)).error()).isEqualTo(ErrorCode.NONE);
     nodes.stop(2);
     nodes.stop(3);
     three.awaitIsr(1);
     world.runFor(100);
-    assertThat(three.send(1, -1, sequenced(1)).error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(three.send(1, -1, idempotent(1)).error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
     nodes.start(2, 3);
     three.assertAllHave(1);
 
     List<ErrorCode> behind =
         IntStream.rangeClosed(2, 6)
-            .mapToObj(each -> three.send(1, -1, sequenced(each)).error())
+            .mapToObj(each -> three.send(1, -1, idempotent(each)).error())
             .toList();
 
     assertThat(behind.subList(0, 4)).containsOnly(ErrorCode.NOT_ENOUGH_REPLICAS);
     assertThat(behind.getLast()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
-    assertThat(three.send(1, -1, sequenced(1)).error()).isEqualTo(ErrorCode.NONE);
-  }
-
-  private static ByteBuffer sequenced(int sequence) {
-    return new BatchBuilder()
-        .producer(7, (short) 0, sequence)
-        .append(SimNode.WALL_START_MS, null, ByteBuffer.allocate(1))
-        .build()
-        .bytes();
+    assertThat(three.send(1, -1, idempotent(1)).error()).isEqualTo(ErrorCode.NONE);
   }
 
   @Test

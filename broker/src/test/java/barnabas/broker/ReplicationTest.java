@@ -1,21 +1,19 @@
 package barnabas.broker;
 
+import static barnabas.broker.ThreeReplicas.idempotent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.file.LogId;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.PartitionSet;
-import barnabas.record.BatchBuilder;
 import barnabas.replica.DeletedRecords;
 import barnabas.replica.ListedOffset;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
-import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DeleteTopicsRequest;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.ErrorCode;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -302,13 +300,5 @@ class ReplicationTest {
   private List<DeletedRecords> deleteBefore(long offset) {
     return three.ask(
         three.leader(), (leader, answer) -> leader.deleteRecords(offset, 30_000, answer));
-  }
-
-  private static ByteBuffer idempotent(int sequence) {
-    return new BatchBuilder()
-        .producer(7, (short) 0, sequence)
-        .append(SimNode.WALL_START_MS, null, ByteBuffer.allocate(1))
-        .build()
-        .bytes();
   }
 }

@@ -9,8 +9,10 @@ import barnabas.metadata.ConfigResource;
 import barnabas.metadata.CreateTopics;
 import barnabas.metadata.MovePartitions;
 import barnabas.metadata.PartitionState;
+import barnabas.record.BatchBuilder;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
@@ -97,6 +99,15 @@ final class ThreeReplicas {
 
   Sent send(int broker, int acks, String... values) {
     return send(broker, acks, OneNode.batch(values));
+  }
+
+  /// One record of an idempotent producer.
+  static ByteBuffer idempotent(int sequence) {
+    return new BatchBuilder()
+        .producer(7, (short) 0, sequence)
+        .append(SimNode.WALL_START_MS, null, ByteBuffer.allocate(1))
+        .build()
+        .bytes();
   }
 
   /// Cuts two brokers' links for replication, but not those of the quorum.
