@@ -308,9 +308,14 @@ final class Appender {
   private boolean mayHaveOvertaken(RecordBatch batch) {
     return batch.hasProducerId()
         && batch.baseSequence() > 0
-        && surroundings.clustered().getAsBoolean()
+        && mayHaveHadAnotherLeader()
         && log.producers().find(batch.producerId()) == null
         && !refused.isFirst(batch);
+  }
+
+  /// Also true for the last broker of a cluster that has shrunk.
+  private boolean mayHaveHadAnotherLeader() {
+    return surroundings.clustered().getAsBoolean() || progress.leadership().leaderEpoch() > 0;
   }
 
   private AppendResult write(RecordBatch batch) {

@@ -68,6 +68,33 @@ class AppenderTest {
     assertThat(led.log.endOffset()).isZero();
   }
 
+  @Test
+  void aSecondBatchWaitsForAFirstThatWentToABrokerWhichHasSinceBeenRemoved() {
+    Progress elected = new Progress(led.loop, led.log, LedLog.leadership(1), 1, () -> {}, () -> {});
+    Appender appender = appender(null, elected);
+
+    led.on(() -> appender.append(idempotent(1)));
+
+    assertThat(answers.heard).containsExactly("1 NOT_ENOUGH_REPLICAS");
+    assertThat(led.log.endOffset()).isZero();
+    led.on(
+        () -> {
+          appender.append(idempotent(0));
+          appender.append(idempotent(1));
+        });
+    assertThat(led.log.endOffset()).isEqualTo(2);
+  }
+
+  private AppendRequest idempotent(int sequence) {
+    ByteBuffer records =
+        new BatchBuilder()
+            .producer(7, (short) 0, sequence)
+            .append(led.loop.wallMs(), null, ByteBuffer.allocate(1))
+            .build()
+            .bytes();
+    return new AppendRequest(records, AppendRequest.ACKS_LEADER, 1_000, true, sequence, answers);
+  }
+
   /// The log's end when the call that appends one small batch has returned.
   private long endAfter(Appender appender, Compression codec) {
     long[] end = new long[1];
@@ -80,10 +107,14 @@ class AppenderTest {
   }
 
   private Appender appender(@Nullable CompressionChoice wanted) {
+    return appender(wanted, led.progress);
+  }
+
+  private Appender appender(@Nullable CompressionChoice wanted, Progress progress) {
     return new Appender(
         led.surroundings(work),
         led.log,
-        led.progress,
+        progress,
         new Verifications(led.partition(), led.log),
         new LeaderSettings(1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true),
         new RefusedProducers(),
