@@ -25,6 +25,7 @@ final class Losses {
   /// node.
   private @Nullable BrokerMachine loser;
 
+  private int diskLosses;
   private boolean healed;
 
   Losses(SimWorld world, Chronicle chronicle, History history, Insight insight) {
@@ -54,7 +55,15 @@ final class Losses {
     if (node.serves()) {
       List<SimMedium.Image> copies = node.media().stream().map(SimMedium::image).toList();
       node.end(node.machine()::kill, 0);
-      whenWhole(false, () -> replace(fault, node, copies));
+      int lossesAtCopy = diskLosses;
+      whenWhole(
+          false,
+          () -> {
+            // A copy of a disk that was replaced since has another id, and is rightly refused.
+            if (diskLosses == lossesAtCopy) {
+              replace(fault, node, copies);
+            }
+          });
     }
   }
 
@@ -65,6 +74,7 @@ final class Losses {
       return;
     }
     loser = node;
+    diskLosses++;
 
     chronicle.say(() -> node.machine().name() + " loses disks");
     world.count((fault.older() ? Sometimes.DISK_OUTDATED : Sometimes.DISK_DESTROYED).words());

@@ -91,6 +91,8 @@ final class TransactorClient extends Client {
           next();
         });
     for (TopicPartition partition : deed.partitions()) {
+      // An added partition gets a marker, even if the transaction ends before its first record.
+      stage.history().topics().of(partition.topic()).takeTransactions();
       announce(requests -> requests.addPartition(partition));
       steps.add(() -> write(partition));
       if (chance.chance(LATE_PERCENT)) {
