@@ -1,10 +1,10 @@
 package barnabas.broker;
 
 import barnabas.auth.SecurityProtocol;
-import barnabas.broker.api.AdminParts;
 import barnabas.broker.api.ApiTable;
-import barnabas.broker.api.QuorumCalls;
-import barnabas.broker.measure.RequestCounts;
+import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.QuorumCalls;
+import barnabas.broker.counters.RequestCounts;
 import barnabas.broker.session.BufferPool;
 import barnabas.broker.session.Cost;
 import barnabas.broker.session.Desk;
@@ -15,6 +15,9 @@ import barnabas.broker.session.Session;
 import barnabas.broker.session.SessionLimits;
 import barnabas.broker.session.Throttle;
 import barnabas.broker.session.WriterPool;
+import barnabas.broker.shard.AclAuthorizer;
+import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.Control;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;

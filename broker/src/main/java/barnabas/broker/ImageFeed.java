@@ -1,5 +1,7 @@
 package barnabas.broker;
 
+import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.Shard;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.ClusterListener;

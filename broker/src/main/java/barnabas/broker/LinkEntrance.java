@@ -2,7 +2,8 @@ package barnabas.broker;
 
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.SecurityProtocol;
-import barnabas.broker.peer.ClusterTrust;
+import barnabas.broker.shard.ClusterTrust;
+import barnabas.broker.shard.Shard;
 import barnabas.link.Dialling;
 import barnabas.link.Gate;
 import barnabas.link.Links;

@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import barnabas.auth.Audit;
 import barnabas.broker.session.Session;
+import barnabas.broker.shard.Shard;
 import barnabas.link.FirstBytes;
 import barnabas.metadata.Broker;
 import barnabas.world.ConnectionHandler;

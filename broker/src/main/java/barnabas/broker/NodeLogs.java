@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.broker.shard.Shard;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
 import barnabas.metadata.ClusterImage;

@@ -1,6 +1,7 @@
 package barnabas.broker;
 
 import barnabas.broker.session.Desk;
+import barnabas.broker.shard.Shard;
 import barnabas.metadata.Broker;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;

@@ -6,6 +6,7 @@ import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.ShardReading;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.broker.measure.Watches;
+import barnabas.broker.shard.Shard;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

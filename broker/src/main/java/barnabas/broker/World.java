@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.broker.shard.NodeProcess;
 import barnabas.world.Disk;
 import barnabas.world.LogLevels;
 import barnabas.world.Loop;

@@ -4,7 +4,7 @@ import static barnabas.broker.GuardedNode.NAME;
 import static barnabas.broker.GuardedNode.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.api.AdminAudit;
+import barnabas.broker.api.access.AdminAudit;
 import barnabas.metadata.ClusterImage;
 import barnabas.wire.ApiKey;
 import barnabas.wire.DescribeLogDirsResponse;

@@ -20,7 +20,7 @@ import java.util.List;
 
 /// A connection to a broker over a simulated network, that speaks in encoded bytes: of whole
 /// messages, or of whatever a test wants to send.
-final class Caller implements ConnectionHandler {
+public final class Caller implements ConnectionHandler {
   private static final long PATIENCE_MS = 20_000;
 
   private final SimWorld world;
@@ -46,17 +46,17 @@ final class Caller implements ConnectionHandler {
   }
 
   /// Sends a request and waits for its response.
-  <R extends ResponseMessage> R call(RequestMessage request, int version, Class<R> kind) {
+  public <R extends ResponseMessage> R call(RequestMessage request, int version, Class<R> kind) {
     int correlationId = send(request, version);
     return kind.cast(await(request.apiKey(), version, correlationId));
   }
 
-  <R extends ResponseMessage> R call(RequestMessage request, Class<R> kind) {
+  public <R extends ResponseMessage> R call(RequestMessage request, Class<R> kind) {
     return call(request, request.apiKey().highestVersion(), kind);
   }
 
   /// Sends a request; its correlation id is the result.
-  int send(RequestMessage request, int version) {
+  public int send(RequestMessage request, int version) {
     int correlationId = ++lastCorrelationId;
     RequestHeader header =
         new RequestHeader(request.apiKey().id(), (short) version, correlationId, clientId);

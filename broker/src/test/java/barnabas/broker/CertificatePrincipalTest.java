@@ -7,6 +7,7 @@ import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
 import barnabas.auth.SecurityProtocol;
 import barnabas.broker.session.Session;
+import barnabas.broker.shard.Shard;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Payload;
 import barnabas.world.Certificate;

@@ -2,10 +2,10 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.measure.ApiReading;
+import barnabas.broker.counters.ApiReading;
+import barnabas.broker.counters.TopicReads;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.PartitionReading;
-import barnabas.broker.measure.TopicReads;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;

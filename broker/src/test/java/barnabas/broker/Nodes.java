@@ -5,6 +5,7 @@ import barnabas.auth.ListenerSecurity;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
+import barnabas.broker.shard.Shard;
 import barnabas.link.Peer;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.ClusterImage;
@@ -37,14 +38,14 @@ import java.util.stream.IntStream;
 
 /// A cluster on simulated machines `node-1`, `node-2` and so on, with clients on another. All nodes
 /// are brokers; the first ones vote. A `broker.rack` gets each node's id appended.
-final class Nodes {
+public final class Nodes {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final int PATIENCE_MS = 60_000;
 
-  final SimWorld world;
+  public final SimWorld world;
 
   /// Why nodes did not start or could not go on, by id.
-  final SortedMap<Integer, String> failures = new TreeMap<>();
+  public final SortedMap<Integer, String> failures = new TreeMap<>();
 
   /// For nodes that are started from now on.
   Interception interception = Interception.NONE;
@@ -64,7 +65,7 @@ final class Nodes {
   }
 
   /// Starts them, and waits until each knows all.
-  Nodes(SimWorld world, int count, int voters, Map<String, String> settings) {
+  public Nodes(SimWorld world, int count, int voters, Map<String, String> settings) {
     this(world, count, voters, settings, ListenerSecurity.PLAINTEXT, List.of());
   }
 
@@ -92,11 +93,11 @@ final class Nodes {
     return "node-" + id;
   }
 
-  SimNode machine(int id) {
+  public SimNode machine(int id) {
     return world.node(host(id));
   }
 
-  Node node(int id) {
+  public Node node(int id) {
     return running.get(id);
   }
 
@@ -105,7 +106,7 @@ final class Nodes {
   }
 
   /// Starts nodes, and waits until they serve.
-  void start(int... ids) {
+  public void start(int... ids) {
     IntStream.of(ids).forEach(this::launch);
     await("nodes serve", () -> IntStream.of(ids).allMatch(this::serves));
   }
@@ -139,12 +140,12 @@ final class Nodes {
     node.start(Outcome.of(_ -> serving.add(id), cause -> failures.put(id, cause.getMessage())));
   }
 
-  void kill(int id) {
+  public void kill(int id) {
     machine(id).kill();
   }
 
   /// Stops a node as SIGTERM does.
-  void stop(int id) {
+  public void stop(int id) {
     boolean[] stopped = {false};
     node(id).stop(() -> stopped[0] = true);
     await("node " + id + " stops", () -> stopped[0]);
@@ -162,36 +163,36 @@ final class Nodes {
   }
 
   /// Cuts a node off from the other nodes, but not from clients.
-  void isolate(int id) {
+  public void isolate(int id) {
     IntStream.rangeClosed(1, count)
         .filter(other -> other != id)
         .forEach(other -> world.wires().cut(host(id), host(other)));
   }
 
   /// The newest image that any node has.
-  ClusterImage image() {
+  public ClusterImage image() {
     return newest().image();
   }
 
-  int controller() {
+  public int controller() {
     return newest().controllerId();
   }
 
-  PartitionState state(String topic, int partition) {
+  public PartitionState state(String topic, int partition) {
     return image().topic(topic).partitions().get(partition);
   }
 
   /// A connection to the listener that is for clients and brokers.
-  Caller caller(int id) {
+  public Caller caller(int id) {
     return new Caller(world.node("client"), new Network.Address(host(id), 9092));
   }
 
   /// A connection to the listener that is for clients only.
-  Caller outsideCaller(int id) {
+  public Caller outsideCaller(int id) {
     return new Caller(world.node("client"), new Network.Address(host(id), 9094));
   }
 
-  <A> A submit(Command<A> command) {
+  public <A> A submit(Command<A> command) {
     List<A> answers = new ArrayList<>();
     newest().submit(command, PATIENCE_MS, answers::add);
     await("an answer to " + command, () -> !answers.isEmpty());
@@ -199,14 +200,14 @@ final class Nodes {
   }
 
   /// Makes a topic with the default replication factor, and gives the nodes time to hear of it.
-  Uuid createTopic(String name, int partitions, String... configs) {
+  public Uuid createTopic(String name, int partitions, String... configs) {
     Uuid id = OneNode.createTopic(caller(newest().id()), name, partitions, configs);
     world.runFor(100);
     return id;
   }
 
   /// Writes to the leader with acks=all.
-  ErrorCode produce(String topic, int partition, String... values) {
+  public ErrorCode produce(String topic, int partition, String... values) {
     Caller caller = caller(state(topic, partition).leader());
     var answer =
         caller.call(
@@ -216,7 +217,7 @@ final class Nodes {
   }
 
   /// Looks at a replica on its loop. The partition is null if the node does not hold it.
-  <T> T look(int id, String topic, int partition, Function<Partition, T> look) {
+  public <T> T look(int id, String topic, int partition, Function<Partition, T> look) {
     Topic found = image().topic(topic);
     Shard owner = node(id).shards().getFirst().owner(found.id(), partition);
     List<T> seen = new ArrayList<>();
@@ -225,14 +226,14 @@ final class Nodes {
     return seen.getFirst();
   }
 
-  NodeReading survey(int id) {
+  public NodeReading survey(int id) {
     List<NodeReading> told = new ArrayList<>();
     node(id).survey(told::add);
     await("a survey of node " + id, () -> !told.isEmpty());
     return told.getFirst();
   }
 
-  void await(String what, BooleanSupplier condition) {
+  public void await(String what, BooleanSupplier condition) {
     if (!world.runUntil(condition, PATIENCE_MS)) {
       throw new AssertionError("never: " + what + "; failures: " + failures);
     }

@@ -3,6 +3,7 @@ package barnabas.broker;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.session.Interception;
 import barnabas.broker.session.SessionLimits;
+import barnabas.broker.shard.Shard;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Command;
@@ -38,7 +39,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /// One whole broker on a simulated machine, with clients on another.
-final class OneNode {
+public final class OneNode {
   static final Network.Address ADDRESS = new Network.Address("broker", 9092);
 
   /// A second listener, which tells another address than the one that it listens at.
@@ -305,7 +306,7 @@ final class OneNode {
     }
   }
 
-  static ByteBuffer batch(String... values) {
+  public static ByteBuffer batch(String... values) {
     BatchBuilder builder = new BatchBuilder();
     for (String value : values) {
       builder.append(
@@ -314,11 +315,12 @@ final class OneNode {
     return builder.build().bytes();
   }
 
-  static ProduceRequest produce(String topic, int partition, ByteBuffer records) {
+  public static ProduceRequest produce(String topic, int partition, ByteBuffer records) {
     return produce(topic, partition, (short) -1, records);
   }
 
-  static ProduceRequest produce(String topic, int partition, short acks, ByteBuffer records) {
+  public static ProduceRequest produce(
+      String topic, int partition, short acks, ByteBuffer records) {
     return ProduceRequest.DEFAULT
         .withAcks(acks)
         .withTimeoutMs(30_000)

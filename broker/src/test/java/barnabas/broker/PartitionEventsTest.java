@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.broker.shard.Shard;
 import barnabas.coordinator.engine.EventLog;
 import barnabas.coordinator.engine.PartitionEvents;
 import barnabas.coordinator.engine.ProducerIdentity;

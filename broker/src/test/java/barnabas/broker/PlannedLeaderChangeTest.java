@@ -3,6 +3,7 @@ package barnabas.broker;
 import static barnabas.broker.ThreeReplicas.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.broker.shard.Shard;
 import barnabas.metadata.ConfigResource;
 import barnabas.metadata.ElectLeaders;
 import barnabas.metadata.Handover;

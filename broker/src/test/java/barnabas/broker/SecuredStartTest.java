@@ -9,7 +9,7 @@ import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
 import barnabas.auth.Secret;
 import barnabas.auth.SecurityProtocol;
-import barnabas.broker.peer.ClusterTrust;
+import barnabas.broker.shard.ClusterTrust;
 import barnabas.link.Dialling;
 import barnabas.link.Peer;
 import barnabas.metadata.AlterConfigs;

@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.broker.shard.Shard;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.metadata.AlterConfigs;
@@ -31,13 +32,13 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Assertions;
 
 /// One partition on brokers 1, 2 and 3, led by 1 at first, with `min.insync.replicas` 2.
-final class ThreeReplicas {
-  static final String TOPIC = "flights";
+public final class ThreeReplicas {
+  public static final String TOPIC = "flights";
 
-  final SimWorld world = new SimWorld(1, SimTuning.CALM);
-  final Nodes nodes;
+  public final SimWorld world = new SimWorld(1, SimTuning.CALM);
+  public final Nodes nodes;
 
-  ThreeReplicas() {
+  public ThreeReplicas() {
     this(3, Map.of());
   }
 
@@ -47,7 +48,7 @@ final class ThreeReplicas {
     create();
   }
 
-  void create() {
+  public void create() {
     create(TOPIC, 1);
   }
 
@@ -77,32 +78,32 @@ final class ThreeReplicas {
             List.of(new MovePartitions.Wanted(TOPIC, 0, List.of(target))), true, "a test"));
   }
 
-  PartitionState state() {
+  public PartitionState state() {
     return nodes.state(TOPIC, 0);
   }
 
-  int leader() {
+  public int leader() {
     return state().leader();
   }
 
-  void commit(String... values) {
+  public void commit(String... values) {
     assertThat(nodes.produce(TOPIC, 0, values)).isEqualTo(ErrorCode.NONE);
   }
 
   /// Sends a batch, and gives it a moment to arrive.
-  Sent send(int broker, int acks, ByteBuffer batch) {
+  public Sent send(int broker, int acks, ByteBuffer batch) {
     Caller caller = nodes.caller(broker);
     int id = caller.send(OneNode.produce(TOPIC, 0, (short) acks, batch), 9);
     world.runFor(20);
     return new Sent(caller, id);
   }
 
-  Sent send(int broker, int acks, String... values) {
+  public Sent send(int broker, int acks, String... values) {
     return send(broker, acks, OneNode.batch(values));
   }
 
   /// One record of an idempotent producer.
-  static ByteBuffer idempotent(int sequence) {
+  public static ByteBuffer idempotent(int sequence) {
     return new BatchBuilder()
         .producer(7, (short) 0, sequence)
         .append(SimNode.WALL_START_MS, null, ByteBuffer.allocate(1))
@@ -111,25 +112,25 @@ final class ThreeReplicas {
   }
 
   /// Cuts two brokers' links for replication, but not those of the quorum.
-  void cut(int one, int other) {
+  public void cut(int one, int other) {
     world.wires().cutDirection(Nodes.host(one), Nodes.host(other), 9092);
     world.wires().cutDirection(Nodes.host(other), Nodes.host(one), 9092);
   }
 
-  SimMedium disk(int broker) {
+  public SimMedium disk(int broker) {
     return nodes.machine(broker).medium("data");
   }
 
-  void freezeDisk(int broker, long ms) {
+  public void freezeDisk(int broker, long ms) {
     disk(broker).freezeUntil(world.nanos() + ms * 1_000_000);
   }
 
-  <T> T look(int broker, Function<Partition, T> look) {
+  public <T> T look(int broker, Function<Partition, T> look) {
     return nodes.look(broker, TOPIC, 0, look);
   }
 
   /// Puts a question to a replica. The list gets the answer when it comes.
-  <T> List<T> ask(int broker, BiConsumer<Partition, Consumer<T>> question) {
+  public <T> List<T> ask(int broker, BiConsumer<Partition, Consumer<T>> question) {
     List<T> answers = new ArrayList<>();
     return look(
         broker,
@@ -140,7 +141,7 @@ final class ThreeReplicas {
   }
 
   /// Gives the milliseconds that it took.
-  long awaitIsr(Integer... members) {
+  public long awaitIsr(Integer... members) {
     long began = world.nanos();
     nodes.await("the ISR is " + List.of(members), () -> state().isr().equals(List.of(members)));
     long tookMs = (world.nanos() - began) / 1_000_000;
@@ -149,7 +150,7 @@ final class ThreeReplicas {
   }
 
   /// Waits until all are in sync, and compares their logs byte for byte.
-  void assertAllHave(long endOffset) {
+  public void assertAllHave(long endOffset) {
     awaitIsr(1, 2, 3);
     world.runFor(500);
     for (int broker = 1; broker <= 3; broker++) {
@@ -190,16 +191,16 @@ final class ThreeReplicas {
   }
 
   /// A produce request under way.
-  record Sent(Caller caller, int id) {
-    boolean isAnswered() {
+  public record Sent(Caller caller, int id) {
+    public boolean isAnswered() {
       return caller.hasFrame();
     }
 
-    ProduceResponse.PartitionProduceResponse answer() {
+    public ProduceResponse.PartitionProduceResponse answer() {
       return OneNode.only((ProduceResponse) caller.await(ApiKey.PRODUCE, 9, id));
     }
 
-    ErrorCode error() {
+    public ErrorCode error() {
       return ErrorCode.of(answer().errorCode());
     }
   }

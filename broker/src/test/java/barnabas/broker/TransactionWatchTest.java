@@ -6,6 +6,7 @@ import barnabas.broker.measure.BlockingTransaction;
 import barnabas.broker.measure.Lag;
 import barnabas.broker.measure.PartitionReading;
 import barnabas.broker.session.SessionLimits;
+import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.metadata.Topic;
 import barnabas.record.BatchBuilder;

@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /// A transactional producer that sends single requests, for the topic `flights` and the group `g`.
-final class TransactionalCaller {
+public final class TransactionalCaller {
   final String id;
-  Caller caller;
-  long producerId = -1;
-  short epoch = -1;
+  public Caller caller;
+  public long producerId = -1;
+  public short epoch = -1;
   int timeoutMs = 60_000;
   String group = "g";
   private final boolean raisesEpoch;
@@ -50,7 +50,7 @@ final class TransactionalCaller {
   }
 
   /// For a cluster whose internal topics have one partition each.
-  TransactionalCaller(Nodes nodes, String id, boolean raisesEpoch) {
+  public TransactionalCaller(Nodes nodes, String id, boolean raisesEpoch) {
     this.id = id;
     this.raisesEpoch = raisesEpoch;
     caller = nodes.caller(1);
@@ -62,7 +62,7 @@ final class TransactionalCaller {
   }
 
   /// Goes to the broker that is its coordinator now.
-  void reconnect() {
+  public void reconnect() {
     caller = leaders.apply(TopicNames.TRANSACTION_STATE, 0);
   }
 
@@ -73,7 +73,7 @@ final class TransactionalCaller {
         FindCoordinatorResponse.class);
   }
 
-  ErrorCode init() {
+  public ErrorCode init() {
     var answer =
         caller.call(
             new InitProducerIdRequest(id, timeoutMs, producerId, epoch, List.of()),
@@ -82,7 +82,7 @@ final class TransactionalCaller {
   }
 
   /// Writes a record, after adding its partition if the protocol needs that.
-  ErrorCode send(int partition, int sequence) {
+  public ErrorCode send(int partition, int sequence) {
     if (!raisesEpoch) {
       caller.call(
           new AddPartitionsToTxnRequest(
@@ -115,7 +115,7 @@ final class TransactionalCaller {
             .errorCode());
   }
 
-  ErrorCode commitOffset(long offset) {
+  public ErrorCode commitOffset(long offset) {
     return commitOffset(offset, "", -1);
   }
 
@@ -155,7 +155,7 @@ final class TransactionalCaller {
         new EndTxnRequest(id, producerId, epoch, committed, List.of()), raisesEpoch ? 5 : 3);
   }
 
-  ErrorCode end(boolean committed) {
+  public ErrorCode end(boolean committed) {
     var answer =
         (EndTxnResponse) caller.await(ApiKey.END_TXN, raisesEpoch ? 5 : 3, beginEnd(committed));
     return adopt(answer.errorCode(), answer.producerId(), answer.producerEpoch());

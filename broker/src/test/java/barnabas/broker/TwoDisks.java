@@ -26,42 +26,43 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A broker with two log directories, and partition 0 of a topic as it sees it.
-record TwoDisks(Nodes nodes, int broker) {
-  static final String TOPIC = "flights";
-  static final List<String> PATHS = List.of("data", "more");
+public record TwoDisks(Nodes nodes, int broker) {
+  public static final String TOPIC = "flights";
+  public static final List<String> PATHS = List.of("data", "more");
 
   /// Restarts a broker with a second directory.
-  static TwoDisks of(Nodes nodes, int broker) {
+  public static TwoDisks of(Nodes nodes, int broker) {
     nodes.stop(broker);
     nodes.directories(broker, PATHS.toArray(String[]::new));
     nodes.start(broker);
     return new TwoDisks(nodes, broker);
   }
 
-  static AlterReplicaLogDirsRequest request(String topic, String path, Integer... partitions) {
+  public static AlterReplicaLogDirsRequest request(
+      String topic, String path, Integer... partitions) {
     var named = new AlterReplicaLogDirTopic(topic, List.of(partitions), List.of());
     return AlterReplicaLogDirsRequest.DEFAULT.withDirs(
         List.of(new AlterReplicaLogDir(path, List.of(named), List.of())));
   }
 
-  ErrorCode moveTo(String path) {
+  public ErrorCode moveTo(String path) {
     return ask(request(TOPIC, path, 0));
   }
 
-  ErrorCode ask(AlterReplicaLogDirsRequest request) {
+  public ErrorCode ask(AlterReplicaLogDirsRequest request) {
     var answer = call(request, AlterReplicaLogDirsResponse.class);
     return ErrorCode.of(answer.results().getFirst().partitions().getFirst().errorCode());
   }
 
   /// Has the log moved to the other directory, and gives that.
-  String beginMove() {
+  public String beginMove() {
     String target = other();
     assertThat(moveTo(target)).isEqualTo(ErrorCode.NONE);
     return target;
   }
 
   /// Waits until the topic has no other folder than the log's own in that directory.
-  void awaitOnlyIn(String path) {
+  public void awaitOnlyIn(String path) {
     List<String> wanted = List.of(path + "/0");
     for (int i = 0; i < 1_000 && !folders().equals(wanted); i++) {
       nodes.world.runFor(50);
@@ -70,7 +71,7 @@ record TwoDisks(Nodes nodes, int broker) {
   }
 
   /// Those of the topic, as in `more/0.future`.
-  List<String> folders() {
+  public List<String> folders() {
     String prefix = nodes.image().topic(TOPIC).id() + ".";
     return PATHS.stream()
         .flatMap(
@@ -81,28 +82,28 @@ record TwoDisks(Nodes nodes, int broker) {
         .toList();
   }
 
-  String home() {
+  public String home() {
     return nodes.look(broker, TOPIC, 0, partition -> partition.log().directory());
   }
 
-  String other() {
+  public String other() {
     return PATHS.get(1 - PATHS.indexOf(home()));
   }
 
-  SimMedium disk(String path) {
+  public SimMedium disk(String path) {
     return nodes.machine(broker).medium(path);
   }
 
-  DescribeLogDirsResult describe(String path) {
+  public DescribeLogDirsResult describe(String path) {
     var all = DescribeLogDirsRequest.DEFAULT.withTopics(null);
     return call(all, DescribeLogDirsResponse.class).results().get(PATHS.indexOf(path));
   }
 
-  void throttle(long bytesPerSecond) {
+  public void throttle(long bytesPerSecond) {
     set("replica.alter.log.dirs.io.max.bytes.per.second", String.valueOf(bytesPerSecond));
   }
 
-  void set(String key, String value) {
+  public void set(String key, String value) {
     var resource =
         AlterConfigsResource.DEFAULT
             .withResourceType((byte) 4)
@@ -115,7 +116,7 @@ record TwoDisks(Nodes nodes, int broker) {
     assertThat(answer.responses().getFirst().errorCode()).isZero();
   }
 
-  FetchResponse.PartitionData fetch(long offset) {
+  public FetchResponse.PartitionData fetch(long offset) {
     Caller caller = nodes.caller(broker);
     var request = OneNode.fetch(TOPIC, 0, offset).withIsolationLevel((byte) 1).withMaxWaitMs(0);
     var answer = OneNode.only(caller.call(request, 12, FetchResponse.class));
@@ -125,7 +126,7 @@ record TwoDisks(Nodes nodes, int broker) {
   }
 
   /// The values from an offset on.
-  List<String> values(long from) {
+  public List<String> values(long from) {
     List<String> values = new ArrayList<>();
     for (long next = from, end = fetch(from).highWatermark(); next < end; ) {
       for (RecordBatch batch : RecordBatches.in(((Payload.Memory) fetch(next).records()).bytes())) {

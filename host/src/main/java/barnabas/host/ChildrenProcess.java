@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.broker.NodeProcess;
+import barnabas.broker.shard.NodeProcess;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.world.Loop;

@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.broker.measure.Durations;
+import barnabas.broker.counters.Durations;
 import barnabas.world.Meter;
 import java.util.ArrayList;
 import java.util.List;

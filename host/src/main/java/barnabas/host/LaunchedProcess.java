@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.broker.NodeProcess;
+import barnabas.broker.shard.NodeProcess;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.broker.SecurityUpdates;
+import barnabas.broker.shard.SecurityUpdates;
 import barnabas.metadata.ConfigCatalogue;
 import barnabas.security.LiveListener.Part;
 import barnabas.security.LiveListener.Use;

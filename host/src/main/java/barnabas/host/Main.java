@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.broker.NodeProcess;
+import barnabas.broker.shard.NodeProcess;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.metadata.ConfigCatalogue;

@@ -1,8 +1,8 @@
 package barnabas.host;
 
 import barnabas.broker.Node;
-import barnabas.broker.NodeProcess;
 import barnabas.broker.World;
+import barnabas.broker.shard.NodeProcess;
 import barnabas.host.http.HttpGuard;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;

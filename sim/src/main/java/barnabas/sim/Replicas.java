@@ -1,7 +1,7 @@
 package barnabas.sim;
 
 import barnabas.broker.Node;
-import barnabas.broker.Shard;
+import barnabas.broker.shard.Shard;
 import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.EpochHistory;

@@ -1,5 +1,6 @@
 package barnabas.broker.api;
 
+import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;

@@ -1,13 +1,13 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Answers;
-import barnabas.broker.Coordinators;
-import barnabas.broker.Shard;
-import barnabas.broker.peer.BrokerCalls;
+import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.peer.FindHolders;
 import barnabas.broker.peer.FindLags;
 import barnabas.broker.peer.HoldersFound;
+import barnabas.broker.shard.Answers;
+import barnabas.broker.shard.BrokerCalls;
+import barnabas.broker.shard.Shard;
 import barnabas.link.Service;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,14 +1,14 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Answers;
-import barnabas.broker.Coordinators;
-import barnabas.broker.Coordinators.Surveyed;
-import barnabas.broker.Shard;
+import barnabas.broker.coordination.Coordinators;
+import barnabas.broker.coordination.Coordinators.Surveyed;
 import barnabas.broker.peer.FindLags;
 import barnabas.broker.peer.FindLags.Known;
 import barnabas.broker.peer.FindLags.Question;
 import barnabas.broker.peer.LagsFound;
 import barnabas.broker.peer.LagsFound.Finding;
+import barnabas.broker.shard.Answers;
+import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupSurvey;
 import barnabas.coordinator.GroupSurvey.Position;
 import barnabas.metadata.Topic;

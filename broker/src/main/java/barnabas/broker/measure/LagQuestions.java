@@ -1,12 +1,12 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Answers;
-import barnabas.broker.Shard;
 import barnabas.broker.peer.FindLags;
 import barnabas.broker.peer.FindLags.Known;
 import barnabas.broker.peer.FindLags.Question;
 import barnabas.broker.peer.LagsFound;
 import barnabas.broker.peer.LagsFound.Finding;
+import barnabas.broker.shard.Answers;
+import barnabas.broker.shard.Shard;
 import barnabas.log.PartitionLog;
 import barnabas.replica.Partition;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Coordinators;
-import barnabas.broker.Shard;
+import barnabas.broker.coordination.Coordinators;
+import barnabas.broker.shard.Shard;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;

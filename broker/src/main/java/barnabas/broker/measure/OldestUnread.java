@@ -1,6 +1,6 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Shard;
+import barnabas.broker.shard.Shard;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatch;

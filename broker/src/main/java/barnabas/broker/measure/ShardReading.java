@@ -1,7 +1,9 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Shard;
+import barnabas.broker.counters.ApiReading;
+import barnabas.broker.counters.TopicReads;
 import barnabas.broker.session.Desk;
+import barnabas.broker.shard.Shard;
 import barnabas.metadata.ClusterImage;
 import barnabas.metadata.Configs;
 import barnabas.metadata.PartitionId;

@@ -1,12 +1,12 @@
 package barnabas.broker.measure;
 
-import barnabas.broker.Answers;
-import barnabas.broker.Coordinators;
-import barnabas.broker.Shard;
+import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.measure.BlockingTransaction.Hold;
 import barnabas.broker.measure.BlockingTransaction.Start;
 import barnabas.broker.peer.FindHolders;
 import barnabas.broker.peer.HoldersFound;
+import barnabas.broker.shard.Answers;
+import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.TransactionSurvey;
 import barnabas.metadata.PartitionState;
 import barnabas.metadata.Topic;

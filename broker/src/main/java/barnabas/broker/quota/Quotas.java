@@ -1,8 +1,8 @@
 package barnabas.broker.quota;
 
-import barnabas.broker.Shard;
 import barnabas.broker.session.Cost;
 import barnabas.broker.session.Throttle;
+import barnabas.broker.shard.Shard;
 import barnabas.metadata.ClusterDelta;
 import barnabas.metadata.QuotaKey;
 import barnabas.wire.ApiKey;

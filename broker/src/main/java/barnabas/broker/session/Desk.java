@@ -1,7 +1,7 @@
 package barnabas.broker.session;
 
 import barnabas.auth.ListenerSecurity;
-import barnabas.broker.measure.RequestCounts;
+import barnabas.broker.counters.RequestCounts;
 import barnabas.world.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package barnabas.broker.session;
 
 import barnabas.auth.Audit;
-import barnabas.broker.measure.ApiCounts;
+import barnabas.broker.counters.ApiCounts;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.wire.ApiKey;

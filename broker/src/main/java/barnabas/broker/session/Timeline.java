@@ -1,6 +1,6 @@
 package barnabas.broker.session;
 
-import barnabas.broker.measure.ApiCounts;
+import barnabas.broker.counters.ApiCounts;
 import barnabas.world.Loop;
 
 /// The time of one request, by the clock of its connection's loop: when it arrived, began, was

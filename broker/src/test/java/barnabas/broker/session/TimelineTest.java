@@ -2,7 +2,7 @@ package barnabas.broker.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.broker.measure.RequestCounts;
+import barnabas.broker.counters.RequestCounts;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.world.Loop;

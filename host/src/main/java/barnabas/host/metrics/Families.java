@@ -1,6 +1,6 @@
 package barnabas.host.metrics;
 
-import barnabas.broker.measure.Durations;
+import barnabas.broker.counters.Durations;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;

@@ -1,6 +1,6 @@
 package barnabas.host.metrics;
 
-import barnabas.broker.measure.ApiReading;
+import barnabas.broker.counters.ApiReading;
 import barnabas.broker.measure.BlockingTransaction;
 import barnabas.broker.measure.ClusterReading;
 import barnabas.broker.measure.Lag;

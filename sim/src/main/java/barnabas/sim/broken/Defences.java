@@ -95,7 +95,7 @@ public final class Defences {
               leavesOut("metadata.ImageDraft", "apply", "nextProducerId", 0)),
           late(
               "keep a request's bytes until its batch is durable",
-              does("broker.api.Appends", "answer", "keepBytes", "useBytesAgain")),
+              does("broker.api.records.Appends", "answer", "keepBytes", "useBytesAgain")),
           soon(
               "answer in the order of the requests",
               callsInstead("broker.session.InFlight", "takeAnswered", "peekFirst", "peekLast"),
@@ -116,7 +116,7 @@ public final class Defences {
               gives("coordinator.engine.Engine", "isCommitted", 1)),
           late(
               "load groups again after a load that failed",
-              leavesOut("broker.CoordinatorHost", "load", "after", null)),
+              leavesOut("broker.coordination.CoordinatorHost", "load", "after", null)),
           late(
               "watch the sessions of members",
               gives("coordinator.classic.Rebalances$Watch", "expired", 1)),

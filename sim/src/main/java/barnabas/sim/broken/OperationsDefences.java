@@ -33,8 +33,8 @@ final class OperationsDefences {
           late("let internal topics grow", gives("metadata.InternalTopics", "growOnto", null)),
           late(
               "forget a coordinator that moved away",
-              gives("broker.TopicCoordinators", "forgetDeparted", null)),
-          late("delete what moved away meanwhile", gives("broker.StaleFolders", "add", null)),
+              gives("broker.coordination.TopicCoordinators", "forgetDeparted", null)),
+          late("delete what moved away meanwhile", gives("broker.shard.StaleFolders", "add", null)),
           late("give leaders back", gives("metadata.PreferredLeaders", "returnWhatIsDue", null)),
           late("throttle no replica that is in sync", gives(STREAM, "isExempt", 0)));
 

@@ -19,7 +19,7 @@ final class SecurityDefences {
             late("take no mere user for a node", gives("link.Gate", "isOwn", 1)),
             late(
                 "make no node for lack of ACLs",
-                callsInstead("broker.peer.ClusterTrust", "hasAcl", "isExplicit", "allowed")),
+                callsInstead("broker.shard.ClusterTrust", "hasAcl", "isExplicit", "allowed")),
             late("answer nothing before the login", gives("broker.session.Login", "admits", 1)),
             late(
                 "forget a deleted ACL",

@@ -1,0 +1,90 @@
+package barnabas.broker.api.access;
+
+import barnabas.auth.Principal;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.CreateTopics;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.RequestMessage;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+
+/// Tells the audit log what clients have administered, and with which outcome. That is left out
+/// where nobody is known and everything is allowed.
+public final class AdminAudit {
+  private static final Set<ApiKey> ADMINISTERING =
+      EnumSet.of(
+          ApiKey.CREATE_TOPICS,
+          ApiKey.DELETE_TOPICS,
+          ApiKey.CREATE_PARTITIONS,
+          ApiKey.DELETE_RECORDS,
+          ApiKey.ALTER_CONFIGS,
+          ApiKey.INCREMENTAL_ALTER_CONFIGS,
+          ApiKey.ALTER_CLIENT_QUOTAS,
+          ApiKey.CREATE_ACLS,
+          ApiKey.DELETE_ACLS,
+          ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
+          ApiKey.DELETE_GROUPS,
+          ApiKey.OFFSET_DELETE,
+          ApiKey.WRITE_TXN_MARKERS,
+          ApiKey.ELECT_LEADERS,
+          ApiKey.ALTER_PARTITION_REASSIGNMENTS,
+          ApiKey.ALTER_REPLICA_LOG_DIRS,
+          ApiKey.UPDATE_FEATURES,
+          ApiKey.ADD_RAFT_VOTER,
+          ApiKey.REMOVE_RAFT_VOTER,
+          ApiKey.UNREGISTER_BROKER,
+          ApiKey.RESTART_NODE);
+
+  /// These are told as refusals.
+  private static final Set<ErrorCode> REFUSALS =
+      EnumSet.of(
+          ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          ErrorCode.GROUP_AUTHORIZATION_FAILED);
+
+  private AdminAudit() {}
+
+  /// Whether requests of this API are told.
+  public static boolean covers(ApiKey key) {
+    return ADMINISTERING.contains(key);
+  }
+
+  /// Has a request told once it is answered, also if its client has gone by then. A client without
+  /// rights must not use up the lines for administration.
+  public static void watch(RequestContext context, ConfigCatalogue catalogue) {
+    if (covers(context.key()) && isAudited(context)) {
+      Reader body = Objects.requireNonNull(context.bodyAgain(), "held until it is answered");
+      // Handlers ignore what follows a request, and librdkafka relies on that.
+      RequestMessage request = context.key().readLeadingRequest(body, context.version());
+      var actions =
+          new AdminActions(catalogue, (action, outcome) -> tell(context, action, outcome));
+      context.onAllowedAnswer(response -> actions.describe(request, response));
+    }
+  }
+
+  /// Tells the topics that a Metadata request has created.
+  public static void createdOnDemand(RequestContext context, CreateTopics.Answer answer) {
+    if (isAudited(context)) {
+      answer
+          .topics()
+          .forEach(made -> tell(context, "create topic " + made.name(), made.refusal().code()));
+    }
+  }
+
+  private static boolean isAudited(RequestContext context) {
+    return context.authorizer().enforcesAcls()
+        || !context.session().principal().equals(Principal.ANONYMOUS);
+  }
+
+  /// The outcome comes first, since a long line is cut.
+  private static void tell(RequestContext context, String action, ErrorCode outcome) {
+    if (!REFUSALS.contains(outcome)) {
+      String told = (outcome == ErrorCode.NONE ? "done" : outcome.name()) + ": " + action;
+      context.session().audit().administered(context.who(), context.key().protocolName(), told);
+    }
+  }
+}

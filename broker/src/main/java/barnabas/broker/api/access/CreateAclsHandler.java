@@ -1,0 +1,85 @@
+package barnabas.broker.api.access;
+
+import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.Operations;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.CreateAcls;
+import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.Operation;
+import barnabas.wire.CreateAclsRequest;
+import barnabas.wire.CreateAclsRequest.AclCreation;
+import barnabas.wire.CreateAclsResponse;
+import barnabas.wire.CreateAclsResponse.AclCreationResult;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import java.util.Collections;
+import java.util.List;
+
+/// CreateAcls, key 30, versions 1 to 3: adds ACLs (KIP-140).
+///
+/// - 2 is flexible.
+/// - 3 knows users as resources.
+public final class CreateAclsHandler implements Handler {
+  /// The request has no timeout of its own.
+  private static final int TIMEOUT_MS = 30_000;
+
+  private final AdminParts parts;
+
+  public CreateAclsHandler(AdminParts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    CreateAclsRequest request = CreateAclsRequest.read(context.body(), context.version());
+    if (Operations.refusedAcls(context, Operation.ALTER)) {
+      return;
+    }
+    List<Acl> acls;
+    try {
+      acls = request.creations().stream().map(CreateAclsHandler::acl).toList();
+    } catch (IllegalArgumentException unknownCode) {
+      context.answer(
+          failure(request, new Verdict(ErrorCode.INVALID_REQUEST, unknownCode.getMessage())));
+      return;
+    }
+    parts.submit(
+        context,
+        new CreateAcls(acls),
+        TIMEOUT_MS,
+        answer -> context.answer(response(answer.acls())));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return failure(CreateAclsRequest.read(body, version), new Verdict(error, message));
+  }
+
+  private static CreateAclsResponse failure(CreateAclsRequest request, Verdict refusal) {
+    return response(Collections.nCopies(request.creations().size(), refusal));
+  }
+
+  static Acl acl(AclCreation asked) {
+    return Acl.of(
+        asked.resourceType(),
+        asked.resourceName(),
+        asked.resourcePatternType(),
+        asked.principal(),
+        asked.host(),
+        asked.operation(),
+        asked.permissionType());
+  }
+
+  private static CreateAclsResponse response(List<Verdict> verdicts) {
+    return CreateAclsResponse.DEFAULT.withResults(
+        verdicts.stream()
+            .map(
+                each ->
+                    new AclCreationResult(
+                        each.code().code(), each.refused() ? each.message() : "", List.of()))
+            .toList());
+  }
+}

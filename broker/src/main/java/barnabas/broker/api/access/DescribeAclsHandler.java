@@ -1,0 +1,71 @@
+package barnabas.broker.api.access;
+
+import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.Operations;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.AclFilter;
+import barnabas.metadata.acl.Operation;
+import barnabas.wire.DescribeAclsRequest;
+import barnabas.wire.DescribeAclsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import org.jspecify.annotations.Nullable;
+
+/// DescribeAcls, key 29, versions 1 to 3: lists ACLs (KIP-140).
+///
+/// - 2 is flexible.
+/// - 3 knows users as resources.
+///
+/// Without `authorizer.class.name`, the three APIs for ACLs answer SECURITY_DISABLED.
+public final class DescribeAclsHandler implements Handler {
+  private final AdminParts parts;
+
+  public DescribeAclsHandler(AdminParts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    DescribeAclsRequest request = DescribeAclsRequest.read(context.body(), context.version());
+    if (Operations.refusedAcls(context, Operation.DESCRIBE)) {
+      return;
+    }
+    AclFilter filter;
+    try {
+      filter = filter(request);
+    } catch (IllegalArgumentException unknownCode) {
+      context.answer(refused(ErrorCode.INVALID_REQUEST, unknownCode.getMessage()));
+      return;
+    }
+    parts.search(
+        context,
+        image -> image.acls().matching(filter),
+        acls -> {
+          if (!parts.refusedAsTooLong(context, acls.size())) {
+            context.answer(DescribeAclsResponse.DEFAULT.withResources(new DescribedAcls(acls)));
+          }
+        });
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return refused(error, message);
+  }
+
+  private static DescribeAclsResponse refused(ErrorCode error, @Nullable String message) {
+    return DescribeAclsResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+
+  private static AclFilter filter(DescribeAclsRequest asked) {
+    return AclFilter.of(
+        asked.resourceTypeFilter(),
+        asked.resourceNameFilter(),
+        asked.patternTypeFilter(),
+        asked.principalFilter(),
+        asked.hostFilter(),
+        asked.operation(),
+        asked.permissionType());
+  }
+}

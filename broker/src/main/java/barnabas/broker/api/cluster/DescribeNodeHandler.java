@@ -1,0 +1,101 @@
+package barnabas.broker.api.cluster;
+
+import barnabas.auth.Principal;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.QuorumCalls;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.NodeProcess;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.DescribeNodeRequest;
+import barnabas.wire.DescribeNodeResponse;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// DescribeNode, key 1700, version 0: tells a node's release and when it was started (not in Apache
+/// Kafka).
+public final class DescribeNodeHandler implements Handler {
+  private final int nodeId;
+  private final NodeProcess process;
+  private final QuorumCalls quorum;
+  private final @Nullable PeerCheck peers;
+
+  /// @param peers null on a controller listener
+  public DescribeNodeHandler(
+      int nodeId, NodeProcess process, QuorumCalls quorum, @Nullable PeerCheck peers) {
+    this.quorum = quorum;
+    this.peers = peers;
+    this.nodeId = nodeId;
+    this.process = process;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    DescribeNodeRequest request = DescribeNodeRequest.read(context.body(), context.version());
+    boolean loginIsEnough =
+        request.onlySqlServer() && !context.session().principal().equals(Principal.ANONYMOUS);
+    if (!loginIsEnough && context.refusedWithout(Operation.DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
+    if (request.nodeId() != nodeId) {
+      context.answer(refusal(ErrorCode.INVALID_REQUEST, "node " + nodeId + " is at its address"));
+      return;
+    }
+    boolean seesSettings = context.may(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
+    DescribeNodeResponse answer =
+        DescribeNodeResponse.DEFAULT
+            .withErrorMessage(null)
+            .withSqlServer(sqlServer(context, seesSettings));
+    if (request.onlySqlServer()) {
+      context.answer(answer);
+      return;
+    }
+    DescribeNodeResponse whole =
+        answer
+            .withRelease(process.release())
+            .withStartedMs(process.startedMs())
+            .withConnectWorker(
+                seesSettings ? process.connectWorker(context.session().listener()) : null);
+    if (request.checkPeers() && peers != null) {
+      peers.run(
+          failed -> context.step(() -> addBootstrapFaults(context, whole.withFailedPeers(failed))));
+    } else {
+      context.answer(whole);
+    }
+  }
+
+  /// Its users need its state and addresses. A reason may quote settings.
+  private @Nullable SqlServer sqlServer(RequestContext context, boolean seesSettings) {
+    SqlServer sql = process.sqlServer(context.session().listener());
+    if (sql == null) {
+      return null;
+    }
+    if (!context.may(Operation.DESCRIBE, Resource.CLUSTER)) {
+      return SqlServer.DEFAULT
+          .withState(sql.state())
+          .withUrl(sql.url())
+          .withPostgres(sql.postgres());
+    }
+    return seesSettings ? sql : sql.withReason("");
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return refusal(error, message);
+  }
+
+  private static DescribeNodeResponse refusal(ErrorCode error, String message) {
+    return DescribeNodeResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+
+  private void addBootstrapFaults(RequestContext context, DescribeNodeResponse answer) {
+    quorum.<List<String>>ask(
+        context,
+        (metadata, back) -> back.accept(metadata.bootstrapFaults()),
+        faults -> context.answer(answer.withBootstrapFaults(faults)));
+  }
+}

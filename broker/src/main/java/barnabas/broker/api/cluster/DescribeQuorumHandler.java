@@ -1,0 +1,142 @@
+package barnabas.broker.api.cluster;
+
+import static barnabas.metadata.acl.Operation.DESCRIBE;
+
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.QuorumCalls;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.Broker;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.Resource;
+import barnabas.quorum.QuorumStatus;
+import barnabas.wire.DescribeQuorumRequest;
+import barnabas.wire.DescribeQuorumResponse;
+import barnabas.wire.DescribeQuorumResponse.Listener;
+import barnabas.wire.DescribeQuorumResponse.Node;
+import barnabas.wire.DescribeQuorumResponse.PartitionData;
+import barnabas.wire.DescribeQuorumResponse.ReplicaState;
+import barnabas.wire.DescribeQuorumResponse.TopicData;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import barnabas.world.Network;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// DescribeQuorum, key 55, versions 0 to 2: describes the voters and observers of the metadata log
+/// (KIP-595).
+///
+/// - 1 tells when each was heard of last (KIP-836).
+/// - 2 says errors in words, and tells directories and addresses (KIP-853).
+///
+/// The log is partition 0 of `__cluster_metadata`. The answer is the leader's. If none answers, it
+/// is this node's, with leader -1.
+public final class DescribeQuorumHandler implements Handler {
+
+  private static final String UNKNOWN = "This server does not host this topic-partition.";
+
+  private final QuorumCalls calls;
+
+  public DescribeQuorumHandler(QuorumCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    DescribeQuorumRequest request = DescribeQuorumRequest.read(context.body(), context.version());
+    if (context.refusedWithout(DESCRIBE, Resource.CLUSTER)) {
+      return;
+    }
+    calls.describe(context, (quorum, image) -> response(request, quorum, image));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return DescribeQuorumResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+
+  private static DescribeQuorumResponse response(
+      DescribeQuorumRequest request, QuorumStatus quorum, ClusterImage image) {
+    boolean told = false;
+    List<TopicData> topics = new ArrayList<>();
+    for (DescribeQuorumRequest.TopicData topic : request.topics()) {
+      List<PartitionData> partitions = new ArrayList<>();
+      for (DescribeQuorumRequest.PartitionData partition : topic.partitions()) {
+        boolean known =
+            topic.topicName().equals(TopicNames.CLUSTER_METADATA)
+                && partition.partitionIndex() == 0;
+        told |= known;
+        partitions.add(known ? described(quorum) : unknown(partition.partitionIndex()));
+      }
+      topics.add(new TopicData(topic.topicName(), partitions, List.of()));
+    }
+    return DescribeQuorumResponse.DEFAULT
+        .withTopics(topics)
+        .withNodes(told ? nodes(quorum, image) : List.of());
+  }
+
+  private static PartitionData unknown(int index) {
+    return PartitionData.DEFAULT
+        .withPartitionIndex(index)
+        .withErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
+        .withErrorMessage(UNKNOWN);
+  }
+
+  private static PartitionData described(QuorumStatus quorum) {
+    return PartitionData.DEFAULT
+        .withLeaderId(quorum.leaderId())
+        .withLeaderEpoch((int) Math.min(quorum.term(), Integer.MAX_VALUE))
+        .withHighWatermark(offsetBehind(quorum.commitIndex()))
+        .withCurrentVoters(states(quorum.voters()))
+        .withObservers(states(quorum.observers()));
+  }
+
+  private static List<ReplicaState> states(List<QuorumStatus.Member> members) {
+    return members.stream()
+        .map(
+            each ->
+                new ReplicaState(
+                    each.nodeId(),
+                    each.directoryId(),
+                    offsetBehind(each.endIndex()),
+                    each.lastFetchMs(),
+                    each.lastCaughtUpMs(),
+                    List.of()))
+        .toList();
+  }
+
+  private static long offsetBehind(long index) {
+    return index < 0 ? -1 : index + 1;
+  }
+
+  /// The voters, and the observers that could become one.
+  private static List<Node> nodes(QuorumStatus quorum, ClusterImage image) {
+    SortedMap<Integer, Node> nodes = new TreeMap<>();
+    Stream.concat(
+            quorum.observers().stream().filter(each -> each.address() != null),
+            quorum.voters().stream())
+        .forEach(
+            each ->
+                nodes.put(
+                    each.nodeId(), new Node(each.nodeId(), listeners(each, image), List.of())));
+    return List.copyOf(nodes.values());
+  }
+
+  /// A node on its own has no controller listener, and is reached as a broker.
+  private static List<Listener> listeners(QuorumStatus.Member voter, ClusterImage image) {
+    Network.Address address = voter.address();
+    if (address != null) {
+      return List.of(new Listener(voter.listener(), address.host(), address.port(), List.of()));
+    }
+    Broker broker = image.brokers().get(voter.nodeId());
+    return broker == null
+        ? List.of()
+        : broker.endpoints().stream()
+            .map(each -> new Listener(each.listener(), each.host(), each.port(), List.of()))
+            .toList();
+  }
+}

@@ -1,0 +1,51 @@
+package barnabas.broker.api.cluster;
+
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.QuorumCalls;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.RemoveRaftVoterRequest;
+import barnabas.wire.RemoveRaftVoterResponse;
+import barnabas.wire.ResponseMessage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// RemoveRaftVoter, key 81, version 0: takes a controller's vote in the metadata quorum away
+/// (KIP-853).
+public final class RemoveRaftVoterHandler implements Handler {
+  private static final int TIMEOUT_MS = 25_000;
+
+  private final QuorumCalls calls;
+
+  public RemoveRaftVoterHandler(QuorumCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    RemoveRaftVoterRequest request = RemoveRaftVoterRequest.read(context.body(), context.version());
+    if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
+      return;
+    }
+    calls.changeVoter(
+        context,
+        request.clusterId(),
+        request.voterId(),
+        request.voterDirectoryId(),
+        (metadata, done) ->
+            metadata.removeVoter(request.voterId(), request.voterDirectoryId(), TIMEOUT_MS, done),
+        verdict -> context.answer(response(verdict.code(), verdict.message())));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(error, message);
+  }
+
+  private static RemoveRaftVoterResponse response(ErrorCode error, @Nullable String message) {
+    return new RemoveRaftVoterResponse(0, error.code(), message, List.of());
+  }
+}

@@ -1,0 +1,107 @@
+package barnabas.broker.api.cluster;
+
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.NodeProcess;
+import barnabas.broker.shard.NodeProcess.Successor;
+import barnabas.broker.shard.SecurityUpdates;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Features;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import barnabas.wire.RestartNodeRequest;
+import barnabas.wire.RestartNodeResponse;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// RestartNode, key 1701, version 0: restarts a node with the release that is installed (not in
+/// Apache Kafka).
+///
+/// The node only checks that it would come back. Whether the cluster can spare it is for the client
+/// to judge, as it is for whoever sends SIGTERM.
+public final class RestartNodeHandler implements Handler {
+  private static final Logger LOG = LoggerFactory.getLogger(RestartNodeHandler.class);
+
+  private final int nodeId;
+  private final NodeProcess process;
+  private final Supplier<SecurityUpdates> security;
+  private final Loop loop;
+  private final Supplier<ClusterImage> image;
+
+  public RestartNodeHandler(
+      int nodeId,
+      NodeProcess process,
+      Supplier<SecurityUpdates> security,
+      Loop loop,
+      Supplier<ClusterImage> image) {
+    this.nodeId = nodeId;
+    this.process = process;
+    this.security = security;
+    this.loop = loop;
+    this.image = image;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    RestartNodeRequest request = RestartNodeRequest.read(context.body(), context.version());
+    if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
+      return;
+    }
+    if (request.nodeId() != nodeId || request.startedMs() != process.startedMs()) {
+      context.answer(response(ErrorCode.STALE_BROKER_EPOCH, "another process is at its address"));
+      return;
+    }
+    security
+        .get()
+        .checkRestart(
+            fault -> loop.post(() -> context.step(() -> checkProcess(context, request, fault))));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(error, message);
+  }
+
+  /// `start --check` reads no metadata, so the stored TLS and SASL configs were checked here.
+  private void checkProcess(
+      RequestContext context, RestartNodeRequest request, String securityFault) {
+    if (!securityFault.isEmpty()) {
+      refuse(context, securityFault);
+      return;
+    }
+    process.checkRestart(
+        loop,
+        Outcome.of(
+            successor -> context.step(() -> checked(context, request, successor)),
+            cause -> context.step(() -> refuse(context, cause.getMessage()))));
+  }
+
+  private void checked(RequestContext context, RestartNodeRequest request, Successor successor) {
+    short level = Features.level(image.get(), Features.BARNABAS_VERSION);
+    if (successor.levelMax() < level) {
+      refuse(context, Features.tooOld("the installed release", level));
+      return;
+    }
+    String asker = context.describe();
+    context.answer(response(ErrorCode.NONE, null).withRelease(successor.release()));
+    if (!request.validateOnly()) {
+      LOG.info("node {} restarts because of {}", nodeId, asker);
+      successor.takeOver().run();
+    }
+  }
+
+  private static void refuse(RequestContext context, @Nullable String reason) {
+    context.answer(response(ErrorCode.INVALID_CONFIG, reason));
+  }
+
+  private static RestartNodeResponse response(ErrorCode error, @Nullable String message) {
+    return RestartNodeResponse.DEFAULT.withErrorCode(error.code()).withErrorMessage(message);
+  }
+}

@@ -1,0 +1,49 @@
+package barnabas.broker.api.cluster;
+
+import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.UnregisterBroker;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import barnabas.wire.UnregisterBrokerRequest;
+import barnabas.wire.UnregisterBrokerResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// UnregisterBroker, key 64, version 0: removes a broker's registration from the cluster (KIP-631).
+public final class UnregisterBrokerHandler implements Handler {
+  private static final int TIMEOUT_MS = 25_000;
+
+  private final AdminParts parts;
+
+  public UnregisterBrokerHandler(AdminParts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    UnregisterBrokerRequest request =
+        UnregisterBrokerRequest.read(context.body(), context.version());
+    if (context.refusedWithout(Operation.ALTER, Resource.CLUSTER)) {
+      return;
+    }
+    parts.submit(
+        context,
+        new UnregisterBroker(request.brokerId()),
+        TIMEOUT_MS,
+        verdict -> context.answer(response(verdict.code(), verdict.message())));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(error, message);
+  }
+
+  private static UnregisterBrokerResponse response(ErrorCode error, @Nullable String message) {
+    return new UnregisterBrokerResponse(0, error.code(), message, List.of());
+  }
+}

@@ -1,0 +1,54 @@
+package barnabas.broker.api.common;
+
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.CreateTopics;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Creates an internal topic for the first requests that need it. Owned by the asking loop.
+public final class InternalTopicCreation {
+  private static final int TIMEOUT_MS = 30_000;
+  private static final int WAITING_MAX = 10_000;
+
+  private final ApiParts parts;
+  private final String topic;
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+  public InternalTopicCreation(ApiParts parts, String topic) {
+    this.parts = parts;
+    this.topic = topic;
+  }
+
+  public boolean exists() {
+    return parts.shard().image().topic(topic) != null;
+  }
+
+  /// Goes on with a request once the topic exists, or can't be created now.
+  public void then(RequestContext context, Runnable next) {
+    if (exists() || waiting.size() >= WAITING_MAX) {
+      next.run();
+      return;
+    }
+    waiting.add(() -> context.step(next));
+    if (waiting.size() == 1) {
+      CreateTopics.Wanted wanted =
+          new CreateTopics.Wanted(topic, -1, -1, new TreeMap<>(), List.of());
+      parts
+          .control()
+          .submit(
+              parts.shard().loop(),
+              new CreateTopics(List.of(wanted), false),
+              TIMEOUT_MS,
+              _ -> goOn());
+    }
+  }
+
+  /// Whatever the controller said: somebody else may have created it, and if nobody did, clients
+  /// ask again.
+  private void goOn() {
+    while (!waiting.isEmpty()) {
+      waiting.remove().run();
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package barnabas.broker.api.common;
+
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.OffsetCommitRequest;
+import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
+import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
+import barnabas.wire.OffsetCommitResponse;
+import barnabas.wire.OffsetCommitResponse.OffsetCommitResponsePartition;
+import barnabas.wire.OffsetCommitResponse.OffsetCommitResponseTopic;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What offset commits in and outside of transactions have in common: only partitions that exist,
+/// and that the client may read, reach the coordinator.
+public final class OffsetCommits {
+  private OffsetCommits() {}
+
+  /// @param byId whether the request names topics by their ids
+  /// @param coordinator takes what is left of the request, with names and ids, and answers it
+  /// @param answer hears the answer to the whole request
+  public static void commit(
+      RequestContext context,
+      ClusterImage image,
+      OffsetCommitRequest request,
+      boolean byId,
+      BiConsumer<OffsetCommitRequest, Consumer<OffsetCommitResponse>> coordinator,
+      Consumer<OffsetCommitResponse> answer) {
+    List<Named> named =
+        request.topics().stream().map(topic -> named(context, image, topic, byId)).toList();
+    List<OffsetCommitRequestTopic> known =
+        named.stream().map(Named::there).filter(topic -> !topic.partitions().isEmpty()).toList();
+    if (known.isEmpty()) {
+      answer.accept(merged(named, OffsetCommitResponse.DEFAULT));
+    } else {
+      coordinator.accept(request.withTopics(known), given -> answer.accept(merged(named, given)));
+    }
+  }
+
+  private static Named named(
+      RequestContext context, ClusterImage image, OffsetCommitRequestTopic asked, boolean byId) {
+    Topic found = byId ? image.topic(asked.topicId()) : image.topic(asked.name());
+    if (found == null && byId) {
+      return new Named(asked, null, ErrorCode.UNKNOWN_TOPIC_ID);
+    }
+    return context.allows(
+            Operation.READ, Resource.topic(found == null ? asked.name() : found.name()))
+        ? new Named(asked, found, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+        : new Named(asked, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  }
+
+  public static OffsetCommitResponse refused(OffsetCommitRequest asked, ErrorCode error) {
+    return OffsetCommitResponse.DEFAULT.withTopics(
+        asked.topics().stream()
+            .map(
+                topic ->
+                    OffsetCommitResponseTopic.DEFAULT
+                        .withName(topic.name())
+                        .withTopicId(topic.topicId())
+                        .withPartitions(
+                            topic.partitions().stream()
+                                .map(partition -> answered(partition, error.code()))
+                                .toList()))
+            .toList());
+  }
+
+  /// The coordinator's answer with what was refused here in its place.
+  private static OffsetCommitResponse merged(List<Named> named, OffsetCommitResponse answer) {
+    Iterator<OffsetCommitResponseTopic> next = answer.topics().iterator();
+    List<OffsetCommitResponseTopic> topics = new ArrayList<>();
+    for (Named topic : named) {
+      boolean asked = !topic.there().partitions().isEmpty();
+      Iterator<OffsetCommitResponsePartition> answers =
+          asked
+              ? next.next().partitions().iterator()
+              : List.<OffsetCommitResponsePartition>of().iterator();
+      List<OffsetCommitResponsePartition> partitions = new ArrayList<>();
+      for (OffsetCommitRequestPartition partition : topic.asked.partitions()) {
+        partitions.add(
+            topic.has(partition) ? answers.next() : answered(partition, topic.unknown()));
+      }
+      topics.add(
+          OffsetCommitResponseTopic.DEFAULT
+              .withName(topic.asked.name())
+              .withTopicId(topic.asked.topicId())
+              .withPartitions(partitions));
+    }
+    return OffsetCommitResponse.DEFAULT.withTopics(topics);
+  }
+
+  private static OffsetCommitResponsePartition answered(
+      OffsetCommitRequestPartition partition, short error) {
+    return OffsetCommitResponsePartition.DEFAULT
+        .withPartitionIndex(partition.partitionIndex())
+        .withErrorCode(error);
+  }
+
+  /// A topic of the request and what it is here.
+  ///
+  /// @param absent the error if there is no such topic
+  private record Named(OffsetCommitRequestTopic asked, @Nullable Topic topic, ErrorCode absent) {
+
+    boolean has(OffsetCommitRequestPartition partition) {
+      int index = partition.partitionIndex();
+      return topic != null && index >= 0 && index < topic.partitions().size();
+    }
+
+    short unknown() {
+      return (topic == null ? absent : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION).code();
+    }
+
+    /// The topic with those of its partitions that there are.
+    OffsetCommitRequestTopic there() {
+      return topic == null
+          ? asked.withPartitions(List.of())
+          : asked
+              .withName(topic.name())
+              .withTopicId(topic.id())
+              .withPartitions(asked.partitions().stream().filter(this::has).toList());
+    }
+  }
+}

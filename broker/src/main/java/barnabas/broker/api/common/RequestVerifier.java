@@ -1,0 +1,59 @@
+package barnabas.broker.api.common;
+
+import barnabas.broker.coordination.VerificationSender;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.coordinator.transaction.PartitionName;
+import barnabas.coordinator.transaction.Verification;
+import barnabas.replica.Partition;
+import barnabas.replica.Verified;
+import barnabas.replica.Verifier;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.function.Consumer;
+
+/// Verifies the transaction of one request, for the partitions that it writes to. Immutable: each
+/// partition uses it on its own loop.
+///
+/// @param joins whether the request's version lets partitions join implicitly
+/// @param knowsAbortable whether that version knows TRANSACTION_ABORTABLE
+/// @param retry the error that makes the client send the request again
+public record RequestVerifier(
+    ApiParts parts, String transactionalId, boolean joins, boolean knowsAbortable, ErrorCode retry)
+    implements Verifier {
+  @Override
+  public void verify(
+      Partition partition, long producerId, short producerEpoch, Consumer<Verified> answer) {
+    int index = partition.id().partition();
+    Shard owner = parts.shard().owner(partition.id().topicId(), index);
+    VerificationSender.Subject subject =
+        new VerificationSender.Subject(
+            transactionalId,
+            new ProducerIdentity(producerId, producerEpoch),
+            joins ? Verification.Kind.JOIN : Verification.Kind.VERIFY);
+    parts
+        .coordinators()
+        .get(owner.number())
+        .verifications()
+        .verify(
+            subject,
+            new PartitionName(partition.topic(), index),
+            verified -> answer.accept(forClient(verified)));
+  }
+
+  private Verified forClient(Verified verified) {
+    Refusal refusal = verified.refusal();
+    if (refusal == null) {
+      return verified;
+    }
+    ErrorCode error =
+        switch (refusal.code()) {
+          case PRODUCER_FENCED -> ErrorCode.INVALID_PRODUCER_EPOCH;
+          case TRANSACTION_ABORTABLE ->
+              knowsAbortable ? refusal.code() : ErrorCode.INVALID_TXN_STATE;
+          case INVALID_PRODUCER_ID_MAPPING -> refusal.code();
+          default -> retry;
+        };
+    return new Verified(new Refusal(error, refusal.reason()), verified.at());
+  }
+}

@@ -1,0 +1,183 @@
+package barnabas.broker.api.config;
+
+import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
+
+import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.BrokerLoggers;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.Operations;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ConfigResource;
+import barnabas.metadata.InternalTopics;
+import barnabas.metadata.Topic;
+import barnabas.metadata.TopicNames;
+import barnabas.metadata.Verdict;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.DescribeConfigsRequest;
+import barnabas.wire.DescribeConfigsRequest.DescribeConfigsResource;
+import barnabas.wire.DescribeConfigsResponse;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// DescribeConfigs, key 32, versions 0 to 4: describes configurations of topics, brokers and
+/// groups.
+///
+/// - 1 answers where a value comes from and what would count otherwise, instead of whether it is
+///   the default (KIP-226).
+/// - 3 answers types and, if asked, documentation (KIP-569).
+/// - 4 is flexible.
+///
+/// Apache Kafka 4 starts at version 1. Older sarama clients use version 0 without asking which
+/// versions there are. A broker answers only for itself, and for the defaults of all brokers (empty
+/// name).
+public final class DescribeConfigsHandler implements Handler {
+  /// A kind that Kafka has, and that nothing can be set on here.
+  private static final byte CLIENT_METRICS = 16;
+
+  private static final String TOO_MUCH =
+      "One answer holds at most %d MiB of configs: ask for fewer resources at a time, or name the configs that you need."
+          .formatted(ConfigAnswers.BYTES_MAX >> 20);
+
+  private static final String TOO_MUCH_FOR_CONTROLLER =
+      "A controller's answer holds at most %d KiB of configs: ask for fewer resources at a time, or ask a broker (--bootstrap-server)."
+          .formatted(ConfigAnswers.CONTROLLER_BYTES_MAX >> 10);
+
+  private final AdminParts parts;
+  private final BrokerLoggers loggers;
+
+  public DescribeConfigsHandler(AdminParts parts) {
+    this.parts = parts;
+    this.loggers = new BrokerLoggers(parts.logLevels(), parts.nodeId());
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    DescribeConfigsRequest request = DescribeConfigsRequest.read(context.body(), context.version());
+    ConfigAnswers answers =
+        new ConfigAnswers(
+            request,
+            parts.onController() ? ConfigAnswers.CONTROLLER_BYTES_MAX : ConfigAnswers.BYTES_MAX);
+    String tooMuch = parts.onController() ? TOO_MUCH_FOR_CONTROLLER : TOO_MUCH;
+    List<DescribeConfigsResult> results = new ArrayList<>();
+    boolean full = false;
+    for (DescribeConfigsResource resource : request.resources()) {
+      full = answers.isFull();
+      results.add(
+          full
+              ? refused(resource, ErrorCode.INVALID_REQUEST, tooMuch)
+              : described(context, resource, answers));
+    }
+    if (full) {
+      context.noteRefusal(tooMuch);
+    }
+    context.answer(DescribeConfigsResponse.DEFAULT.withResults(results));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return DescribeConfigsResponse.DEFAULT.withResults(
+        DescribeConfigsRequest.read(body, version).resources().stream()
+            .map(resource -> refused(resource, error, message))
+            .toList());
+  }
+
+  private DescribeConfigsResult described(
+      RequestContext context, DescribeConfigsResource resource, ConfigAnswers answers) {
+    Resource configured = Operations.configured(resource.resourceType(), resource.resourceName());
+    if (!context.allows(DESCRIBE_CONFIGS, configured)) {
+      return refused(resource, configured.denied(), Resource.DENIED);
+    }
+    if (resource.resourceType() == BrokerLoggers.TYPE) {
+      return loggers(resource);
+    }
+    ConfigResource.Kind kind = ConfigResource.Kind.of(resource.resourceType());
+    if (kind == null) {
+      if (resource.resourceType() == CLIENT_METRICS && resource.resourceName().isEmpty()) {
+        return refused(
+            resource,
+            ErrorCode.INVALID_REQUEST,
+            "Client metrics subscription name must not be empty");
+      }
+      return resource.resourceType() == CLIENT_METRICS
+          ? ConfigAnswers.answered(resource, List.of())
+          : refused(
+              resource,
+              ErrorCode.INVALID_REQUEST,
+              "There are no resources of type " + resource.resourceType() + ".");
+    }
+    return switch (kind) {
+      case TOPIC -> topic(resource, answers);
+      case BROKER -> broker(resource, answers);
+      case GROUP -> group(resource, answers);
+    };
+  }
+
+  private DescribeConfigsResult loggers(DescribeConfigsResource resource) {
+    Verdict unknown = loggers.unknown(resource.resourceName());
+    return unknown != null
+        ? refused(resource, unknown.code(), String.valueOf(unknown.message()))
+        : ConfigAnswers.answered(resource, loggers.described(resource.configurationKeys()));
+  }
+
+  private DescribeConfigsResult topic(DescribeConfigsResource resource, ConfigAnswers answers) {
+    ClusterImage image = parts.image();
+    String name = resource.resourceName();
+    String fault = TopicNames.fault(name);
+    if (fault != null) {
+      return refused(resource, ErrorCode.INVALID_TOPIC_EXCEPTION, fault);
+    }
+    Topic topic = image.topic(name);
+    if (topic == null) {
+      return refused(
+          resource, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic.");
+    }
+    Map<String, String> own = InternalTopics.configs(image, name);
+    int replicas = topic.settledReplicas();
+    Object alike = topic.internal() ? resource : Map.entry(replicas, own);
+    return answers.answered(
+        resource, alike, () -> parts.configs().describeTopic(image, name, replicas, own));
+  }
+
+  private DescribeConfigsResult broker(DescribeConfigsResource resource, ConfigAnswers answers) {
+    ClusterImage image = parts.image();
+    String name = resource.resourceName();
+    if (name.isEmpty()) {
+      return answers.answered(resource, resource, () -> parts.configs().describeAllBrokers(image));
+    }
+    if (!name.equals(Integer.toString(parts.nodeId()))) {
+      return refused(
+          resource,
+          ErrorCode.INVALID_REQUEST,
+          "This is broker %d; ask the other for its configs.".formatted(parts.nodeId()));
+    }
+    return answers.answered(
+        resource, resource, () -> parts.configs().describeBroker(image, parts.nodeId()));
+  }
+
+  /// A group has configs before it has members.
+  private DescribeConfigsResult group(DescribeConfigsResource resource, ConfigAnswers answers) {
+    ClusterImage image = parts.image();
+    String id = resource.resourceName();
+    return id.isEmpty()
+        ? refused(resource, ErrorCode.INVALID_REQUEST, "Group name must not be empty")
+        : answers.answered(
+            resource,
+            resource,
+            () -> parts.configs().describeGroup(image, image.configs(ConfigResource.group(id))));
+  }
+
+  private static DescribeConfigsResult refused(
+      DescribeConfigsResource resource, ErrorCode error, String words) {
+    return DescribeConfigsResult.DEFAULT
+        .withErrorCode(error.code())
+        .withErrorMessage(words)
+        .withResourceType(resource.resourceType())
+        .withResourceName(resource.resourceName());
+  }
+}

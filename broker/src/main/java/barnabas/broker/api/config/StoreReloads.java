@@ -1,0 +1,41 @@
+package barnabas.broker.api.config;
+
+import barnabas.metadata.AlterConfigs.Deed;
+import barnabas.metadata.AlterConfigs.Operation;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ConfigResource;
+import barnabas.metadata.Configs;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Kafka reads a key or trust store again when its location is set to what it already is (KIP-226).
+/// This broker follows its files anyway, so such an operation succeeds and stores nothing: a stored
+/// location would override later changes of the settings file.
+final class StoreReloads {
+  private static final Pattern KEY =
+      Pattern.compile("listener\\.name\\..+\\.(ssl\\.(?:key|trust)store\\.(?:location|type))");
+
+  private StoreReloads() {}
+
+  /// Whether the operations on this broker are only a reload of its static stores.
+  static boolean isAll(Configs own, ClusterImage image, List<Operation> operations) {
+    Map<String, String> dynamic = image.configs(ConfigResource.broker(own.nodeId()));
+    return operations.stream().anyMatch(each -> each.key().endsWith(".location"))
+        && operations.stream()
+            .allMatch(each -> !dynamic.containsKey(each.key()) && isReload(own.fixed(), each));
+  }
+
+  private static boolean isReload(Map<String, String> settings, Operation operation) {
+    String key = operation.key();
+    String value = operation.value();
+    Matcher parts = KEY.matcher(key);
+    if (operation.deed() != Deed.SET || value == null || !parts.matches()) {
+      return false;
+    }
+    String inForce = settings.getOrDefault(key, settings.getOrDefault(parts.group(1), ""));
+    // A store's type has no effect: it is recognized by its content.
+    return key.endsWith(".type") || value.strip().equals(inForce.strip());
+  }
+}

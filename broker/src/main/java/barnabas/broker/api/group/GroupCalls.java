@@ -1,0 +1,91 @@
+package barnabas.broker.api.group;
+
+import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.CoordinatorCheck;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.Answers;
+import barnabas.coordinator.GroupCoordinator;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The way from the handlers of one loop to the coordinators of groups, on whatever loop those are,
+/// and back. Owned by the asking loop.
+final class GroupCalls {
+  private final ApiParts parts;
+  private final CoordinatorCheck check;
+
+  GroupCalls(ApiParts parts) {
+    this.parts = parts;
+    this.check = new CoordinatorCheck(parts);
+  }
+
+  /// Asks the coordinator of a group.
+  ///
+  /// @param context the request that asks
+  /// @param question is put on the coordinator's loop
+  /// @param refused makes the answer if this broker does not coordinate the group
+  /// @param answer hears once, on this loop
+  <A> void ask(
+      RequestContext context,
+      String groupId,
+      BiConsumer<GroupCoordinator, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    boolean mayTakeLong = context.key() == ApiKey.JOIN_GROUP || context.key() == ApiKey.SYNC_GROUP;
+    parts
+        .groups()
+        .<A>ask(
+            groupId,
+            (coordinator, answered) -> {
+              question.accept(coordinator, answered);
+              if (mayTakeLong) {
+                parts.shard().loop().post(context::releaseBytes);
+              }
+            },
+            refused,
+            given -> context.step(() -> check.pass(context, groupId, given, refused, answer)));
+  }
+
+  /// Asks the coordinators of several groups, each group once.
+  ///
+  /// @param operation what the client needs the right to do with each
+  /// @param question is put on the coordinator's loop
+  /// @param refused makes the answer for a group that is denied, or not coordinated here
+  /// @param done takes the answers in the order of the groups
+  <A> void askEach(
+      RequestContext context,
+      Operation operation,
+      List<String> groupIds,
+      Question<A> question,
+      BiFunction<String, ErrorCode, A> refused,
+      Consumer<List<A>> done) {
+    Answers.<String, A>all(
+        List.copyOf(new LinkedHashSet<>(groupIds)),
+        (groupId, answer) -> {
+          if (!context.allows(operation, Resource.group(groupId))) {
+            answer.accept(refused.apply(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED));
+            return;
+          }
+          this.<A>ask(
+              context,
+              groupId,
+              (coordinator, answered) -> question.put(coordinator, groupId, answered),
+              error -> refused.apply(groupId, error),
+              answer);
+        },
+        done);
+  }
+
+  /// What is asked of a group's coordinator.
+  interface Question<A> {
+    void put(GroupCoordinator coordinator, String groupId, Consumer<A> answer);
+  }
+}

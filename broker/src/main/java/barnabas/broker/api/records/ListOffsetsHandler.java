@@ -1,0 +1,142 @@
+package barnabas.broker.api.records;
+
+import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.PartitionCalls;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.replica.ListedOffset;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ListOffsetsRequest;
+import barnabas.wire.ListOffsetsRequest.ListOffsetsPartition;
+import barnabas.wire.ListOffsetsRequest.ListOffsetsTopic;
+import barnabas.wire.ListOffsetsResponse;
+import barnabas.wire.ListOffsetsResponse.ListOffsetsPartitionResponse;
+import barnabas.wire.ListOffsetsResponse.ListOffsetsTopicResponse;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/// ListOffsets, key 2, versions 1 to 11: finds the offset for a timestamp, or the first and last
+/// offsets.
+///
+/// - 2 brings the isolation level.
+/// - 4 brings the leader's epoch and answers that of the record (KIP-320).
+/// - 5 may answer OFFSET_NOT_AVAILABLE; before, that is LEADER_NOT_AVAILABLE (KIP-207).
+/// - 6 is flexible.
+/// - 7 knows -3, the largest timestamp (KIP-734).
+/// - 8 knows -4, the earliest local offset (KIP-405).
+/// - 9 knows -5, the latest tiered offset (KIP-1005).
+/// - 10 brings a timeout (KIP-1075).
+/// - 11 knows -6, the earliest offset that is to be tiered (KIP-1023).
+///
+/// The replica id is ignored: kafka-python 3 sends 0. There is no tiered storage, so -4 (earliest
+/// local offset) means -2 (earliest), and -5 and -6 find nothing.
+public final class ListOffsetsHandler implements Handler {
+  private static final short NOT_AVAILABLE_SINCE = 5;
+  private static final long[] LOWEST_TIMESTAMP_BY_VERSION = {
+    -2, -2, -2, -2, -2, -2, -2, -3, -4, -5, -5, -6
+  };
+
+  private final ApiParts parts;
+
+  public ListOffsetsHandler(ApiParts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    ListOffsetsRequest request = ListOffsetsRequest.read(context.body(), context.version());
+    PartitionCalls<ListedOffset> calls =
+        new PartitionCalls<>(
+            parts.shard(),
+            context,
+            ListOffsetsHandler::refused,
+            answers -> context.answer(response(request, context.version(), answers)));
+    Set<PartitionName> twice = namedTwice(request);
+    boolean stable = request.isolationLevel() == FetchAnswer.READ_COMMITTED;
+    for (ListOffsetsTopic topic : request.topics()) {
+      boolean allowed = context.allows(Operation.DESCRIBE, Resource.topic(topic.name()));
+      Topic known = parts.shard().image().topic(topic.name());
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        long timestamp = partition.timestamp();
+        if (!allowed) {
+          calls.answer(refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+        } else if (timestamp < LOWEST_TIMESTAMP_BY_VERSION[context.version()]) {
+          calls.answer(refused(ErrorCode.UNSUPPORTED_VERSION));
+        } else if (twice.contains(new PartitionName(topic.name(), partition.partitionIndex()))) {
+          calls.answer(refused(ErrorCode.INVALID_REQUEST));
+        } else {
+          calls.ask(
+              known,
+              partition.partitionIndex(),
+              (asked, answer) ->
+                  asked.listOffset(timestamp, partition.currentLeaderEpoch(), stable, answer));
+        }
+      }
+    }
+    calls.go();
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(
+        ListOffsetsRequest.read(body, version), version, PartitionCalls.forAll(refused(error)));
+  }
+
+  /// The partitions that are asked for more than once, which nobody needs and which would multiply
+  /// the work.
+  private static Set<PartitionName> namedTwice(ListOffsetsRequest request) {
+    Set<PartitionName> once = new HashSet<>();
+    Set<PartitionName> twice = new HashSet<>();
+    for (ListOffsetsTopic topic : request.topics()) {
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        PartitionName name = new PartitionName(topic.name(), partition.partitionIndex());
+        if (!once.add(name)) {
+          twice.add(name);
+        }
+      }
+    }
+    return twice;
+  }
+
+  private static ListedOffset refused(ErrorCode error) {
+    return new ListedOffset(error, -1, -1, -1);
+  }
+
+  private static ListOffsetsResponse response(
+      ListOffsetsRequest request, short version, List<ListedOffset> answers) {
+    Iterator<ListedOffset> next = answers.iterator();
+    List<ListOffsetsTopicResponse> topics = new ArrayList<>();
+    for (ListOffsetsTopic topic : request.topics()) {
+      List<ListOffsetsPartitionResponse> partitions = new ArrayList<>();
+      for (ListOffsetsPartition partition : topic.partitions()) {
+        ListedOffset answer = next.next();
+        partitions.add(
+            new ListOffsetsPartitionResponse(
+                partition.partitionIndex(),
+                told(answer.error(), version).code(),
+                answer.timestampMs(),
+                answer.offset(),
+                answer.leaderEpoch(),
+                List.of()));
+      }
+      topics.add(new ListOffsetsTopicResponse(topic.name(), partitions, List.of()));
+    }
+    return ListOffsetsResponse.DEFAULT.withTopics(topics);
+  }
+
+  private static ErrorCode told(ErrorCode error, short version) {
+    return error == ErrorCode.OFFSET_NOT_AVAILABLE && version < NOT_AVAILABLE_SINCE
+        ? ErrorCode.LEADER_NOT_AVAILABLE
+        : error;
+  }
+
+  private record PartitionName(String topic, int index) {}
+}

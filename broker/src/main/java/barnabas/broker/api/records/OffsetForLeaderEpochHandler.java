@@ -1,0 +1,91 @@
+package barnabas.broker.api.records;
+
+import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
+
+import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.PartitionCalls;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.Topic;
+import barnabas.metadata.acl.Resource;
+import barnabas.replica.EpochEndAnswer;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.OffsetForLeaderEpochRequest;
+import barnabas.wire.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
+import barnabas.wire.OffsetForLeaderEpochRequest.OffsetForLeaderTopic;
+import barnabas.wire.OffsetForLeaderEpochResponse;
+import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
+import barnabas.wire.OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/// OffsetForLeaderEpoch, key 23, versions 2 to 4: finds where a leader epoch ended, so that
+/// consumers notice a truncated log (KIP-320).
+///
+/// - 3 brings the replica id, which changes nothing: clients are answered as consumers.
+/// - 4 is flexible.
+public final class OffsetForLeaderEpochHandler implements Handler {
+  private final ApiParts parts;
+
+  public OffsetForLeaderEpochHandler(ApiParts parts) {
+    this.parts = parts;
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    OffsetForLeaderEpochRequest request =
+        OffsetForLeaderEpochRequest.read(context.body(), context.version());
+    PartitionCalls<EpochEndAnswer> calls =
+        new PartitionCalls<>(
+            parts.shard(),
+            context,
+            error -> new EpochEndAnswer(error, -1, -1),
+            answers -> context.answer(response(request, answers)));
+    for (OffsetForLeaderTopic topic : request.topics()) {
+      boolean allowed =
+          context.may(CLUSTER_ACTION, Resource.CLUSTER)
+              || context.allows(DESCRIBE, Resource.topic(topic.topic()));
+      Topic known = parts.shard().image().topic(topic.topic());
+      for (OffsetForLeaderPartition partition : topic.partitions()) {
+        if (!allowed) {
+          calls.answer(new EpochEndAnswer(ErrorCode.TOPIC_AUTHORIZATION_FAILED, -1, -1));
+          continue;
+        }
+        calls.ask(
+            known,
+            partition.partition(),
+            (asked, answer) ->
+                asked.epochEnd(partition.currentLeaderEpoch(), partition.leaderEpoch(), answer));
+      }
+    }
+    calls.go();
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(
+        OffsetForLeaderEpochRequest.read(body, version),
+        PartitionCalls.forAll(new EpochEndAnswer(error, -1, -1)));
+  }
+
+  private static OffsetForLeaderEpochResponse response(
+      OffsetForLeaderEpochRequest request, List<EpochEndAnswer> answers) {
+    Iterator<EpochEndAnswer> next = answers.iterator();
+    List<OffsetForLeaderTopicResult> topics = new ArrayList<>();
+    for (OffsetForLeaderTopic topic : request.topics()) {
+      List<EpochEndOffset> partitions = new ArrayList<>();
+      for (OffsetForLeaderPartition partition : topic.partitions()) {
+        EpochEndAnswer end = next.next();
+        partitions.add(
+            new EpochEndOffset(
+                end.error().code(), partition.partition(), end.epoch(), end.offset(), List.of()));
+      }
+      topics.add(new OffsetForLeaderTopicResult(topic.topic(), partitions, List.of()));
+    }
+    return OffsetForLeaderEpochResponse.DEFAULT.withTopics(topics);
+  }
+}

@@ -1,0 +1,65 @@
+package barnabas.broker.api.transaction;
+
+import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.Handler;
+import barnabas.broker.session.RequestContext;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.coordinator.transaction.ProducerAnswer;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.wire.EndTxnRequest;
+import barnabas.wire.EndTxnResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.ResponseMessage;
+import java.util.List;
+
+/// EndTxn, key 26, versions 0 to 5: commits or aborts a transaction.
+///
+/// - 2 may answer PRODUCER_FENCED.
+/// - 3 is flexible.
+/// - 4 may answer TRANSACTION_ABORTABLE (KIP-890).
+/// - 5 raises the producer's epoch and answers it (KIP-890).
+///
+/// Once the outcome is synced, the answer waits up to 500 ms for the markers.
+public final class EndTxnHandler implements Handler {
+  private static final int FENCED_SINCE = 2;
+  private static final int RAISES_EPOCH_SINCE = 5;
+
+  private final TransactionCalls transactions;
+
+  public EndTxnHandler(ApiParts parts) {
+    transactions = new TransactionCalls(parts);
+  }
+
+  @Override
+  public void handle(RequestContext context) {
+    EndTxnRequest request = EndTxnRequest.read(context.body(), context.version());
+    String id = request.transactionalId();
+    if (context.refusedWithout(Operation.WRITE, Resource.transactionalId(id))) {
+      return;
+    }
+    ProducerIdentity claimed = new ProducerIdentity(request.producerId(), request.producerEpoch());
+    boolean raisesEpoch = context.version() >= RAISES_EPOCH_SINCE;
+    transactions.<ProducerAnswer>ask(
+        context,
+        id,
+        (coordinator, answer) ->
+            coordinator.end(id, claimed, request.committed(), raisesEpoch, answer),
+        ProducerAnswer::refused,
+        given ->
+            context.answer(
+                response(
+                    TransactionCalls.told(context, given.error(), FENCED_SINCE),
+                    given.producer())));
+  }
+
+  @Override
+  public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
+    return response(error, ProducerIdentity.NONE);
+  }
+
+  private static EndTxnResponse response(ErrorCode error, ProducerIdentity producer) {
+    return new EndTxnResponse(0, error.code(), producer.id(), producer.epoch(), List.of());
+  }
+}

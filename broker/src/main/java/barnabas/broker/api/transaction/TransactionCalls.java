@@ -1,0 +1,67 @@
+package barnabas.broker.api.transaction;
+
+import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.session.RequestContext;
+import barnabas.coordinator.transaction.TransactionCoordinator;
+import barnabas.coordinator.transaction.Verification;
+import barnabas.replica.Verified;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The way from the handlers of one loop to the coordinators of transactions and back. Owned by the
+/// asking loop.
+record TransactionCalls(ApiParts parts) {
+  /// Asks the coordinator of a transactional id.
+  ///
+  /// @param question is put on the coordinator's loop
+  /// @param refused makes the answer if the id is empty, or not coordinated by this broker
+  /// @param answer hears once, on this loop
+  <A> void ask(
+      RequestContext context,
+      String transactionalId,
+      BiConsumer<TransactionCoordinator, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    if (transactionalId.isEmpty()) {
+      answer.accept(refused.apply(ErrorCode.INVALID_REQUEST));
+    } else {
+      parts
+          .transactions()
+          .ask(
+              transactionalId,
+              question,
+              refused,
+              given -> context.step(() -> answer.accept(given)));
+    }
+  }
+
+  /// Has partitions added to a transaction, or verified.
+  void verify(RequestContext context, Verification wanted, Consumer<ErrorCode> answer) {
+    this.<Verified>ask(
+        context,
+        wanted.transactionalId(),
+        (coordinator, verified) -> coordinator.verify(wanted, verified),
+        TransactionCoordinator::refused,
+        verified -> {
+          Refusal refusal = verified.refusal();
+          answer.accept(refusal == null ? ErrorCode.NONE : refusal.code());
+        });
+  }
+
+  /// The error as a client of this version knows it. A refusal that ends the producer's attempt is
+  /// logged.
+  ///
+  /// @param fencedSince the first version that knows PRODUCER_FENCED (KIP-588)
+  static ErrorCode told(RequestContext context, ErrorCode error, int fencedSince) {
+    String fault = TransactionCoordinator.fault(error);
+    if (fault != null) {
+      context.noteRefusal(fault);
+    }
+    return error == ErrorCode.PRODUCER_FENCED && context.version() < fencedSince
+        ? ErrorCode.INVALID_PRODUCER_EPOCH
+        : error;
+  }
+}

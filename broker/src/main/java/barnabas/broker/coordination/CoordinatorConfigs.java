@@ -1,0 +1,74 @@
+package barnabas.broker.coordination;
+
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.assignment.Assignor;
+import barnabas.coordinator.membership.ConsumerGroupSettings;
+import barnabas.coordinator.membership.GroupSettings;
+import barnabas.coordinator.transaction.TransactionSettings;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Configs;
+import barnabas.metadata.TopicNames;
+import barnabas.metadata.TopicSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// The broker's configs, as coordinators need them. Owned by the shard's loop.
+record CoordinatorConfigs(Shard shard, Configs configs) {
+  private static final long MS_PER_MINUTE = 60_000;
+
+  TransactionSettings transactions() {
+    return new TransactionSettings(
+        number("transaction.max.timeout.ms"),
+        number("transactional.id.expiration.ms"),
+        number("transaction.remove.expired.transaction.cleanup.interval.ms"));
+  }
+
+  GroupSettings groups() {
+    ClusterImage image = shard.image();
+    TopicSettings topic = TopicSettings.of(configs, image, TopicNames.CONSUMER_OFFSETS);
+    return new GroupSettings(
+        number("group.min.session.timeout.ms"),
+        number("group.max.session.timeout.ms"),
+        number("group.max.size"),
+        number("group.initial.rebalance.delay.ms"),
+        number("offset.metadata.max.bytes"),
+        topic.maxMessageBytes(),
+        configs.brokerNumber(image, "offsets.retention.minutes") * MS_PER_MINUTE,
+        configs.brokerNumber(image, "offsets.retention.check.interval.ms"),
+        consumerSettings(image));
+  }
+
+  /// Invalid values are replaced by the nearest valid ones, since the broker is running already.
+  private ConsumerGroupSettings consumerSettings(ClusterImage image) {
+    List<Assignor> assignors = new ArrayList<>();
+    for (String name : configs.broker(image, "group.consumer.assignors").split(",")) {
+      Assignor assignor = Assignor.named(name.trim());
+      if (assignor != null) {
+        assignors.add(assignor);
+      }
+    }
+    String policy = configs.broker(image, "group.consumer.migration.policy");
+    return new ConsumerGroupSettings(
+        groupId ->
+            new ConsumerGroupSettings.Timeouts(
+                bounded(groupId, "session.timeout.ms"),
+                bounded(groupId, "heartbeat.interval.ms"),
+                bounded(groupId, "assignment.interval.ms")),
+        number("group.consumer.max.size"),
+        assignors.isEmpty() ? Assignor.ALL : assignors,
+        ConsumerGroupSettings.Migration.valueOf(policy.toUpperCase(Locale.ROOT)));
+  }
+
+  /// The setting of a group: its own, else the broker's. A group's own may be older than the
+  /// broker's bounds.
+  private int bounded(String groupId, String time) {
+    long ms = Long.parseLong(configs.group(shard.image(), groupId, "consumer." + time));
+    long most = number("group.consumer.max." + time);
+    return (int) Math.max(number("group.consumer.min." + time), Math.min(most, ms));
+  }
+
+  private int number(String key) {
+    return (int) Math.min(configs.brokerNumber(shard.image(), key), Integer.MAX_VALUE);
+  }
+}

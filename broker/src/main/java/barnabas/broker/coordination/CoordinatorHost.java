@@ -1,0 +1,240 @@
+package barnabas.broker.coordination;
+
+import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.engine.Coordinator;
+import barnabas.log.PartitionLog;
+import barnabas.replica.Partition;
+import barnabas.replica.PartitionListener;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Refusal;
+import barnabas.world.Loop;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps one coordinator in step with its partition. Owned by that partition's loop.
+///
+/// A bug that the coordinator meets costs the request that met it an error, and the coordinator
+/// what it had not stored: it is closed, and loads its state again. The same happens if the other
+/// replicas commit nothing for long, so that clients look for another coordinator.
+final class CoordinatorHost<T extends Coordinator> implements PartitionListener {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorHost.class);
+  private static final long LOAD_AGAIN_MS = 500;
+  private static final long LOAD_AGAIN_MS_MAX = 15_000;
+  private static final long COMMIT_MS_MAX = 5_000;
+
+  private final int brokerId;
+  private final Bugs bugs;
+  private final Partition partition;
+  private final GuardedLoop loop;
+  private final T coordinator;
+  private final Set<Once<?>> unanswered = new LinkedHashSet<>();
+  private final LoadWaits waits;
+  private Loop.@Nullable Timer commitTimer;
+  private int loads;
+
+  /// Whether the partition is led here, and has committed what earlier leaders left.
+  private boolean leading;
+
+  /// Whether it was closed for lack of commits, and is not loaded again yet.
+  private boolean stalled;
+
+  /// @param make makes the coordinator of a partition, on the loop that it is given
+  CoordinatorHost(Shard shard, Partition partition, BiFunction<Partition, Loop, T> make) {
+    this.brokerId = shard.links().nodeId();
+    this.waits = new LoadWaits(shard.loop());
+    this.bugs = shard.bugs();
+    this.partition = partition;
+    this.loop = new GuardedLoop(shard.loop(), this::failed);
+    this.coordinator = make.apply(partition, loop);
+  }
+
+  Partition partition() {
+    return partition;
+  }
+
+  T coordinator() {
+    return coordinator;
+  }
+
+  /// Whether the cluster's metadata name this broker as the coordinator.
+  boolean isElected() {
+    return partition.leadership().leaderId() == brokerId;
+  }
+
+  /// Runs a task once the coordinator is loaded; at once if that is not to be expected.
+  void onceLoaded(Runnable task) {
+    if (shouldServe()) {
+      waits.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  private boolean shouldServe() {
+    return isElected() && !partition.isOffline();
+  }
+
+  /// Tells the coordinator something that needs no answer.
+  void tell(Consumer<T> news) {
+    loop.run(() -> news.accept(coordinator));
+  }
+
+  /// Puts a question to the coordinator.
+  ///
+  /// @param refused makes the answer if this broker is not the coordinator, or a bug is met
+  /// @param answer hears once
+  <A> void ask(
+      BiConsumer<T, Consumer<A>> question, Function<ErrorCode, A> refused, Consumer<A> answer) {
+    if (!leading || stalled) {
+      // Not COORDINATOR_LOAD_IN_PROGRESS: that would keep clients here, though another broker may
+      // have taken over.
+      answer.accept(
+          refused.apply(
+              shouldServe() ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NOT_COORDINATOR));
+      return;
+    }
+    Once<A> once = new Once<>(refused, answer);
+    unanswered.add(once);
+    try {
+      question.accept(coordinator, once);
+    } catch (RuntimeException bug) {
+      once.ifDropped = ErrorCode.UNKNOWN_SERVER_ERROR;
+      failed(bug);
+    }
+    watchCommits();
+  }
+
+  private void watchCommits() {
+    PartitionLog log = partition.log();
+    if (commitTimer == null
+        && log != null
+        && !unanswered.isEmpty()
+        && partition.leadership().replicas().size() > 1) {
+      long end = log.endOffset();
+      int began = loads;
+      commitTimer = loop.after(COMMIT_MS_MAX, () -> expectCommit(began, end));
+    }
+  }
+
+  private void expectCommit(int began, long end) {
+    commitTimer = null;
+    if (loads == began && leading && partition.highWatermark() < end) {
+      LOG.warn(
+          "{}-{}: its coordinator pauses until offset {} is committed, which takes more than {} ms",
+          partition.topic(),
+          partition.id().partition(),
+          end - 1,
+          COMMIT_MS_MAX);
+      stalled = true;
+      undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "the replicas commit nothing"));
+    } else {
+      watchCommits();
+    }
+  }
+
+  private void failed(RuntimeException bug) {
+    bugs.met("coordinating " + partition.topic() + "-" + partition.id().partition(), bug);
+    List<Once<?>> asked = List.copyOf(unanswered);
+    undone(new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "a bug was met"));
+    asked.forEach(Once::drop);
+  }
+
+  @Override
+  public void leads() {
+    if (!leading) {
+      leading = true;
+      load(LOAD_AGAIN_MS);
+    }
+  }
+
+  /// Loads the state, again and again while that can't be done: the log may be out of room, and be
+  /// cut at this moment.
+  ///
+  /// @param againMs when to try again, if it can't be done now
+  private void load(long againMs) {
+    int began = ++loads;
+    coordinator.load(
+        refusal -> {
+          stalled = false;
+          if (refusal != null && loads == began) {
+            loop.after(againMs, () -> loadAgain(began, againMs));
+          }
+          // Not from inside the partition's change of role, or its commit.
+          loop.atTurnEnd(this::admit);
+        });
+  }
+
+  private void admit() {
+    if (leading) {
+      waits.release();
+    }
+  }
+
+  private void loadAgain(int began, long waitedMs) {
+    if (loads == began) {
+      load(Math.min(2 * waitedMs, LOAD_AGAIN_MS_MAX));
+    }
+  }
+
+  @Override
+  public void committed(long offset) {
+    loop.run(() -> coordinator.committed(offset));
+  }
+
+  @Override
+  public void marked(long producerId, boolean committed, long endOffset) {
+    loop.run(() -> coordinator.marked(producerId, committed, endOffset));
+  }
+
+  @Override
+  public void undone(Refusal refusal) {
+    coordinator.lost(refusal);
+    if (leading) {
+      load(LOAD_AGAIN_MS);
+    }
+  }
+
+  @Override
+  public void resigned(Refusal refusal) {
+    loads++;
+    leading = false;
+    coordinator.lost(refusal);
+    if (!shouldServe()) {
+      waits.release();
+    }
+    waits.expect();
+  }
+
+  /// Hands the first answer on, and no other.
+  private final class Once<A> implements Consumer<A> {
+    private final Function<ErrorCode, A> refused;
+    private final Consumer<A> answer;
+    private ErrorCode ifDropped = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+
+    Once(Function<ErrorCode, A> refused, Consumer<A> answer) {
+      this.refused = refused;
+      this.answer = answer;
+    }
+
+    /// Answers for a coordinator that may have lost the question to a bug.
+    void drop() {
+      accept(refused.apply(ifDropped));
+    }
+
+    @Override
+    public void accept(A given) {
+      if (unanswered.remove(this)) {
+        answer.accept(given);
+      }
+    }
+  }
+}

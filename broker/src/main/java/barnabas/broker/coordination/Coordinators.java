@@ -1,0 +1,182 @@
+package barnabas.broker.coordination;
+
+import barnabas.broker.shard.Control;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.GroupCoordinator;
+import barnabas.coordinator.GroupRecordCodec;
+import barnabas.coordinator.GroupSurvey;
+import barnabas.coordinator.assignment.ClusterTopics;
+import barnabas.coordinator.engine.PartitionEvents;
+import barnabas.coordinator.state.GroupMemory;
+import barnabas.coordinator.transaction.Destination;
+import barnabas.coordinator.transaction.PartitionName;
+import barnabas.coordinator.transaction.ProducerIds;
+import barnabas.coordinator.transaction.TransactionCoordinator;
+import barnabas.coordinator.transaction.TransactionLink;
+import barnabas.coordinator.transaction.TransactionMemory;
+import barnabas.coordinator.transaction.TransactionRecordCodec;
+import barnabas.coordinator.transaction.TransactionSurvey;
+import barnabas.log.TrustedClock;
+import barnabas.metadata.ClusterDelta;
+import barnabas.metadata.Configs;
+import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
+import barnabas.metadata.Topic;
+import barnabas.metadata.TopicNames;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.replica.Partition;
+import barnabas.world.Loop;
+import barnabas.world.Randomness;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The coordinators of groups and of transactions on one loop, and what they share. Owned by that
+/// loop.
+public final class Coordinators {
+  private final Shard shard;
+  private final CoordinatorConfigs configs;
+  private final Randomness randomness;
+  private final ProducerIds producerIds;
+  private final GroupMemory groupMemory;
+  private final TransactionMemory transactionMemory;
+  private final TrustedClock clock;
+  private final ClusterTopics topics;
+  private final TopicCoordinators<GroupCoordinator> groups;
+  private final TopicCoordinators<TransactionCoordinator> transactions;
+  private final MarkerInbox markers;
+  private TransactionLink link;
+  private VerificationSender verifications;
+
+  /// Follows the partitions of a shard from now on.
+  ///
+  /// @param randomness for this loop alone
+  /// @param all those of each loop by the number of its shard; complete before any is asked
+  public Coordinators(
+      Shard shard,
+      Configs configs,
+      Randomness randomness,
+      Control control,
+      List<Coordinators> all) {
+    this.shard = shard;
+    this.configs = new CoordinatorConfigs(shard, configs);
+    this.randomness = randomness;
+    producerIds = new ProducerIdBlocks(shard, configs.nodeId(), control);
+    groupMemory = new GroupMemory(shard.heap().memberBytes(), shard.heap().storedBytes());
+    transactionMemory = new TransactionMemory(shard.heap().transactionBytes());
+    clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
+    topics = new ClusterTopics(shard.image(), AccessPolicy.of(configs.fixed()));
+    groups =
+        new TopicCoordinators<>(
+            shard,
+            TopicNames.CONSUMER_OFFSETS,
+            this::groupCoordinator,
+            other -> all.get(other.number()).groups());
+    transactions =
+        new TopicCoordinators<>(
+            shard,
+            TopicNames.TRANSACTION_STATE,
+            this::transactionCoordinator,
+            other -> all.get(other.number()).transactions());
+    markers = new MarkerInbox(shard);
+    LocalTransactionLink local =
+        new LocalTransactionLink(shard, transactions, other -> all.get(other.number()).markers);
+    link = shard.interBrokerListener() == null ? local : new ClusterTransactionLink(local, control);
+    verifications = new VerificationSender(shard.loop(), link);
+    shard.onChange(this::changed);
+  }
+
+  public TopicCoordinators<GroupCoordinator> groups() {
+    return groups;
+  }
+
+  public TopicCoordinators<TransactionCoordinator> transactions() {
+    return transactions;
+  }
+
+  public ProducerIds producerIds() {
+    return producerIds;
+  }
+
+  /// Asks the coordinators of transactions for the partitions of this loop.
+  public VerificationSender verifications() {
+    return verifications;
+  }
+
+  /// The groups of the next coordinator here, in the order of `__consumer_offsets` partitions; null
+  /// behind the last.
+  ///
+  /// @param partition of the coordinator before
+  public @Nullable Surveyed surveyBehind(int partition) {
+    Map.Entry<Integer, CoordinatorHost<GroupCoordinator>> next =
+        groups.here().higherEntry(partition);
+    return next == null
+        ? null
+        : new Surveyed(next.getKey(), next.getValue().coordinator().survey());
+  }
+
+  /// The groups of one coordinator.
+  ///
+  /// @param partition the `__consumer_offsets` partition that they belong to
+  public record Surveyed(int partition, List<GroupSurvey> groups) {}
+
+  /// How the transactions stand that are coordinated here.
+  public TransactionSurvey surveyTransactions() {
+    return TransactionSurvey.sum(
+        transactions.here().values().stream().map(host -> host.coordinator().survey()).toList());
+  }
+
+  /// See `Node.interceptTransactions`.
+  public void intercept(BiFunction<Loop, TransactionLink, TransactionLink> wrap) {
+    link = wrap.apply(shard.loop(), link);
+    verifications = new VerificationSender(shard.loop(), link);
+  }
+
+  /// What the image lacks is deleted: whichever coordinator added the partition to a transaction
+  /// knew it, and its successors know more.
+  private @Nullable Destination destination(PartitionName name) {
+    Topic topic = shard.image().topic(name.topic());
+    if (topic == null || name.index() >= topic.partitions().size()) {
+      return null;
+    }
+    PartitionState state = topic.partitions().get(name.index());
+    return new Destination(
+        new PartitionId(topic.id(), name.index()), state.leader(), state.leaderEpoch());
+  }
+
+  private GroupCoordinator groupCoordinator(Partition partition, Loop loop) {
+    return new GroupCoordinator(
+        partition.id().partition(),
+        loop,
+        randomness,
+        configs.groups(),
+        groupMemory,
+        clock,
+        topics,
+        new PartitionEvents<>(shard.loop(), partition, shard.logs(), new GroupRecordCodec()));
+  }
+
+  private TransactionCoordinator transactionCoordinator(Partition partition, Loop loop) {
+    return new TransactionCoordinator(
+        partition.topic() + "-" + partition.id().partition(),
+        loop,
+        new TransactionCoordinator.Shared(
+            configs.transactions(), transactionMemory, clock, producerIds, this::destination, link),
+        () -> partition.leadership().leaderEpoch(),
+        new PartitionEvents<>(shard.loop(), partition, shard.logs(), new TransactionRecordCodec()));
+  }
+
+  private void changed(ClusterDelta delta) {
+    topics.follow(delta);
+    if (!delta.changedPartitions().isEmpty() || !delta.deletedTopics().isEmpty()) {
+      transactions
+          .here()
+          .values()
+          .forEach(host -> host.tell(TransactionCoordinator::followLeaders));
+    }
+    for (Topic topic : delta.deletedTopics()) {
+      groups.here().values().forEach(host -> host.tell(each -> each.topicDeleted(topic.name())));
+    }
+  }
+}

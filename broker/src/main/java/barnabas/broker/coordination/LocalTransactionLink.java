@@ -1,0 +1,37 @@
+package barnabas.broker.coordination;
+
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.transaction.Destination;
+import barnabas.coordinator.transaction.TransactionCoordinator;
+import barnabas.coordinator.transaction.TransactionLink;
+import barnabas.coordinator.transaction.Verification;
+import barnabas.replica.Marker;
+import barnabas.replica.Verified;
+import barnabas.wire.ErrorCode;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The link to the partitions and coordinators of this broker. Owned by the sending loop.
+///
+/// @param inboxes finds that of any loop
+record LocalTransactionLink(
+    Shard shard,
+    TopicCoordinators<TransactionCoordinator> coordinators,
+    Function<Shard, MarkerInbox> inboxes)
+    implements TransactionLink {
+  @Override
+  public void verify(Verification verification, Consumer<Verified> answer) {
+    coordinators.ask(
+        verification.transactionalId(),
+        (coordinator, verified) -> coordinator.verify(verification, verified),
+        TransactionCoordinator::refused,
+        answer);
+  }
+
+  @Override
+  public void mark(Destination destination, Marker marker, Consumer<ErrorCode> answer) {
+    Shard owner = shard.owner(destination.partition().topicId(), destination.partition().index());
+    Consumer<ErrorCode> back = error -> owner.tell(shard, () -> answer.accept(error));
+    shard.tell(owner, () -> inboxes.apply(owner).mark(destination, marker, back));
+  }
+}

@@ -1,0 +1,78 @@
+package barnabas.broker.coordination;
+
+import barnabas.broker.shard.Control;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.coordinator.transaction.ProducerAnswer;
+import barnabas.coordinator.transaction.ProducerIds;
+import barnabas.metadata.Broker;
+import barnabas.metadata.TakeProducerIds;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Hands out producer ids from blocks that it takes from the controller. Owned by the shard's loop.
+final class ProducerIdBlocks implements ProducerIds {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerIdBlocks.class);
+  private static final int WAITING_MAX = 10_000;
+  private static final int TIMEOUT_MS = 10_000;
+
+  private final Shard shard;
+  private final int brokerId;
+  private final Control control;
+  private final ArrayDeque<Consumer<ProducerAnswer>> waiting = new ArrayDeque<>();
+  private boolean asking;
+  private long nextId;
+  private int left;
+
+  ProducerIdBlocks(Shard shard, int brokerId, Control control) {
+    this.shard = shard;
+    this.brokerId = brokerId;
+    this.control = control;
+  }
+
+  @Override
+  public void take(Consumer<ProducerAnswer> answer) {
+    shard.loop().requireCurrent();
+    if (waiting.size() >= WAITING_MAX) {
+      answer.accept(ProducerAnswer.refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+    } else {
+      waiting.addLast(answer);
+      give();
+    }
+  }
+
+  private void give() {
+    while (left > 0 && !waiting.isEmpty()) {
+      left--;
+      waiting.removeFirst().accept(ProducerAnswer.of(new ProducerIdentity(nextId++, (short) 0)));
+    }
+    if (!waiting.isEmpty() && !asking) {
+      asking = true;
+      Broker self = shard.image().brokers().get(brokerId);
+      control.submit(
+          shard.loop(),
+          new TakeProducerIds(brokerId, self == null ? -1 : self.epoch()),
+          TIMEOUT_MS,
+          this::tookBlock);
+    }
+  }
+
+  private void tookBlock(TakeProducerIds.Answer answer) {
+    asking = false;
+    if (answer.refusal().refused()) {
+      LOG.warn("{} producers get no id now: {}", waiting.size(), answer.refusal().message());
+      List<Consumer<ProducerAnswer>> refused = List.copyOf(waiting);
+      waiting.clear();
+      refused.forEach(
+          each -> each.accept(ProducerAnswer.refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)));
+    } else {
+      nextId = answer.firstId();
+      left = answer.count();
+      give();
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package barnabas.broker.coordination;
+
+import barnabas.broker.shard.Answers;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.engine.Coordinator;
+import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.metadata.PartitionId;
+import barnabas.metadata.PartitionState;
+import barnabas.metadata.Topic;
+import barnabas.replica.Partition;
+import barnabas.replica.Verifier;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The coordinators of one internal topic, as one loop has them: it runs one for each partition
+/// that is placed there, and knows the way to all others. Owned by that loop.
+///
+/// A key is a group's id or a transactional id. Questions are put on the coordinator's loop. Each
+/// gets one answer, on this loop.
+public final class TopicCoordinators<T extends Coordinator> {
+  private final Shard shard;
+  private final String topic;
+  private final Function<Shard, TopicCoordinators<T>> peers;
+  private final NavigableMap<Integer, CoordinatorHost<T>> hosts = new TreeMap<>();
+
+  /// Follows the partitions of a shard from now on.
+  ///
+  /// @param make makes the coordinator of a partition, on the loop that it is given
+  /// @param peers finds those of the same topic on any loop
+  TopicCoordinators(
+      Shard shard,
+      String topic,
+      BiFunction<Partition, Loop, T> make,
+      Function<Shard, TopicCoordinators<T>> peers) {
+    this.shard = shard;
+    this.topic = topic;
+    this.peers = peers;
+    shard.partitions().onArrival(partition -> arrived(partition, make));
+    shard.onChange(_ -> forgetDeparted());
+  }
+
+  /// The name of the internal topic.
+  public String topic() {
+    return topic;
+  }
+
+  /// The partition that a key belongs to; null while the topic does not exist.
+  public @Nullable PartitionId partitionOf(String key) {
+    Topic known = shard.image().topic(topic);
+    return known == null || known.partitions().isEmpty()
+        ? null
+        : new PartitionId(known.id(), Coordinator.partitionFor(key, known.partitions().size()));
+  }
+
+  /// Who leads and holds that partition; null likewise.
+  public @Nullable PartitionState stateOf(String key) {
+    PartitionId id = partitionOf(key);
+    return id == null ? null : shard.image().partition(id);
+  }
+
+  /// The partitions on this loop whose coordinators take requests.
+  public List<Integer> loadedHere() {
+    return hosts.entrySet().stream()
+        .filter(each -> each.getValue().coordinator().isOpen())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// Asks the coordinator of a key.
+  ///
+  /// @param refused makes the answer if it can't be asked
+  public <A> void ask(
+      String key,
+      BiConsumer<T, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    visit(key, (host, back) -> host.ask(question, refused, back), refused, answer);
+  }
+
+  /// The same once the coordinator's partition is known to belong to a producer's transaction.
+  public <A> void askInTransaction(
+      String key,
+      ProducerIdentity producer,
+      Verifier verifier,
+      BiConsumer<T, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    visit(
+        key,
+        (host, back) ->
+            host.partition()
+                .inTransaction(
+                    producer.id(),
+                    producer.epoch(),
+                    verifier,
+                    refusal -> {
+                      if (refusal == null) {
+                        host.ask(question, refused, back);
+                      } else {
+                        back.accept(refused.apply(refusal.code()));
+                      }
+                    }),
+        refused,
+        answer);
+  }
+
+  /// Asks all coordinators of this broker.
+  public <A> void askAll(
+      BiConsumer<T, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<List<A>> answers) {
+    Answers.<Shard, List<A>>all(
+        shard.shards(),
+        (owner, answer) ->
+            shard.tell(
+                owner, () -> peers.apply(owner).askHere(question, refused, back(owner, answer))),
+        byLoop -> answers.accept(byLoop.stream().flatMap(List::stream).toList()));
+  }
+
+  /// Those on this loop, by their partitions.
+  NavigableMap<Integer, CoordinatorHost<T>> here() {
+    return hosts;
+  }
+
+  private <A> void askHere(
+      BiConsumer<T, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<List<A>> answers) {
+    Answers.<CoordinatorHost<T>, A>all(
+        hosts.values().stream().filter(CoordinatorHost::isElected).toList(),
+        (host, answer) -> host.onceLoaded(() -> host.ask(question, refused, answer)),
+        answers);
+  }
+
+  private <A> void visit(
+      String key,
+      BiConsumer<CoordinatorHost<T>, Consumer<A>> task,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    PartitionId partition = partitionOf(key);
+    if (partition == null) {
+      answer.accept(refused.apply(ErrorCode.NOT_COORDINATOR));
+      return;
+    }
+    Shard owner = shard.owner(partition.topicId(), partition.index());
+    Consumer<A> back = back(owner, answer);
+    shard.tell(
+        owner,
+        () -> {
+          CoordinatorHost<T> host = peers.apply(owner).hosts.get(partition.index());
+          if (host == null) {
+            back.accept(refused.apply(ErrorCode.NOT_COORDINATOR));
+          } else {
+            host.onceLoaded(() -> task.accept(host, back));
+          }
+        });
+  }
+
+  private <A> Consumer<A> back(Shard owner, Consumer<A> answer) {
+    return given -> owner.tell(shard, () -> answer.accept(given));
+  }
+
+  private void arrived(Partition partition, BiFunction<Partition, Loop, T> make) {
+    if (partition.topic().equals(topic)) {
+      CoordinatorHost<T> host = new CoordinatorHost<>(shard, partition, make);
+      hosts.put(partition.id().partition(), host);
+      partition.listen(host);
+    }
+  }
+
+  /// A partition that was deleted or moved away keeps naming its last leader.
+  private void forgetDeparted() {
+    hosts.values().removeIf(host -> !isHere(host.partition()));
+  }
+
+  private boolean isHere(Partition partition) {
+    return shard.partitions().find(partition.id().topicId(), partition.id().partition()) != null;
+  }
+}

@@ -1,0 +1,131 @@
+package barnabas.broker.shard;
+
+import barnabas.auth.Principal;
+import barnabas.broker.session.Authorizer;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Session;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Configs;
+import barnabas.metadata.acl.Access;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.acl.Acls;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.metadata.acl.ResourceType;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Decides by the ACLs that a loop knows at that moment. Owned by that loop.
+///
+/// A fetch asks for each partition in each round, so decisions are remembered until an ACL changes.
+public final class AclAuthorizer implements Authorizer {
+  private static final int REMEMBERED_MAX = 4_096;
+
+  /// Longer names are no topics, and would let a client choose what the memory costs.
+  private static final int REMEMBERED_NAME_MAX = 249;
+
+  private final AccessPolicy policy;
+  private final AccessPolicy superUsersOnly;
+  private final Supplier<ClusterImage> image;
+  private final BooleanSupplier caughtUp;
+  private final Map<Question, Access> remembered = new HashMap<>();
+  private Acls rememberedOf = Acls.EMPTY;
+
+  private AclAuthorizer(
+      AccessPolicy policy, Supplier<ClusterImage> image, BooleanSupplier caughtUp) {
+    this.policy = policy;
+    this.superUsersOnly = new AccessPolicy(policy.superUsers(), false);
+    this.image = image;
+    this.caughtUp = caughtUp;
+  }
+
+  /// The authorizer that a node's settings ask for.
+  ///
+  /// @param caughtUp false while the image may lack denials, or have grants that were revoked while
+  ///   the node was down
+  public static Authorizer of(
+      Configs configs, Supplier<ClusterImage> image, BooleanSupplier caughtUp) {
+    AccessPolicy policy = AccessPolicy.of(configs.fixed());
+    return policy == null ? ALLOW_ALL : new AclAuthorizer(policy, image, caughtUp);
+  }
+
+  @Override
+  public boolean allows(RequestContext request, Operation operation, Resource resource) {
+    return decide(request, operation, resource).allowed();
+  }
+
+  @Override
+  public boolean allowsAny(RequestContext request, Operation operation, ResourceType type) {
+    Session client = request.session();
+    return policy()
+        .decideForAny(acls(), client.principal().toString(), client.host(), operation, type)
+        .allowed();
+  }
+
+  @Override
+  public boolean allowsAsBroker(RequestContext request) {
+    return decide(request, Operation.CLUSTER_ACTION, Resource.CLUSTER).isExplicit();
+  }
+
+  @Override
+  public String reason(RequestContext request, Operation operation, Resource resource) {
+    return knowsAcls()
+        ? decide(request, operation, resource).explanation()
+        : "only super users are served until the node has caught up with the metadata";
+  }
+
+  @Override
+  public boolean enforcesAcls() {
+    return true;
+  }
+
+  private Access decide(RequestContext request, Operation operation, Resource resource) {
+    Session client = request.session();
+    var question = new Question(client.principal(), client.host(), operation, resource);
+    if (!knowsAcls() || resource.name().length() > REMEMBERED_NAME_MAX) {
+      return decide(question);
+    }
+    if (isOutdated() || remembered.size() >= REMEMBERED_MAX) {
+      remembered.clear();
+      rememberedOf = acls();
+    }
+    return remembered.computeIfAbsent(question, this::decide);
+  }
+
+  private Access decide(Question asked) {
+    return policy()
+        .decide(
+            acls(),
+            asked.principal().toString(),
+            asked.host(),
+            asked.operation(),
+            asked.resource());
+  }
+
+  private boolean isOutdated() {
+    return acls().mayDifferFrom(rememberedOf);
+  }
+
+  private AccessPolicy policy() {
+    return knowsAcls() ? policy : superUsersOnly;
+  }
+
+  private Acls acls() {
+    return knowsAcls() ? image.get().acls() : Acls.EMPTY;
+  }
+
+  private boolean knowsAcls() {
+    return caughtUp.getAsBoolean();
+  }
+
+  /// Comparable by name, so that names with the same hash are found quickly too.
+  private record Question(Principal principal, String host, Operation operation, Resource resource)
+      implements Comparable<Question> {
+    @Override
+    public int compareTo(Question other) {
+      return resource.name().compareTo(other.resource.name());
+    }
+  }
+}

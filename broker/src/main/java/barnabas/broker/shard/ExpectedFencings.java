@@ -1,0 +1,60 @@
+package barnabas.broker.shard;
+
+import barnabas.coordinator.membership.Timers;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Holds questions about leaders back for a moment when the link to a broker has just closed. Owned
+/// by its loop.
+///
+/// Clients lose their connections to a killed broker in the same moment, and ask at once. If the
+/// answer still names it, they back off for longer than the controller needs to fence it.
+public final class ExpectedFencings {
+  private static final long WAIT_MS_MAX = 400;
+  private static final int WAITING_MAX = 20_000;
+
+  private final Shard shard;
+  private final Set<Integer> brokers = new TreeSet<>();
+  private final List<Runnable> waiting = new ArrayList<>();
+  private Loop.@Nullable Timer timer;
+
+  ExpectedFencings(Shard shard) {
+    this.shard = shard;
+    shard.onChange(delta -> delta.changedBrokers().forEach(this::settle));
+  }
+
+  /// Runs a task now, or once no fencing is expected any more.
+  public void then(Runnable task) {
+    if (brokers.isEmpty() || waiting.size() >= WAITING_MAX) {
+      task.run();
+    } else {
+      waiting.add(task);
+    }
+  }
+
+  /// The link to a broker has closed.
+  void expect(int brokerId) {
+    if (shard.image().isActive(brokerId) && brokers.add(brokerId) && timer == null) {
+      timer = shard.loop().after(WAIT_MS_MAX, this::release);
+    }
+  }
+
+  /// A broker is fenced, or has turned out to be alive.
+  void settle(int brokerId) {
+    if (brokers.remove(brokerId) && brokers.isEmpty()) {
+      release();
+    }
+  }
+
+  private void release() {
+    Timers.cancel(timer);
+    timer = null;
+    brokers.clear();
+    waiting.forEach(shard.loop()::atTurnEnd);
+    waiting.clear();
+  }
+}

@@ -1,0 +1,55 @@
+package barnabas.broker.shard;
+
+import barnabas.wire.DescribeNodeResponse.ConnectWorker;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// The process that a node runs in. Callable on any loop.
+public interface NodeProcess {
+
+  /// Of a node inside of another program.
+  NodeProcess EMBEDDED = new Embedded("", -1);
+
+  /// The release that runs; empty if that is not known.
+  String release();
+
+  /// When the node was started, by the wall clock; -1 if that is not known.
+  long startedMs();
+
+  /// Its Kafka Connect worker; null if it can have none.
+  ///
+  /// @param listener of the client that asks, which determines the host in the address
+  default @Nullable ConnectWorker connectWorker(String listener) {
+    return null;
+  }
+
+  /// Its SQL server; null if it can have none.
+  ///
+  /// @param listener of the client that asks, which determines the host in the addresses
+  default @Nullable SqlServer sqlServer(String listener) {
+    return null;
+  }
+
+  /// Finds out what a restart would start. Changes nothing.
+  ///
+  /// @param outcome called on the asking loop; fails with the reason if the node would stay down
+  void checkRestart(Loop asking, Outcome<Successor> outcome);
+
+  /// The release that is installed now, and that accepts the node's settings and folders.
+  ///
+  /// @param release empty if it does not tell its name
+  /// @param levelMax the highest level of `barnabas.version` that it knows
+  /// @param takeOver begins to stop the node and to start that release, and returns at once
+  record Successor(String release, short levelMax, Runnable takeOver) {}
+
+  /// A process that no launcher has started, and none can start again.
+  record Embedded(String release, long startedMs) implements NodeProcess {
+    @Override
+    public void checkRestart(Loop asking, Outcome<Successor> outcome) {
+      outcome.failed(new IOException("it was not started by the launcher"));
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package barnabas.broker.shard;
+
+import barnabas.log.Compaction;
+import barnabas.log.LogSettings;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.ConfigResource;
+import barnabas.metadata.Configs;
+import barnabas.metadata.TopicNames;
+import barnabas.metadata.TopicSettings;
+import barnabas.record.Compression;
+import barnabas.record.CompressionChoice;
+import barnabas.replica.LeaderSettings;
+import barnabas.replica.PartitionSettings;
+import barnabas.replica.ThrottleSettings;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A topic's configs, as its partitions need them.
+public final class PartitionConfigs {
+  private PartitionConfigs() {}
+
+  public static PartitionSettings of(Configs configs, ClusterImage image, String topic) {
+    TopicSettings settings = TopicSettings.of(configs, image, topic);
+    // Markers must not outlast the outcome that they tell, whatever the topic's configs say.
+    long flushMessages = topic.equals(TopicNames.TRANSACTION_STATE) ? 1 : settings.flushMessages();
+    return new PartitionSettings(
+        leader(settings),
+        log(settings, flushMessages, configs.brokerNumber(image, "producer.id.expiration.ms")),
+        configs.brokerNumber(image, "replica.lag.time.max.ms"),
+        (int) configs.brokerNumber(image, "replica.fetch.max.bytes"),
+        throttle(
+            configs,
+            image,
+            topic,
+            "leader.replication.throttled.rate",
+            "leader.replication.throttled.replicas"),
+        throttle(
+            configs,
+            image,
+            topic,
+            "follower.replication.throttled.rate",
+            "follower.replication.throttled.replicas"),
+        ReplicaSelector.isRackAware(configs));
+  }
+
+  private static ThrottleSettings throttle(
+      Configs configs, ClusterImage image, String topic, String rateKey, String replicasKey) {
+    String replicas = image.configs(ConfigResource.topic(topic)).get(replicasKey);
+    if (replicas == null || replicas.isBlank()) {
+      return ThrottleSettings.NONE;
+    }
+    long rate = configs.brokerNumber(image, rateKey);
+    if (replicas.contains("*")) {
+      return new ThrottleSettings(rate, _ -> true);
+    }
+    Set<Integer> partitions = new HashSet<>();
+    for (String replica : replicas.split(",", -1)) {
+      String[] pair = replica.trim().split(":", -1);
+      if (pair.length == 2 && Integer.parseInt(pair[1]) == configs.nodeId()) {
+        partitions.add(Integer.parseInt(pair[0]));
+      }
+    }
+    return new ThrottleSettings(rate, partitions::contains);
+  }
+
+  private static LeaderSettings leader(TopicSettings settings) {
+    return new LeaderSettings(
+        settings.maxMessageBytes(),
+        settings.maxDecompressedMessageBytes(),
+        settings.logAppendTime(),
+        settings.timestampBeforeMaxMs(),
+        settings.timestampAfterMaxMs(),
+        compression(settings),
+        settings.minInsyncReplicas(),
+        settings.compacted(),
+        settings.deleted());
+  }
+
+  private static LogSettings log(
+      TopicSettings settings, long flushMessages, long producerExpirationMs) {
+    return new LogSettings(
+        settings.segmentBytes(),
+        settings.segmentMs(),
+        settings.segmentJitterMs(),
+        settings.segmentIndexBytes(),
+        settings.deleted() ? settings.retentionMs() : -1,
+        settings.deleted() ? settings.retentionBytes() : -1,
+        flushMessages,
+        settings.flushMs(),
+        producerExpirationMs,
+        new Compaction(
+            settings.compacted(),
+            settings.minCompactionLagMs(),
+            settings.maxCompactionLagMs(),
+            settings.minCleanableDirtyRatio(),
+            settings.deleteRetentionMs()));
+  }
+
+  private static @Nullable CompressionChoice compression(TopicSettings settings) {
+    return switch (settings.compressionType()) {
+      case "producer" -> null;
+      case "gzip" -> new CompressionChoice(Compression.GZIP, settings.gzipLevel());
+      case "snappy" -> CompressionChoice.of(Compression.SNAPPY);
+      case "lz4" -> new CompressionChoice(Compression.LZ4, settings.lz4Level());
+      case "zstd" -> new CompressionChoice(Compression.ZSTD, settings.zstdLevel());
+      default -> CompressionChoice.NONE;
+    };
+  }
+}

@@ -1,0 +1,35 @@
+package barnabas.broker.shard;
+
+import barnabas.broker.Node;
+import barnabas.metadata.Configs;
+import org.slf4j.LoggerFactory;
+
+/// What `replica.selector.class` says. Kafka's two classes are known by name; none is loaded.
+public final class ReplicaSelector {
+  private static final String KEY = "replica.selector.class";
+  private static final String RACK_AWARE =
+      "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+
+  private ReplicaSelector() {}
+
+  /// Whether consumers read from a replica in their rack (KIP-392).
+  static boolean isRackAware(Configs configs) {
+    return name(configs).equals(RACK_AWARE);
+  }
+
+  public static void warnIfUnknown(Configs configs) {
+    String name = name(configs);
+    if (!name.isEmpty() && !name.equals(RACK_AWARE) && !name.endsWith("LeaderSelector")) {
+      LoggerFactory.getLogger(Node.class)
+          .warn(
+              "{}={} is not known, so consumers read from leaders. For racks, set {}",
+              KEY,
+              name,
+              RACK_AWARE);
+    }
+  }
+
+  private static String name(Configs configs) {
+    return configs.fixed().getOrDefault(KEY, "").trim();
+  }
+}

@@ -1,0 +1,112 @@
+package barnabas.broker.shard;
+
+import barnabas.broker.session.BufferShelf;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.metadata.Command;
+import barnabas.metadata.PartitionId;
+import barnabas.replica.ClusterAccess;
+import barnabas.replica.Partitions;
+import barnabas.world.Loop;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the partitions of one loop with other brokers and the controller. Owned by that loop.
+public final class Replication implements ClusterAccess {
+  /// Direct memory for records from leaders, over all loops. As much again may be under way.
+  private static final long MEMORY_BYTES = 48 << 20;
+
+  /// Buffers are kept in powers of two, from 1 KiB to 16 MiB.
+  private static final int SMALLEST_BYTES = 1 << 10;
+
+  private static final int SIZES = 15;
+  private static final long KEPT_BYTES_MIN = 4 << 20;
+  private static final long TRIM_MS = 30_000;
+
+  private final Shard shard;
+  private final Control control;
+  private final BufferShelf shelf;
+  private Loop.@Nullable Timer trim;
+
+  public Replication(Shard shard, Control control) {
+    this.shard = shard;
+    this.control = control;
+    this.shelf =
+        new BufferShelf(SMALLEST_BYTES, 1, SIZES, Math.max(KEPT_BYTES_MIN, 2 * memoryBytesMax()));
+    shard.partitions().replicate(this);
+  }
+
+  public void stop() {
+    if (trim != null) {
+      trim.cancel();
+    }
+  }
+
+  @Override
+  public Links links() {
+    return shard.links();
+  }
+
+  @Override
+  public @Nullable Peer peer(int brokerId) {
+    return shard.peer(brokerId);
+  }
+
+  @Override
+  public void linkChanged(int brokerId, boolean open) {
+    if (open) {
+      shard.fencings().settle(brokerId);
+    } else {
+      shard.fencings().expect(brokerId);
+    }
+  }
+
+  @Override
+  public Partitions owner(PartitionId id) {
+    return shard.owner(id.topicId(), id.index()).partitions();
+  }
+
+  @Override
+  public List<Partitions> loops() {
+    return shard.shards().stream().map(Shard::partitions).toList();
+  }
+
+  @Override
+  public <A> void submit(Command<A> command, int timeoutMs, Consumer<A> answer) {
+    control.submit(shard.loop(), command, timeoutMs, answer);
+  }
+
+  @Override
+  public long memoryBytesMax() {
+    return MEMORY_BYTES / shard.shards().size();
+  }
+
+  @Override
+  public ByteBuffer takeMemory(int bytesMin) {
+    return shelf.take(bytesMin);
+  }
+
+  @Override
+  public void returnMemory(ByteBuffer memory) {
+    shelf.put(memory);
+    trimLater();
+  }
+
+  private void trimLater() {
+    if (trim == null) {
+      trim =
+          shard
+              .loop()
+              .after(
+                  TRIM_MS,
+                  () -> {
+                    trim = null;
+                    if (shelf.trim()) {
+                      trimLater();
+                    }
+                  });
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package barnabas.broker.shard;
+
+import barnabas.broker.counters.RequestCounts;
+import barnabas.broker.counters.TopicReads;
+import barnabas.broker.session.BufferPool;
+import barnabas.broker.session.RefusalLog;
+import barnabas.broker.session.WriterPool;
+import barnabas.link.Links;
+import barnabas.link.Peer;
+import barnabas.log.directory.LogShelf;
+import barnabas.log.file.LogId;
+import barnabas.metadata.Broker;
+import barnabas.metadata.ClusterDelta;
+import barnabas.metadata.ClusterImage;
+import barnabas.metadata.Configs;
+import barnabas.metadata.Cordons;
+import barnabas.metadata.Topic;
+import barnabas.replica.Logs;
+import barnabas.replica.Partition;
+import barnabas.replica.Partitions;
+import barnabas.replica.Placement;
+import barnabas.wire.Uuid;
+import barnabas.world.Loop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What stands on one loop: its image of the cluster, its partitions, its memory. Owned by that
+/// loop.
+///
+/// Others reach it with [#tell] only.
+public final class Shard {
+  private final int number;
+  private final Loop loop;
+  private final Links links;
+  private final @Nullable String interBrokerListener;
+  private final Configs configs;
+  private final Placement placement;
+  private final Partitions partitions;
+  private final ShardLogs logs;
+  private final BufferPool buffers;
+  private final WriterPool writers;
+  private final HeapShares heap;
+  private final RefusalLog refusals;
+  private final Bugs bugs;
+  private final RequestCounts requests = new RequestCounts();
+  private final TopicReads reads = new TopicReads();
+  private final ArrayDeque<Early> early = new ArrayDeque<>();
+  private final List<Consumer<ClusterDelta>> followers = new ArrayList<>();
+  private final ExpectedFencings fencings = new ExpectedFencings(this);
+  private List<Shard> shards = List.of();
+  private ClusterImage image = ClusterImage.EMPTY;
+  private long imageIndex = -1;
+  private BrokerSettings settings;
+  private boolean applying;
+
+  public Shard(
+      int number,
+      Links links,
+      @Nullable String interBrokerListener,
+      Configs configs,
+      Placement placement,
+      Partitions partitions,
+      ShardLogs logs,
+      BufferPool buffers,
+      WriterPool writers,
+      HeapShares heap,
+      Bugs bugs) {
+    this.number = number;
+    this.loop = links.loop();
+    this.links = links;
+    this.interBrokerListener = interBrokerListener;
+    this.configs = configs;
+    this.settings = BrokerSettings.of(configs, image);
+    this.placement = placement;
+    this.partitions = partitions;
+    this.logs = logs;
+    this.buffers = buffers;
+    this.writers = writers;
+    this.heap = heap;
+    this.refusals = new RefusalLog(loop);
+    this.bugs = bugs;
+    logs.cordon(this::isCordoned);
+    onChange(delta -> delta.deletedTopics().forEach(this::forget));
+  }
+
+  private void forget(Topic deleted) {
+    reads.forget(deleted.id());
+    logs.topicDeleted(deleted.id());
+  }
+
+  /// Makes the shards of a node known to each other, before any of them is used.
+  public static void introduce(List<Shard> shards) {
+    for (Shard shard : shards) {
+      shard.shards = List.copyOf(shards);
+    }
+  }
+
+  public Loop loop() {
+    return loop;
+  }
+
+  /// This loop's links to other brokers.
+  public Links links() {
+    return links;
+  }
+
+  /// The name of the listener that other brokers use, null if none may.
+  public @Nullable String interBrokerListener() {
+    return interBrokerListener;
+  }
+
+  /// Where another broker takes links, or null. That is its own inter-broker listener, which
+  /// differs from this broker's while a cluster changes to another.
+  public @Nullable Peer peer(int brokerId) {
+    Broker broker = image.brokers().get(brokerId);
+    Broker.Endpoint endpoint =
+        broker == null || interBrokerListener == null ? null : broker.interBrokerEndpoint();
+    return endpoint == null ? null : links.peer(brokerId, endpoint.listener(), endpoint.address());
+  }
+
+  public ExpectedFencings fencings() {
+    return fencings;
+  }
+
+  /// All shards of the node, this one among them.
+  public List<Shard> shards() {
+    return shards;
+  }
+
+  /// Its place among [#shards].
+  public int number() {
+    return number;
+  }
+
+  /// The cluster as this loop knows it.
+  public ClusterImage image() {
+    return image;
+  }
+
+  /// Which change of the cluster's metadata was the last that this loop knows of.
+  public long imageIndex() {
+    return imageIndex;
+  }
+
+  /// What this broker's configuration says, as this loop knows it.
+  public BrokerSettings settings() {
+    return settings;
+  }
+
+  /// The partitions that are placed here.
+  public Partitions partitions() {
+    return partitions;
+  }
+
+  /// Where the logs of this loop's partitions are.
+  public Logs logs() {
+    return logs;
+  }
+
+  /// The path of the directory that holds a log, empty if none does.
+  public String directoryOf(LogId log) {
+    LogShelf home = logs.homeOf(log);
+    return home == null ? "" : home.disk().path();
+  }
+
+  /// Whether the log directory with that path has failed.
+  public boolean isOffline(String directory) {
+    LogShelf shelf = logs.shelf(directory);
+    return shelf != null && shelf.offline() != null;
+  }
+
+  /// Whether it is to get no new replicas.
+  public boolean isCordoned(String directory) {
+    return Cordons.covers(configs, image, directory);
+  }
+
+  /// The moves of this loop's logs between directories.
+  public DirectoryMoves directoryMoves() {
+    return logs.moves(this);
+  }
+
+  public BufferPool buffers() {
+    return buffers;
+  }
+
+  public WriterPool writers() {
+    return writers;
+  }
+
+  /// What may be kept here for clients.
+  public HeapShares heap() {
+    return heap;
+  }
+
+  /// The log of connections that were closed for what they sent.
+  public RefusalLog refusals() {
+    return refusals;
+  }
+
+  /// Bugs that were met on this loop.
+  public Bugs bugs() {
+    return bugs;
+  }
+
+  /// The requests of this loop's connections.
+  public RequestCounts requests() {
+    return requests;
+  }
+
+  /// What this loop's connections were given to read.
+  public TopicReads reads() {
+    return reads;
+  }
+
+  /// The shard that owns a partition.
+  public Shard owner(Uuid topicId, int partition) {
+    return shards.get(placement.loopOf(topicId, partition));
+  }
+
+  /// The partition if it is placed here and this broker holds it.
+  public @Nullable Partition partition(Topic topic, int index) {
+    return partitions.find(topic.id(), index);
+  }
+
+  /// Has `task` run on another shard's loop, once that shard knows all of the cluster that this one
+  /// knows now; at once if it is this one.
+  public void tell(Shard other, Runnable task) {
+    if (other == this) {
+      task.run();
+      return;
+    }
+    long index = imageIndex;
+    other.loop.post(() -> other.onceAt(index, task));
+  }
+
+  /// The same for a task that changes nothing, of which a bug costs no more than its answer.
+  public void look(Shard other, Runnable task) {
+    tell(other, () -> other.guarded(task));
+  }
+
+  private void guarded(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException bug) {
+      bugs.met("looking at what there is", bug);
+    }
+  }
+
+  /// Has `task` called after each change of the image, on this loop.
+  public void onChange(Consumer<ClusterDelta> task) {
+    followers.add(task);
+  }
+
+  /// Whether some partitions have yet to take the roles that [#image] gives them.
+  public boolean isApplying() {
+    return applying;
+  }
+
+  /// Follows the cluster's metadata by one change.
+  public void apply(ClusterDelta delta) {
+    image = delta.after();
+    imageIndex = delta.index();
+    links.join(image.clusterId());
+    if (!delta.changedConfigs().isEmpty()) {
+      settings = BrokerSettings.of(configs, image);
+    }
+    applying = true;
+    partitions.apply(delta);
+    applying = false;
+    for (Consumer<ClusterDelta> follower : followers) {
+      follower.accept(delta);
+    }
+    while (!early.isEmpty() && early.getFirst().index <= imageIndex) {
+      early.removeFirst().task.run();
+    }
+  }
+
+  private void onceAt(long index, Runnable task) {
+    if (index <= imageIndex) {
+      task.run();
+    } else {
+      early.addLast(new Early(index, task));
+    }
+  }
+
+  /// A message from a shard that knew more than this one.
+  private record Early(long index, Runnable task) {}
+}

@@ -1,0 +1,278 @@
+package barnabas.broker.shard;
+
+import barnabas.log.LogListener;
+import barnabas.log.LogSettings;
+import barnabas.log.PartitionLog;
+import barnabas.log.directory.LogDirectory;
+import barnabas.log.directory.LogShelf;
+import barnabas.log.file.LogId;
+import barnabas.replica.Logs;
+import barnabas.wire.Payload;
+import barnabas.wire.Uuid;
+import barnabas.world.FileSlice;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The logs of one loop, over all log directories. Owned by that loop.
+///
+/// A log that recovery found is opened where it is. A new one goes to the directory that was named
+/// for it, else to the one that its identity picks. No log is opened or made while another folder
+/// of it may exist: a later start could not tell which one counts.
+public final class ShardLogs implements Logs {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardLogs.class);
+
+  private final Loop loop;
+  private final List<LogShelf> shelves = new ArrayList<>();
+  private final Map<LogShelf, LogDirectory> directoryOf = new HashMap<>();
+  private final Map<LogId, LogShelf> homeOf = new HashMap<>();
+  private final Map<LogId, LogShelf> preferred = new LinkedHashMap<>();
+  private final Set<LogId> keptOffline = new HashSet<>();
+  private final StaleFolders stale = new StaleFolders();
+  private Predicate<String> cordoned = _ -> false;
+  private @Nullable DirectoryMoves moves;
+
+  public ShardLogs(Loop loop) {
+    this.loop = loop;
+  }
+
+  /// Adds a directory, with the logs that recovery found there, on whatever loop they belong. All
+  /// are added before the first log is opened.
+  public void add(LogDirectory directory, LogShelf shelf) {
+    shelves.add(shelf);
+    directoryOf.put(shelf, directory);
+    for (LogId log : directory.logs()) {
+      LogShelf other = homeOf.putIfAbsent(log, shelf);
+      if (other != null) {
+        boolean ahead = directory.isAheadOf(Objects.requireNonNull(directoryOf.get(other)), log);
+        homeOf.put(log, ahead ? shelf : other);
+        stale.add(log, ahead ? other : shelf);
+      }
+    }
+  }
+
+  /// Keeps logs from being begun anew that were in a directory which is gone.
+  public void keepOffline(Set<LogId> missing) {
+    keptOffline.addAll(missing);
+  }
+
+  /// Says by their paths which directories get no new logs.
+  void cordon(Predicate<String> paths) {
+    cordoned = paths;
+  }
+
+  /// The shelf of the directory with that path, null if there is none.
+  @Nullable LogShelf shelf(String path) {
+    return shelves.stream()
+        .filter(each -> each.disk().path().equals(path))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Where a log is, null if nowhere.
+  @Nullable LogShelf homeOf(LogId log) {
+    return homeOf.get(log);
+  }
+
+  /// Whether a log can't be used before the next start.
+  boolean isOffline(LogId id) {
+    LogShelf home = homeOf.get(id);
+    if (home == null) {
+      return keptOffline.contains(id) || stale.isStuck(id);
+    }
+    PartitionLog log = home.find(id);
+    return home.offline() != null || stale.isStuck(id) || (log != null && log.isClosed());
+  }
+
+  /// Names the directory for a log that is still to be made.
+  void prefer(LogId log, LogShelf shelf) {
+    preferred.put(log, shelf);
+  }
+
+  void topicDeleted(Uuid topicId) {
+    preferred.keySet().removeIf(log -> log.topicId().equals(topicId));
+  }
+
+  /// Made at its first use.
+  DirectoryMoves moves(Shard shard) {
+    loop.requireCurrent();
+    if (moves == null) {
+      moves = new DirectoryMoves(shard, this);
+    }
+    return moves;
+  }
+
+  void moved(LogId log, LogShelf target) {
+    homeOf.put(log, target);
+  }
+
+  /// An offline log may have a second folder, which has to go when it is deleted.
+  void stranded(LogId log, LogShelf target) {
+    stale.add(log, target);
+  }
+
+  @Override
+  public void open(
+      LogId id, LogSettings settings, LogListener listener, Outcome<PartitionLog> outcome) {
+    Outcome<PartitionLog> opened =
+        Outcome.of(
+            log -> {
+              outcome.done(log);
+              advanceMoves();
+            },
+            cause -> {
+              outcome.failed(cause);
+              advanceMoves();
+            });
+    afterSwitch(
+        id,
+        () -> {
+          LogShelf home = homeOf.get(id);
+          if (home != null && stale.has(id)) {
+            LOG.warn(
+                "{}: is in two log directories; the folder in {} lacks nothing, the other one is deleted",
+                listener.name(id),
+                home.disk().path());
+          }
+          stale.delete(
+              id, Outcome.of(_ -> openOnly(id, settings, listener, opened), opened::failed));
+        });
+  }
+
+  private void openOnly(
+      LogId id, LogSettings settings, LogListener listener, Outcome<PartitionLog> outcome) {
+    LogShelf home = homeOf.get(id);
+    if (home != null) {
+      home.open(id, settings, listener, outcome);
+      return;
+    }
+    if (keptOffline.contains(id)) {
+      outcome.failed(new IOException("it was in a log directory that is gone"));
+      return;
+    }
+    LogShelf picked = pick(id);
+    homeOf.put(id, picked);
+    picked.create(
+        id,
+        settings,
+        listener,
+        Outcome.of(
+            log -> {
+              preferred.remove(id);
+              outcome.done(log);
+            },
+            cause -> {
+              homeOf.remove(id);
+              if (picked.offline() != null) {
+                stale.add(id, picked);
+              }
+              outcome.failed(cause);
+            }));
+  }
+
+  /// The directory that was named or that a log's identity picks, or the next one that is neither
+  /// offline nor cordoned. A cordoned one is better than none.
+  private LogShelf pick(LogId id) {
+    if (shelves.size() == 1) {
+      return shelves.getFirst();
+    }
+    LogShelf named = preferred.get(id);
+    int first =
+        named != null ? shelves.indexOf(named) : Math.floorMod(id.hashCode(), shelves.size());
+    LogShelf fallback = shelves.get(first);
+    for (int i = 0; i < shelves.size(); i++) {
+      LogShelf shelf = shelves.get((first + i) % shelves.size());
+      if (shelf.offline() == null && !cordoned.test(shelf.disk().path())) {
+        return shelf;
+      }
+      fallback = fallback.offline() == null ? fallback : shelf;
+    }
+    return fallback;
+  }
+
+  @Override
+  public void load(LogId id, Payload payload, Outcome<ByteBuffer> outcome) {
+    switch (payload) {
+      case Payload.Memory memory -> {
+        ByteBuffer copy = ByteBuffer.allocate(memory.size()).put(memory.bytes().duplicate()).flip();
+        payload.release();
+        outcome.done(copy);
+      }
+      case FileSlice slice -> read(id, slice, outcome);
+      default -> throw new IllegalArgumentException("a payload of a strange kind");
+    }
+  }
+
+  private void read(LogId id, FileSlice slice, Outcome<ByteBuffer> outcome) {
+    LogShelf home = homeOf.get(id);
+    if (home == null) {
+      slice.release();
+      outcome.failed(new IOException("log " + id + " is nowhere"));
+      return;
+    }
+    ByteBuffer target = ByteBuffer.allocateDirect(slice.size());
+    home.disk()
+        .read(
+            loop,
+            slice.file(),
+            slice.position(),
+            target,
+            Outcome.of(
+                _ -> {
+                  slice.release();
+                  outcome.done(target.flip());
+                },
+                cause -> {
+                  slice.release();
+                  outcome.failed(cause);
+                }));
+  }
+
+  @Override
+  public void delete(LogId id) {
+    afterSwitch(id, () -> deleteNow(id));
+  }
+
+  private void deleteNow(LogId id) {
+    keptOffline.remove(id);
+    if (moves != null) {
+      moves.cancel(id, "the replica is deleted");
+    }
+    LogShelf home = homeOf.remove(id);
+    if (home != null) {
+      stale.add(id, home);
+    }
+    stale.delete(
+        id,
+        Outcome.of(
+            _ -> LOG.debug("deleted log {}", id),
+            cause -> LOG.error("log {} could not be deleted", id, cause)));
+  }
+
+  private void afterSwitch(LogId id, Runnable task) {
+    if (moves == null) {
+      task.run();
+    } else {
+      moves.afterSwitch(id, task);
+    }
+  }
+
+  private void advanceMoves() {
+    if (moves != null) {
+      moves.advance();
+    }
+  }
+}

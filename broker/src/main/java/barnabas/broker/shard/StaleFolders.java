@@ -1,0 +1,72 @@
+package barnabas.broker.shard;
+
+import barnabas.log.directory.LogShelf;
+import barnabas.log.file.LogId;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Folders of logs that count no more, until they are durably gone. Owned by the logs' loop.
+final class StaleFolders {
+  private final Map<LogId, Stale> all = new HashMap<>();
+
+  void add(LogId log, LogShelf shelf) {
+    all.computeIfAbsent(log, _ -> new Stale()).shelves.addLast(shelf);
+  }
+
+  boolean has(LogId log) {
+    return all.containsKey(log);
+  }
+
+  /// Whether a log has one in a directory that is offline.
+  boolean isStuck(LogId log) {
+    Stale stale = all.get(log);
+    return stale != null && stale.shelves.stream().anyMatch(shelf -> shelf.offline() != null);
+  }
+
+  /// Deletes those of a log. What can't be deleted is tried again by the next call.
+  ///
+  /// @param outcome comes at once if it has none
+  void delete(LogId log, Outcome<LogId> outcome) {
+    Stale stale = all.get(log);
+    if (stale == null) {
+      outcome.done(log);
+      return;
+    }
+    stale.waiting.add(outcome);
+    if (stale.waiting.size() == 1) {
+      deleteNext(log, stale);
+    }
+  }
+
+  private void deleteNext(LogId log, Stale stale) {
+    LogShelf shelf = stale.shelves.peekFirst();
+    if (shelf == null) {
+      all.remove(log);
+      stale.waiting.forEach(outcome -> outcome.done(log));
+      return;
+    }
+    shelf.delete(
+        log,
+        Outcome.of(
+            _ -> {
+              stale.shelves.removeFirst();
+              deleteNext(log, stale);
+            },
+            cause -> {
+              String words = "its earlier folder in " + shelf.disk().path() + " can't be deleted";
+              List<Outcome<LogId>> waiting = List.copyOf(stale.waiting);
+              stale.waiting.clear();
+              waiting.forEach(outcome -> outcome.failed(new IOException(words, cause)));
+            }));
+  }
+
+  private static final class Stale {
+    private final ArrayDeque<LogShelf> shelves = new ArrayDeque<>(1);
+    private final List<Outcome<LogId>> waiting = new ArrayList<>(1);
+  }
+}
