@@ -13,7 +13,7 @@
   <description>The cluster's state machine, its image and its controller</description>
   <properties>
     <schema.phase>generate-sources</schema.phase>
-    <schema.package>barnabas.metadata</schema.package>
+    <schema.package>barnabas.metadata.schema</schema.package>
   </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>auth</artifactId></dependency>

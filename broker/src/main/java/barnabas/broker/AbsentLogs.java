@@ -1,9 +1,9 @@
 package barnabas.broker;
 
 import barnabas.log.file.LogId;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

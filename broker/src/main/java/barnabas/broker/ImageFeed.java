@@ -2,10 +2,10 @@ package barnabas.broker;
 
 import barnabas.broker.shard.Bugs;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.ClusterDelta;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ClusterListener;
-import barnabas.metadata.ConfigResource;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.ClusterListener;
 import java.util.function.Consumer;
 
 /// Hands each change of the cluster's metadata to every loop. Owned by the quorum's loop.

@@ -2,9 +2,9 @@ package barnabas.broker;
 
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.PartitionId;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -4,7 +4,7 @@ import barnabas.auth.Audit;
 import barnabas.broker.session.Session;
 import barnabas.broker.shard.Shard;
 import barnabas.link.FirstBytes;
-import barnabas.metadata.Broker;
+import barnabas.metadata.image.Broker;
 import barnabas.world.ConnectionHandler;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;

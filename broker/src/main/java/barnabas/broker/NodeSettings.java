@@ -5,7 +5,7 @@ import barnabas.auth.ListenerSecurity;
 import barnabas.auth.SecurityProtocol;
 import barnabas.broker.session.SessionLimits;
 import barnabas.log.directory.LogDirectorySettings;
-import barnabas.metadata.Configs;
+import barnabas.metadata.image.Configs;
 import barnabas.quorum.QuorumSettings;
 import barnabas.world.Network;
 import java.util.List;

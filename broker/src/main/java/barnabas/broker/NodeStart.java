@@ -2,10 +2,10 @@ package barnabas.broker;
 
 import barnabas.broker.session.Desk;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.AlterConfigs;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.InternalTopics;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.InternalTopics;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.quorum.Discovery;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;

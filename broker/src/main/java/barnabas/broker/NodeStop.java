@@ -2,7 +2,7 @@ package barnabas.broker;
 
 import barnabas.broker.session.Desk;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.Broker;
+import barnabas.metadata.image.Broker;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import java.util.List;

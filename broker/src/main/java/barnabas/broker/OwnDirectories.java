@@ -2,7 +2,7 @@ package barnabas.broker;
 
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.file.LogId;
-import barnabas.metadata.Broker;
+import barnabas.metadata.image.Broker;
 import barnabas.quorum.Identity;
 import barnabas.quorum.LifeMark;
 import barnabas.wire.Uuid;

@@ -1,8 +1,8 @@
 package barnabas.broker;
 
-import barnabas.metadata.Move;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Move;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 
 /// Whether a node has caught up since its start: it serves, and its replicas are in sync. A rolling
 /// restart may then stop the next node. Owned by the quorum's loop.

@@ -1,8 +1,8 @@
 package barnabas.broker;
 
 import barnabas.log.directory.LogDirectory;
-import barnabas.metadata.RegisterBroker;
-import barnabas.metadata.Verdict;
+import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.config.Verdict;
 import barnabas.quorum.Identity;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;

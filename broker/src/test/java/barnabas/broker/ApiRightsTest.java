@@ -5,7 +5,7 @@ import static barnabas.broker.GuardedNode.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.api.access.AdminAudit;
-import barnabas.metadata.ClusterImage;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.wire.ApiKey;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.DescribeNodeRequest;

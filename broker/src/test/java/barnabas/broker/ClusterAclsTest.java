@@ -4,8 +4,8 @@ import static barnabas.broker.GuardedNode.NAME;
 import static barnabas.broker.GuardedNode.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.CreateAcls;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.command.CreateAcls;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;

@@ -3,10 +3,10 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.PartitionReading;
-import barnabas.metadata.AlterConfigs;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.CreateTopics;
-import barnabas.metadata.TopicNames;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.TopicNames;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.AddRaftVoterRequest;
 import barnabas.wire.ApiVersionsRequest;

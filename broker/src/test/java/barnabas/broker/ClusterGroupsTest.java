@@ -3,8 +3,8 @@ package barnabas.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.measure.Lag;
-import barnabas.metadata.DeleteTopics;
-import barnabas.metadata.TopicNames;
+import barnabas.metadata.command.DeleteTopics;
+import barnabas.metadata.config.TopicNames;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import barnabas.link.Peer;
 import barnabas.log.file.LogId;
-import barnabas.metadata.CreateTopics;
-import barnabas.metadata.RegisterBroker;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.RegisterBroker;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.LifeMark;
 import barnabas.sim.ports.SimMedium;

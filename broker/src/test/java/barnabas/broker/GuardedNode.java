@@ -1,8 +1,6 @@
 package barnabas.broker;
 
 import barnabas.broker.session.Interception;
-import barnabas.metadata.CreateAcls;
-import barnabas.metadata.DeleteAcls;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.AclFilter;
@@ -11,6 +9,8 @@ import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
+import barnabas.metadata.command.CreateAcls;
+import barnabas.metadata.command.DeleteAcls;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;

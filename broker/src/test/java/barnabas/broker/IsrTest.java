@@ -3,7 +3,7 @@ package barnabas.broker;
 import static barnabas.broker.ThreeReplicas.idempotent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.ElectLeaders;
+import barnabas.metadata.command.ElectLeaders;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;

@@ -2,9 +2,9 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.AlterConfigs;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.DeleteTopics;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.DeleteTopics;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;

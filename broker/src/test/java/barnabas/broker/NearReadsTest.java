@@ -4,7 +4,7 @@ import static barnabas.broker.ThreeReplicas.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.file.LogFiles;
-import barnabas.metadata.ConfigResource;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.replica.Partition;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;

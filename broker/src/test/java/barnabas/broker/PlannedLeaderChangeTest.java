@@ -4,11 +4,11 @@ import static barnabas.broker.ThreeReplicas.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.ElectLeaders;
-import barnabas.metadata.Handover;
-import barnabas.metadata.MovePartitions;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.command.Handover;
+import barnabas.metadata.command.MovePartitions;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;

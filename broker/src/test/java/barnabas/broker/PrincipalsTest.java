@@ -4,15 +4,15 @@ import static barnabas.broker.GuardedNode.errors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.auth.ScramClient;
-import barnabas.metadata.AlterQuotas;
-import barnabas.metadata.CreateAcls;
-import barnabas.metadata.QuotaEntity;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
+import barnabas.metadata.command.AlterQuotas;
+import barnabas.metadata.command.CreateAcls;
+import barnabas.metadata.config.QuotaEntity;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
 import barnabas.world.Network;

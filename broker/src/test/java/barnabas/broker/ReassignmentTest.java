@@ -3,8 +3,8 @@ package barnabas.broker;
 import static barnabas.broker.ThreeReplicas.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.Cordons;
-import barnabas.metadata.UnregisterBroker;
+import barnabas.metadata.command.UnregisterBroker;
+import barnabas.metadata.image.Cordons;
 import barnabas.replica.Partition;
 import barnabas.wire.AlterPartitionReassignmentsRequest;
 import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;

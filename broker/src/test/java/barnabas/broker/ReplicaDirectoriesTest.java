@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.file.LogFiles;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.wire.AlterPartitionReassignmentsRequest;

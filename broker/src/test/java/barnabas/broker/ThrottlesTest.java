@@ -3,7 +3,7 @@ package barnabas.broker;
 import static barnabas.broker.ThreeReplicas.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.ConfigResource;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;
 import java.util.stream.IntStream;

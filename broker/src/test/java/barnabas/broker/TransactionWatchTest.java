@@ -8,7 +8,7 @@ import barnabas.broker.measure.PartitionReading;
 import barnabas.broker.session.SessionLimits;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.TransactionSurvey;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;

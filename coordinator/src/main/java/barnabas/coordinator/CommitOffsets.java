@@ -8,7 +8,7 @@ import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupCommand;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.StoredGroups;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupIds;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerGroupDescribeResponse.Assignment;
 import barnabas.wire.ConsumerGroupDescribeResponse.DescribedGroup;
 import barnabas.wire.ConsumerGroupDescribeResponse.Member;

@@ -7,7 +7,7 @@ import barnabas.coordinator.state.ConsumerEvent;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.CurrentAssignment;
 import barnabas.coordinator.state.GroupEvent;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Reader;
 import barnabas.wire.StoredRecord;
 import barnabas.wire.Uuid;

@@ -2,7 +2,7 @@ package barnabas.coordinator;
 
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.membership.ConsumerProtocol;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerProtocolSubscription;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.HeartbeatRequest;

@@ -9,7 +9,7 @@ import barnabas.coordinator.state.ConsumerEvent;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.CurrentAssignment;
 import barnabas.coordinator.state.GroupEvent;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Uuid;

@@ -11,7 +11,7 @@ import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.log.TrustedClock;
-import barnabas.metadata.ClusterImage;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimWorld;

@@ -2,7 +2,7 @@ package barnabas.coordinator;
 
 import barnabas.coordinator.assignment.PartitionsByTopic;
 import barnabas.coordinator.membership.ClientIdentity;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;

@@ -6,7 +6,7 @@ import barnabas.coordinator.assignment.ClusterTopics;
 import barnabas.coordinator.membership.GroupSettings;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.log.TrustedClock;
-import barnabas.metadata.ClusterImage;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;

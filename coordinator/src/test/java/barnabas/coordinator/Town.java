@@ -8,7 +8,7 @@ import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.log.TrustedClock;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimWorld;

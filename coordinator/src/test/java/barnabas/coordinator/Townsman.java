@@ -1,6 +1,6 @@
 package barnabas.coordinator;
 
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

@@ -1,8 +1,8 @@
 package barnabas.host;
 
-import static barnabas.metadata.ConfigCatalogue.LISTENER_PREFIX;
 import static barnabas.metadata.acl.AccessPolicy.AUTHORIZER_KEY;
 import static barnabas.metadata.acl.AccessPolicy.SUPER_USERS_KEY;
+import static barnabas.metadata.config.ConfigCatalogue.LISTENER_PREFIX;
 
 import barnabas.auth.Principal;
 import barnabas.auth.SecurityProtocol;

@@ -7,7 +7,7 @@ import static barnabas.host.QuorumKeys.BOOTSTRAP;
 import static barnabas.host.QuorumKeys.VOTERS;
 
 import barnabas.link.Peer;
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.quorum.Discovery;
 import barnabas.security.ClientSecurity;
 import barnabas.world.Network;

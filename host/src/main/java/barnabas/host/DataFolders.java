@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

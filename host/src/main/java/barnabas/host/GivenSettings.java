@@ -1,7 +1,7 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigKey;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.security.ConfigProviders;
 import java.util.ArrayList;
 import java.util.Collections;

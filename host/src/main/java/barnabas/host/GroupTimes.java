@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import java.util.SortedMap;
 
 /// How the times of groups of the consumer protocol have to fit together.

@@ -1,7 +1,7 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.NearName;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.NearName;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.world.Network;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package barnabas.host;
 
 import barnabas.broker.shard.SecurityUpdates;
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.LiveListener.Part;
 import barnabas.security.LiveListener.Use;
 import barnabas.security.ServerSecurity;

@@ -2,10 +2,10 @@ package barnabas.host;
 
 import barnabas.broker.Node;
 import barnabas.log.compaction.CompactorSettings;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.Configs;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostNetwork;
 import barnabas.world.Loop;

@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,6 +1,6 @@
 package barnabas.host;
 
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

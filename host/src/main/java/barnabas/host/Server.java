@@ -6,7 +6,7 @@ import barnabas.broker.shard.NodeProcess;
 import barnabas.host.http.HttpGuard;
 import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.quorum.Discovery;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostLoop;

@@ -1,10 +1,10 @@
 package barnabas.host;
 
 import barnabas.auth.InitialUser;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigKey;
-import barnabas.metadata.ConfigReview;
-import barnabas.metadata.Cordons;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.ConfigReview;
+import barnabas.metadata.image.Cordons;
 import barnabas.quorum.Identity;
 import barnabas.security.tls.TlsNetwork;
 import barnabas.sockets.ConnectionLimits;

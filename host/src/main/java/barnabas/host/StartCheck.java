@@ -1,8 +1,8 @@
 package barnabas.host;
 
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigKey;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.quorum.Identity;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostNetwork;

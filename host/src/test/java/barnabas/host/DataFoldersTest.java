@@ -2,7 +2,7 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigKey;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.world.Network.Address;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.auth.PasswordLogin;
 import barnabas.host.sql.SqlPlan;
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.pki.Authority;
 import barnabas.world.Certificate;
 import barnabas.world.Network.Address;

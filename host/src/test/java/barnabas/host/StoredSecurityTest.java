@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.auth.PasswordLogin;
 import barnabas.auth.PlainServer;
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.pki.Authority;
 import barnabas.security.pki.Identity;
 import java.util.HashMap;

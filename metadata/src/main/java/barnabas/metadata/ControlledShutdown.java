@@ -1,5 +1,7 @@
 package barnabas.metadata;
 
+import barnabas.metadata.command.ChangeBrokerState;
+import barnabas.metadata.image.Broker;
 import barnabas.world.Loop;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,6 +2,16 @@ package barnabas.metadata;
 
 import barnabas.link.Callee;
 import barnabas.link.Link;
+import barnabas.metadata.command.ControllerRequest;
+import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.controller.ControllerRole;
+import barnabas.metadata.controller.Reply;
+import barnabas.metadata.image.Asker;
+import barnabas.metadata.schema.ForwardAnswered;
+import barnabas.metadata.schema.ForwardFailed;
+import barnabas.metadata.schema.Forwarded;
+import barnabas.metadata.schema.Forwarding;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import java.util.List;

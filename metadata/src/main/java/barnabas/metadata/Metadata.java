@@ -2,6 +2,21 @@ package barnabas.metadata;
 
 import barnabas.link.Links;
 import barnabas.link.Service;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.command.QuorumRequest;
+import barnabas.metadata.command.ReadIndex;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.controller.Controller;
+import barnabas.metadata.controller.ControllerRole;
+import barnabas.metadata.controller.HeartbeatSender;
+import barnabas.metadata.controller.LocalLeaders;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.ClusterListener;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.ImageFollower;
+import barnabas.metadata.image.Offload;
 import barnabas.quorum.Consensus;
 import barnabas.quorum.Consensus.Leadership;
 import barnabas.quorum.QuorumStatus;
@@ -167,7 +182,7 @@ public final class Metadata {
         verdict -> done.accept(refusal(verdict)));
   }
 
-  /// Keeps this node's broker registered, from the answer to its [RegisterBroker] on. The node
+  /// Keeps this node's broker registered, from the answer to its `RegisterBroker` on. The node
   /// fails if it is unregistered, or another process takes its id.
   ///
   /// @param healthy asked for each heartbeat; while it says no, the broker is fenced

@@ -1,5 +1,30 @@
 package barnabas.metadata;
 
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.AlterIsr;
+import barnabas.metadata.command.AlterQuotas;
+import barnabas.metadata.command.AlterUsers;
+import barnabas.metadata.command.BeginCluster;
+import barnabas.metadata.command.ChangeBrokerState;
+import barnabas.metadata.command.ControllerRequest;
+import barnabas.metadata.command.CreateAcls;
+import barnabas.metadata.command.CreatePartitions;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.DeleteAcls;
+import barnabas.metadata.command.DeleteTopics;
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.command.FinishMoves;
+import barnabas.metadata.command.MovePartitions;
+import barnabas.metadata.command.QuorumRequest;
+import barnabas.metadata.command.ReadIndex;
+import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.command.ReturnLeaders;
+import barnabas.metadata.command.SettlePartitions;
+import barnabas.metadata.command.StepAside;
+import barnabas.metadata.command.TakeProducerIds;
+import barnabas.metadata.command.UnregisterBroker;
+import barnabas.metadata.command.UpdateFeatures;
+import barnabas.metadata.image.Asker;
 import barnabas.wire.MalformedMessageException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -9,7 +34,7 @@ import java.util.List;
 ///
 /// The components of these records are a protocol between releases, and a test pins them. A request
 /// that needs other components becomes a new kind at the end of the list, and is sent once a level
-/// of [Features#BARNABAS_VERSION] allows it.
+/// of `Features.BARNABAS_VERSION` allows it.
 final class RequestCodec {
   /// The id of a kind is its place here.
   static final List<Class<?>> KINDS =

@@ -2,6 +2,14 @@ package barnabas.metadata;
 
 import barnabas.link.Links;
 import barnabas.link.Peer;
+import barnabas.metadata.command.AlterIsr;
+import barnabas.metadata.command.ChangeBrokerState;
+import barnabas.metadata.command.ControllerRequest;
+import barnabas.metadata.command.StepAside;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.controller.ControllerRole;
+import barnabas.metadata.controller.Reply;
+import barnabas.metadata.image.ImageFollower;
 import barnabas.quorum.Consensus;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;

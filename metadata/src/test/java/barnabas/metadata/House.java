@@ -1,7 +1,18 @@
 package barnabas.metadata;
 
 import barnabas.link.Links;
-import barnabas.metadata.Broker.Endpoint;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.Handover;
+import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.controller.LocalLeaders;
+import barnabas.metadata.image.Broker.Endpoint;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.ClusterListener;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.PartitionId;
 import barnabas.quorum.Consensus;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.Identity;
@@ -19,18 +30,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The metadata of a simulated node, and what its listener heard.
-final class House implements ClusterListener, LocalLeaders {
-  static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
+public final class House implements ClusterListener, LocalLeaders {
+  public static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 
-  final SimLoop loop;
-  final Configs configs;
-  final Links links;
-  final Quorum voter;
-  final Metadata metadata;
-  final List<ClusterDelta> deltas = new ArrayList<>();
-  final List<String> failures = new ArrayList<>();
+  public final SimLoop loop;
+  public final Configs configs;
+  public final Links links;
+  public final Quorum voter;
+  public final Metadata metadata;
+  public final List<ClusterDelta> deltas = new ArrayList<>();
+  public final List<String> failures = new ArrayList<>();
 
-  House(SimNode node, QuorumSettings settings, SortedMap<String, String> fixed) {
+  public House(SimNode node, QuorumSettings settings, SortedMap<String, String> fixed) {
     this(node, settings, fixed, 1, Discovery.ALONE);
   }
 
@@ -61,7 +72,7 @@ final class House implements ClusterListener, LocalLeaders {
     loop.post(metadata::start);
   }
 
-  House(SimNode node) {
+  public House(SimNode node) {
     this(node, QuorumSettings.DEFAULT, new TreeMap<>());
   }
 
@@ -74,14 +85,14 @@ final class House implements ClusterListener, LocalLeaders {
   }
 
   /// Hands a command in; the list gets its answer.
-  <A> List<A> submit(Command<A> command) {
+  public <A> List<A> submit(Command<A> command) {
     List<A> answers = new ArrayList<>();
     loop.post(() -> metadata.submit(command, 60_000, answers::add));
     return answers;
   }
 
   /// Writes an entry past the controller, as another release would have.
-  void propose(ByteBuffer entry) {
+  public void propose(ByteBuffer entry) {
     var proposal =
         new Consensus.Proposal() {
           @Override
@@ -96,11 +107,11 @@ final class House implements ClusterListener, LocalLeaders {
   }
 
   /// A new process of a broker that has lost nothing.
-  static RegisterBroker broker(ClusterImage image, int id, boolean cleanStart) {
+  public static RegisterBroker broker(ClusterImage image, int id, boolean cleanStart) {
     return broker(image, id, cleanStart, List.of(), List.of());
   }
 
-  static RegisterBroker broker(
+  public static RegisterBroker broker(
       ClusterImage image,
       int id,
       boolean cleanStart,
@@ -121,11 +132,12 @@ final class House implements ClusterListener, LocalLeaders {
         null);
   }
 
-  static long epoch(ClusterImage image, int id) {
+  public static long epoch(ClusterImage image, int id) {
     return image.brokers().containsKey(id) ? image.brokers().get(id).epoch() : -1;
   }
 
-  static CreateTopics.Wanted topic(String name, int partitions, int factor, String... configs) {
+  public static CreateTopics.Wanted topic(
+      String name, int partitions, int factor, String... configs) {
     List<CreateTopics.Config> set = new ArrayList<>();
     for (int i = 0; i < configs.length; i += 2) {
       set.add(new CreateTopics.Config(configs[i], configs[i + 1]));
@@ -133,7 +145,7 @@ final class House implements ClusterListener, LocalLeaders {
     return new CreateTopics.Wanted(name, partitions, factor, new TreeMap<>(), set);
   }
 
-  ClusterImage image() {
+  public ClusterImage image() {
     return metadata.image();
   }
 

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.fail;
 
 import barnabas.link.Peer;
 import barnabas.link.Service;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.ReadIndex;
+import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Broker;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimNode;
@@ -24,24 +30,24 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// The metadata of a cluster on simulated machines `n1`, `n2` and so on. The first ones vote.
-final class Houses {
+public final class Houses {
   static final int CONTROLLER_PORT = 9093;
-  static final int BROKER_PORT = 9092;
+  public static final int BROKER_PORT = 9092;
   private static final QuorumSettings SHORT_LOG =
       new QuorumSettings(4 << 20, 20, 2 << 20, 16 << 20);
 
-  final SimWorld world = new SimWorld(7);
-  final Set<Integer> unhealthy = new TreeSet<>();
+  public final SimWorld world = new SimWorld(7);
+  public final Set<Integer> unhealthy = new TreeSet<>();
   private final SortedMap<Integer, House> running = new TreeMap<>();
   private final List<Peer> voters;
 
   /// Starts the voters. No broker is registered yet.
-  Houses(int voterCount) {
+  public Houses(int voterCount) {
     this(voterCount, _ -> Map.of());
   }
 
   /// @param settings of each voter, by its id
-  Houses(int voterCount, IntFunction<Map<String, String>> settings) {
+  public Houses(int voterCount, IntFunction<Map<String, String>> settings) {
     voters =
         IntStream.rangeClosed(1, voterCount)
             .mapToObj(id -> new Peer(id, new Network.Address("n" + id, CONTROLLER_PORT)))
@@ -51,7 +57,7 @@ final class Houses {
   }
 
   /// Registers the brokers from 1 on, and starts the nodes that this takes.
-  Houses brokers(int count) {
+  public Houses brokers(int count) {
     for (int id = 1; id <= count; id++) {
       House house = running.containsKey(id) ? house(id) : start(id, Map.of());
       assertThat(register(house, "n" + id, BROKER_PORT)).isEqualTo(Verdict.NONE);
@@ -60,20 +66,20 @@ final class Houses {
     return this;
   }
 
-  House house(int id) {
+  public House house(int id) {
     return running.get(id);
   }
 
-  SimNode machine(int id) {
+  public SimNode machine(int id) {
     return world.node("n" + id);
   }
 
-  House start(int id, Map<String, String> settings) {
+  public House start(int id, Map<String, String> settings) {
     running.put(id, start(machine(id), id, settings));
     return house(id);
   }
 
-  House start(SimNode machine, int id, Map<String, String> settings) {
+  public House start(SimNode machine, int id, Map<String, String> settings) {
     House house =
         new House(
             machine,
@@ -88,7 +94,7 @@ final class Houses {
   }
 
   /// Registers a node's broker, whose directory goes with its host.
-  Verdict register(House house, String host, int port) {
+  public Verdict register(House house, String host, int port) {
     answer(house, new ReadIndex());
     int id = house.configs.nodeId();
     var endpoint = new Broker.Endpoint("PLAINTEXT", host, port, (short) 0);
@@ -116,28 +122,28 @@ final class Houses {
     return answer.refusal();
   }
 
-  <A> A answer(House house, Command<A> command) {
+  public <A> A answer(House house, Command<A> command) {
     List<A> answers = house.submit(command);
     await(() -> !answers.isEmpty());
     return answers.getFirst();
   }
 
-  static CreateTopics creation(String name, int partitions) {
+  public static CreateTopics creation(String name, int partitions) {
     return new CreateTopics(List.of(House.topic(name, partitions, -1)), false);
   }
 
-  CreateTopics.Made create(int at, String name, int partitions) {
+  public CreateTopics.Made create(int at, String name, int partitions) {
     return answer(house(at), creation(name, partitions)).topics().getFirst();
   }
 
-  void isolate(int id) {
+  public void isolate(int id) {
     running.keySet().stream()
         .filter(other -> other != id)
         .forEach(other -> world.wires().cut("n" + id, "n" + other));
   }
 
   /// The node with the newest image.
-  Metadata newest() {
+  public Metadata newest() {
     return running.values().stream()
         .map(house -> house.metadata)
         .max(Comparator.comparingLong(Metadata::index))
@@ -145,7 +151,7 @@ final class Houses {
   }
 
   /// How many milliseconds it takes until something holds.
-  long await(BooleanSupplier condition) {
+  public long await(BooleanSupplier condition) {
     long beganNanos = world.nanos();
     assertThat(world.runUntil(condition, 70_000)).isTrue();
     return (world.nanos() - beganNanos) / 1_000_000;

@@ -2,6 +2,8 @@ package barnabas.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.image.Broker;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,10 @@ package barnabas.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.metadata.command.ControllerRequest;
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Asker;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MalformedMessageException;

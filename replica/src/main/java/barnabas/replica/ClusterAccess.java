@@ -2,8 +2,8 @@ package barnabas.replica;
 
 import barnabas.link.Links;
 import barnabas.link.Peer;
-import barnabas.metadata.Command;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.image.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.metadata.Handover;
-import barnabas.metadata.LocalLeaders;
+import barnabas.metadata.command.Handover;
+import barnabas.metadata.controller.LocalLeaders;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package barnabas.replica;
 
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package barnabas.replica;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.file.EpochHistory;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Payload;
 import org.jspecify.annotations.Nullable;
 

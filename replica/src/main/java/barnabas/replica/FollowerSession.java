@@ -2,7 +2,7 @@ package barnabas.replica;
 
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.world.Loop;

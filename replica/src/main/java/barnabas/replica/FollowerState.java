@@ -1,6 +1,6 @@
 package barnabas.replica;
 
-import barnabas.metadata.Broker;
+import barnabas.metadata.image.Broker;
 import org.jspecify.annotations.Nullable;
 
 /// What a leader knows of one follower, in one leader epoch. Owned by the partition's loop.

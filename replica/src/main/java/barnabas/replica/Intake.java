@@ -1,7 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import org.jspecify.annotations.Nullable;
 
 /// How fast a follower outside the ISR takes the records of one stream. Owned by the partition's

@@ -1,7 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.metadata.AlterIsr;
+import barnabas.metadata.command.AlterIsr;
 import barnabas.replica.FollowerState.Standing;
 import java.util.ArrayList;
 import java.util.List;

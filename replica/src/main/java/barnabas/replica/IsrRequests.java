@@ -1,8 +1,8 @@
 package barnabas.replica;
 
-import barnabas.metadata.AlterIsr;
-import barnabas.metadata.Command;
-import barnabas.metadata.StepAside;
+import barnabas.metadata.command.AlterIsr;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.command.StepAside;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package barnabas.replica;
 
-import barnabas.metadata.ClusterDelta;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.Topic;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

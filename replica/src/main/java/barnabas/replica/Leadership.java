@@ -1,7 +1,7 @@
 package barnabas.replica;
 
-import barnabas.metadata.MinIsr;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.PartitionState;
 import java.util.List;
 
 /// Who leads a partition and who follows, as the cluster's metadata say.

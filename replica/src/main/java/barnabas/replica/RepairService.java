@@ -4,7 +4,7 @@ import barnabas.link.Callee;
 import barnabas.link.Link;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Payload;
 import barnabas.wire.Reader;

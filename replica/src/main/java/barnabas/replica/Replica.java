@@ -1,8 +1,8 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.metadata.PartitionId;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;

@@ -1,8 +1,8 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.StepAside;
+import barnabas.metadata.command.StepAside;
+import barnabas.metadata.image.PartitionState;
 import org.jspecify.annotations.Nullable;
 
 /// Watches whether a replica can do its work, and has it step aside while it can't. Owned by the

@@ -1,7 +1,7 @@
 package barnabas.replica;
 
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionState;
 import java.util.function.IntPredicate;
 
 /// How this broker's replicas of a topic are throttled, as leaders or as followers (KIP-73).

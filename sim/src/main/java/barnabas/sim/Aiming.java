@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import barnabas.sim.ports.SimWorld;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package barnabas.sim;
 
 import barnabas.broker.Node;
-import barnabas.metadata.Configs;
+import barnabas.metadata.image.Configs;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimLoop;

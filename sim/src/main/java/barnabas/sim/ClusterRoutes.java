@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.wire.AddOffsetsToTxnRequest;
 import barnabas.wire.AddPartitionsToTxnRequest;

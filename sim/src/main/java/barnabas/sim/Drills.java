@@ -2,7 +2,7 @@ package barnabas.sim;
 
 import barnabas.client.TopicPartition;
 import barnabas.log.file.LogId;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.FetchRequest;

@@ -2,14 +2,14 @@ package barnabas.sim;
 
 import barnabas.auth.Principal;
 import barnabas.broker.Node;
-import barnabas.metadata.CreateAcls;
-import barnabas.metadata.DeleteAcls;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.AclFilter;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
+import barnabas.metadata.command.CreateAcls;
+import barnabas.metadata.command.DeleteAcls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,12 +2,12 @@ package barnabas.sim;
 
 import barnabas.broker.Node;
 import barnabas.client.TopicPartition;
-import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Configs;
-import barnabas.metadata.PartitionId;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 import barnabas.quorum.QuorumStatus;
 import barnabas.sim.check.ImagesAgree;
 import barnabas.sim.check.NoElectionWithoutFault;

@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,7 +1,7 @@
 package barnabas.sim;
 
 import barnabas.log.file.LogId;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
 import java.util.Collections;

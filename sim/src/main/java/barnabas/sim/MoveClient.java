@@ -1,7 +1,7 @@
 package barnabas.sim;
 
 import barnabas.client.TopicPartition;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import barnabas.sim.check.MovesAsAsked;
 import barnabas.sim.check.Violation;
 import barnabas.wire.AlterPartitionReassignmentsRequest;

@@ -1,7 +1,7 @@
 package barnabas.sim;
 
 import barnabas.client.TopicPartition;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 
 /// Does what a story's operator does. Owned by the run.
 final class Operations {

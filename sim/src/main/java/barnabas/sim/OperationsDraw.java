@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import barnabas.sim.ports.SimRandomness;
 import java.util.List;
 import java.util.Objects;

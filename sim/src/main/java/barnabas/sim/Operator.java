@@ -1,10 +1,10 @@
 package barnabas.sim;
 
-import barnabas.metadata.AlterConfigs;
-import barnabas.metadata.Command;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.ElectLeaders;
 import barnabas.metadata.Metadata;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.quorum.QuorumStatus;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Refusal;

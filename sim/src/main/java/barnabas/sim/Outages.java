@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import barnabas.sim.check.Violation;
 import java.util.List;
 import java.util.Objects;

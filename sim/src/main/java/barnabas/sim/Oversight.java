@@ -1,14 +1,14 @@
 package barnabas.sim;
 
 import barnabas.client.TopicPartition;
-import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.Cordons;
-import barnabas.metadata.Features;
-import barnabas.metadata.PartitionId;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 import barnabas.sim.check.MovesAsAsked;
 import barnabas.sim.check.PlacementSpreads;
 import barnabas.sim.check.Violation;

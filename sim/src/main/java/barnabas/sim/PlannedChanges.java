@@ -1,7 +1,7 @@
 package barnabas.sim;
 
-import barnabas.metadata.ElectLeaders;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.image.PartitionState;
 import barnabas.sim.ports.SimWorld;
 import barnabas.sim.stock.Library;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package barnabas.sim;
 
-import barnabas.metadata.Features;
-import barnabas.metadata.UpdateFeatures;
+import barnabas.metadata.command.UpdateFeatures;
+import barnabas.metadata.image.Features;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,9 +1,9 @@
 package barnabas.sim;
 
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.Cordons;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.UnregisterBroker;
+import barnabas.metadata.command.UnregisterBroker;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.PartitionState;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

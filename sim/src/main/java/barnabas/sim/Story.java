@@ -2,8 +2,8 @@ package barnabas.sim;
 
 import barnabas.client.TopicPartition;
 import barnabas.log.directory.LogDirectorySettings;
-import barnabas.metadata.Features;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.image.Features;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;

@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.metadata.ConfigResource;
+import barnabas.metadata.config.ConfigResource;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

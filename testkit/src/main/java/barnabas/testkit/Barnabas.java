@@ -1,14 +1,14 @@
 package barnabas.testkit;
 
 import barnabas.auth.Scram;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.CreateAcls;
-import barnabas.metadata.CreateTopics;
-import barnabas.metadata.DeleteAcls;
-import barnabas.metadata.DeleteTopics;
-import barnabas.metadata.Topic;
-import barnabas.metadata.Verdict;
 import barnabas.metadata.acl.AclFilter;
+import barnabas.metadata.command.CreateAcls;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.command.DeleteAcls;
+import barnabas.metadata.command.DeleteTopics;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Topic;
 import barnabas.wire.ApiKey;
 import java.time.Duration;
 import java.time.Instant;

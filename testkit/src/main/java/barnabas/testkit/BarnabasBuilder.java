@@ -1,7 +1,7 @@
 package barnabas.testkit;
 
 import barnabas.host.LocalNodes;
-import barnabas.metadata.CreateTopics;
+import barnabas.metadata.command.CreateTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;

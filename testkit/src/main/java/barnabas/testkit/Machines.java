@@ -1,9 +1,9 @@
 package barnabas.testkit;
 
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Command;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 import java.util.List;
 
 /// The nodes of a [Barnabas], one or several, all of them voters. Shared by the test's threads,

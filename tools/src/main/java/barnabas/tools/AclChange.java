@@ -1,12 +1,12 @@
 package barnabas.tools;
 
-import barnabas.metadata.TopicNames;
 import barnabas.metadata.acl.Acl;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.PatternType;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
+import barnabas.metadata.config.TopicNames;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package barnabas.tools;
 
-import static barnabas.metadata.ConfigCatalogue.LISTENER_PREFIX;
+import static barnabas.metadata.config.ConfigCatalogue.LISTENER_PREFIX;
 
 import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigReview;
-import barnabas.metadata.NearName;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigReview;
+import barnabas.metadata.config.NearName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

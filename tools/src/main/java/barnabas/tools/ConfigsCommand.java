@@ -1,8 +1,8 @@
 package barnabas.tools;
 
 import barnabas.client.ConfigAdmin;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigKey;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.metadata.NearName;
+import barnabas.metadata.config.NearName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.client.TopicPartition;
-import barnabas.metadata.TopicNames;
+import barnabas.metadata.config.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

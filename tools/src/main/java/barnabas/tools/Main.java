@@ -2,7 +2,7 @@ package barnabas.tools;
 
 import barnabas.connect.PrintableText;
 import barnabas.host.Release;
-import barnabas.metadata.NearName;
+import barnabas.metadata.config.NearName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -2,7 +2,7 @@ package barnabas.tools;
 
 import barnabas.client.ReassignmentAdmin.Reassignment;
 import barnabas.client.TopicPartition;
-import barnabas.metadata.TopicNames;
+import barnabas.metadata.config.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.client.NodeAdmin;
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import barnabas.wire.ApiVersionsResponse;
 import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.ErrorCode;

@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.host.LauncherName;
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

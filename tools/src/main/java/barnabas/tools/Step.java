@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.client.ConfigAdmin.Resource;
-import barnabas.metadata.Cordons;
+import barnabas.metadata.image.Cordons;
 import barnabas.tools.ClusterFacts.State;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.ArrayList;

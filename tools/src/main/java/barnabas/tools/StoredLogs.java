@@ -2,8 +2,8 @@ package barnabas.tools;
 
 import barnabas.log.file.LogId;
 import barnabas.log.recovery.LogInspection;
-import barnabas.metadata.StoredImage;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.StoredImage;
+import barnabas.metadata.image.Topic;
 import barnabas.quorum.StoredEntries;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Uuid;

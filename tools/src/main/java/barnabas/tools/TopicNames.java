@@ -4,7 +4,7 @@ import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
-import barnabas.metadata.NearName;
+import barnabas.metadata.config.NearName;
 import barnabas.wire.ErrorCode;
 import java.util.Collection;
 import java.util.List;

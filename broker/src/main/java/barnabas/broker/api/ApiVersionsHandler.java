@@ -2,9 +2,9 @@ package barnabas.broker.api;
 
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Configs;
-import barnabas.metadata.Features;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Features;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;

@@ -2,7 +2,7 @@ package barnabas.broker.coordination;
 
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.transaction.Destination;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Marker;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;

@@ -1,9 +1,9 @@
 package barnabas.broker.measure;
 
-import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Cordons;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.PartitionState;
 import barnabas.quorum.QuorumStatus;
 import java.util.List;
 import java.util.stream.Stream;

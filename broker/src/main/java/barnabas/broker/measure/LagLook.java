@@ -11,7 +11,7 @@ import barnabas.broker.shard.Answers;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupSurvey;
 import barnabas.coordinator.GroupSurvey.Position;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package barnabas.broker.quota;
 
-import barnabas.metadata.QuotaEntity;
-import barnabas.metadata.QuotaKey;
+import barnabas.metadata.config.QuotaEntity;
+import barnabas.metadata.config.QuotaKey;
 
 /// A limit that counts for somebody.
 ///

@@ -1,10 +1,10 @@
 package barnabas.broker.quota;
 
-import static barnabas.metadata.QuotaEntity.DEFAULT;
+import static barnabas.metadata.config.QuotaEntity.DEFAULT;
 
-import barnabas.metadata.QuotaEntity;
-import barnabas.metadata.QuotaKey;
 import barnabas.metadata.acl.IpAddress;
+import barnabas.metadata.config.QuotaEntity;
+import barnabas.metadata.config.QuotaKey;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package barnabas.broker.quota;
 
-import barnabas.metadata.QuotaKey;
+import barnabas.metadata.config.QuotaKey;
 
 /// How far rates may be exceeded for a moment.
 ///

@@ -1,7 +1,7 @@
 package barnabas.broker.shard;
 
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Configs;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 
 /// What a broker's own configuration says of its APIs, read once for each change of it.
 ///

@@ -1,7 +1,7 @@
 package barnabas.broker.shard;
 
-import barnabas.metadata.Command;
 import barnabas.metadata.Metadata;
+import barnabas.metadata.command.Command;
 import barnabas.world.Loop;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -5,7 +5,7 @@ import barnabas.log.directory.FutureLog;
 import barnabas.log.directory.LogMove;
 import barnabas.log.directory.LogShelf;
 import barnabas.log.file.LogId;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Outcome;
 import java.util.ArrayDeque;

@@ -2,11 +2,11 @@ package barnabas.broker.shard;
 
 import barnabas.log.Compaction;
 import barnabas.log.LogSettings;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.Configs;
-import barnabas.metadata.TopicNames;
-import barnabas.metadata.TopicSettings;
+import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import barnabas.record.Compression;
 import barnabas.record.CompressionChoice;
 import barnabas.replica.LeaderSettings;

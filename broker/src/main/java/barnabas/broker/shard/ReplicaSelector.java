@@ -1,7 +1,7 @@
 package barnabas.broker.shard;
 
 import barnabas.broker.Node;
-import barnabas.metadata.Configs;
+import barnabas.metadata.image.Configs;
 import org.slf4j.LoggerFactory;
 
 /// What `replica.selector.class` says. Kafka's two classes are known by name; none is loaded.

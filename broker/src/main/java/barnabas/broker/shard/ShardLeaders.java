@@ -1,7 +1,7 @@
 package barnabas.broker.shard;
 
-import barnabas.metadata.Handover;
-import barnabas.metadata.LocalLeaders;
+import barnabas.metadata.command.Handover;
+import barnabas.metadata.controller.LocalLeaders;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package barnabas.broker.quota;
 
-import static barnabas.metadata.QuotaEntity.DEFAULT;
+import static barnabas.metadata.config.QuotaEntity.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.QuotaEntity;
-import barnabas.metadata.QuotaKey;
+import barnabas.metadata.config.QuotaEntity;
+import barnabas.metadata.config.QuotaKey;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -3,8 +3,8 @@ package barnabas.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import barnabas.metadata.QuotaEntity;
-import barnabas.metadata.QuotaKey;
+import barnabas.metadata.config.QuotaEntity;
+import barnabas.metadata.config.QuotaKey;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package barnabas.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.LogSettings;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.Configs;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package barnabas.coordinator.assignment;
 
-import barnabas.metadata.ClusterDelta;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Topic;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Topic;
 import barnabas.wire.Uuid;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;

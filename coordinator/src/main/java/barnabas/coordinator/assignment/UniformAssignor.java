@@ -1,6 +1,6 @@
 package barnabas.coordinator.assignment;
 
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

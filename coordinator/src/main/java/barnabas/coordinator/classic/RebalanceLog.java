@@ -6,7 +6,7 @@ import barnabas.coordinator.membership.MembershipChanges;
 import barnabas.coordinator.membership.PartitionMoves;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.ClassicGroupMember;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

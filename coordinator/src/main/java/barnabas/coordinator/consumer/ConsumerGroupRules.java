@@ -5,7 +5,7 @@ import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.CurrentAssignment;
 import barnabas.coordinator.state.Draft;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.util.Collection;

@@ -15,7 +15,7 @@ import barnabas.coordinator.state.Draft;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.StoredGroups;
 import barnabas.coordinator.state.StoredSize;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ConsumerGroupHeartbeatResponse.Assignment;

@@ -3,7 +3,7 @@ package barnabas.coordinator.consumer;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.state.CurrentAssignment;
 import barnabas.coordinator.state.GroupIds;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerGroupHeartbeatRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;

@@ -2,7 +2,7 @@ package barnabas.coordinator.consumer;
 
 import barnabas.coordinator.membership.MemberSession;
 import barnabas.coordinator.membership.Timers;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.world.Loop;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;

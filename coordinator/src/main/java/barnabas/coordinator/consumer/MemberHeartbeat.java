@@ -1,7 +1,7 @@
 package barnabas.coordinator.consumer;
 
 import barnabas.coordinator.state.ConsumerGroupMember;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,7 +1,7 @@
 package barnabas.coordinator.consumer;
 
 import barnabas.coordinator.state.CurrentAssignment;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -7,7 +7,7 @@ import barnabas.coordinator.state.ConsumerEvent;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.Draft;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Uuid;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

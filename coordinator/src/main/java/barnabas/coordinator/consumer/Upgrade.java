@@ -15,7 +15,7 @@ import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.CurrentAssignment;
 import barnabas.coordinator.state.Draft;
 import barnabas.coordinator.state.StoredGroups;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerProtocolSubscription;
 import barnabas.wire.ErrorCode;
 import java.util.List;

@@ -4,7 +4,7 @@ import barnabas.coordinator.assignment.PartitionsByTopic;
 import barnabas.coordinator.assignment.TopicCatalogue;
 import barnabas.coordinator.state.ClassicProtocol;
 import barnabas.coordinator.state.ConsumerGroupMember;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ConsumerProtocolAssignment;
 import barnabas.wire.ConsumerProtocolSubscription;
 import barnabas.wire.MalformedMessageException;

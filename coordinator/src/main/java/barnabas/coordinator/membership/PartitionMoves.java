@@ -3,7 +3,7 @@ package barnabas.coordinator.membership;
 import barnabas.coordinator.assignment.TopicCatalogue;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package barnabas.coordinator.state;
 
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package barnabas.coordinator.transaction;
 
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import org.jspecify.annotations.Nullable;
 
 /// Where a marker goes: a partition in one leader epoch. In any other it is refused, since only

@@ -2,7 +2,7 @@ package barnabas.coordinator.assignment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.wire.Uuid;
 import java.util.Map;

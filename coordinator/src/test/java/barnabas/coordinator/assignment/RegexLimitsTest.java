@@ -3,7 +3,7 @@ package barnabas.coordinator.assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.coordinator.transaction.TransactionFilter;
-import barnabas.metadata.ClusterImage;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.wire.ListTransactionsRequest;
 import com.google.re2j.Pattern;
 import java.util.stream.Collectors;

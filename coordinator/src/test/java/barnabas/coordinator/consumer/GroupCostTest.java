@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.coordinator.state.ConsumerEvent;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.CurrentAssignment;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Uuid;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;

@@ -3,7 +3,7 @@ package barnabas.coordinator.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.coordinator.assignment.TownTopics;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Uuid;
 import java.util.SortedMap;
 import java.util.TreeMap;

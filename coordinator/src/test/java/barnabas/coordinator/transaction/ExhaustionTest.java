@@ -7,7 +7,7 @@ import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.coordinator.engine.RecordCodec;
 import barnabas.log.AppendResult;
 import barnabas.log.TrustedClock;
-import barnabas.metadata.PartitionId;
+import barnabas.metadata.image.PartitionId;
 import barnabas.replica.Marker;
 import barnabas.replica.Verified;
 import barnabas.sim.ports.SimWorld;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// The defences that only clusters need.
 final class ClusterDefences {
   private static final String ELECTION = "quorum.raft.Election";
-  private static final String ELIGIBILITY = "metadata.Eligibility";
+  private static final String ELIGIBILITY = "metadata.command.Eligibility";
   private static final String PROGRESS = "replica.Progress";
 
   private static final List<Defence> QUORUM =
@@ -28,20 +28,25 @@ final class ClusterDefences {
 
   private static final List<Defence> CONTROLLER =
       List.of(
-          late("elect no unclean leader", gives("metadata.Elections", "allowsUnclean", 1)),
+          late("elect no unclean leader", gives("metadata.command.Elections", "allowsUnclean", 1)),
           late("elect no replica that lost its disk", gives(ELIGIBILITY, "lose", null)),
           late("empty the ELR at the minimum ISR", gives(ELIGIBILITY, "forgetEligible", null)),
           late("give a new leader a new epoch", gives(ELIGIBILITY, "needsNewLeaderEpoch", 0)),
-          late("count no ISR change of a stale epoch", gives("metadata.AlterIsr", "check", "NONE")),
+          late(
+              "count no ISR change of a stale epoch",
+              gives("metadata.command.AlterIsr", "check", "NONE")),
           late(
               "take the lead from a new process",
-              gives("metadata.RegisterBroker", "restartReplicas", null)),
+              gives("metadata.command.RegisterBroker", "restartReplicas", null)),
           late("be up to date before acting", gives("metadata.Requests", "hasReached", 1)),
-          late("fence a silent broker", gives("metadata.BrokerSession", "hasExpired", 0)),
-          late("unfence a broker that is back", gives("metadata.BrokerSession", "hasRecovered", 0)),
+          late(
+              "fence a silent broker", gives("metadata.controller.BrokerSession", "hasExpired", 0)),
+          late(
+              "unfence a broker that is back",
+              gives("metadata.controller.BrokerSession", "hasRecovered", 0)),
           late(
               "apply what a snapshot changes",
-              gives("metadata.ClusterDelta$Touched", "difference", null)));
+              gives("metadata.image.ClusterDelta$Touched", "difference", null)));
 
   private static final List<Defence> REPLICATION =
       List.of(

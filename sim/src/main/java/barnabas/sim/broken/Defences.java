@@ -92,7 +92,7 @@ public final class Defences {
               leavesOut("log.producer.ProducerStates", "of", "put", null)),
           soon(
               "give out each producer id once",
-              leavesOut("metadata.ImageDraft", "apply", "nextProducerId", 0)),
+              leavesOut("metadata.image.ImageDraft", "apply", "nextProducerId", 0)),
           late(
               "keep a request's bytes until its batch is durable",
               does("broker.api.records.Appends", "answer", "keepBytes", "useBytesAgain")),
@@ -155,8 +155,8 @@ public final class Defences {
 
   private static final List<Defence> METADATA =
       List.of(
-          soon("store a topic's configs", gives("metadata.ImageDraft", "setConfig", null)),
-          soon("remove a deleted topic", gives("metadata.ImageDraft", "delete", null)),
+          soon("store a topic's configs", gives("metadata.image.ImageDraft", "setConfig", null)),
+          soon("remove a deleted topic", gives("metadata.image.ImageDraft", "delete", null)),
           unsynced("sync the metadata's log before an answer", "metadata/.*"));
 
   private Defences() {}

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// The defences of moves, upgrades and reads from followers.
 final class OperationsDefences {
 
-  private static final String MOVE = "metadata.Move";
+  private static final String MOVE = "metadata.image.Move";
   private static final String READS = "replica.FollowerReads";
   private static final String STREAM = "replica.FeedStream";
 
@@ -22,20 +22,26 @@ final class OperationsDefences {
           late("cancel no replica that is needed", gives(MOVE, "reliesOn", 0)),
           late(
               "raise the epoch when a replica goes",
-              gives("metadata.Eligibility", "hasRemovedReplica", 0)),
+              gives("metadata.command.Eligibility", "hasRemovedReplica", 0)),
           late("throttle a new replica", gives("replica.Throttle", "charge", null)),
           late("leave a target enough in sync", gives(MOVE, "keepsEnough", 1)),
-          late("end a move that has caught up", gives("metadata.Eligibility", "advance", null)),
-          late("keep new replicas off a cordon", gives("metadata.Cordons", "covers", 0)),
+          late(
+              "end a move that has caught up",
+              gives("metadata.command.Eligibility", "advance", null)),
+          late("keep new replicas off a cordon", gives("metadata.image.Cordons", "covers", 0)),
           late(
               "spread replicas over racks",
-              gives("metadata.ReplicaPlacement", "firstInEmptiestRack", 0)),
-          late("let internal topics grow", gives("metadata.InternalTopics", "growOnto", null)),
+              gives("metadata.command.ReplicaPlacement", "firstInEmptiestRack", 0)),
+          late(
+              "let internal topics grow",
+              gives("metadata.command.InternalTopics", "growOnto", null)),
           late(
               "forget a coordinator that moved away",
               gives("broker.coordination.TopicCoordinators", "forgetDeparted", null)),
           late("delete what moved away meanwhile", gives("broker.shard.StaleFolders", "add", null)),
-          late("give leaders back", gives("metadata.PreferredLeaders", "returnWhatIsDue", null)),
+          late(
+              "give leaders back",
+              gives("metadata.controller.PreferredLeaders", "returnWhatIsDue", null)),
           late("throttle no replica that is in sync", gives(STREAM, "isExempt", 0)));
 
   private static final List<Defence> DIRECTORIES =
@@ -69,10 +75,10 @@ final class OperationsDefences {
       List.of(
           late(
               "raise no level that a node lacks",
-              gives("metadata.NodeLevels", "obstacle", null),
-              gives("metadata.Features", "knows", 1)),
-          late("raise no level unasked", gives("metadata.NodeLevels", "isOnItsOwn", 1)),
-          late("move nothing below its level", gives("metadata.Features", "check", "NONE")));
+              gives("metadata.controller.NodeLevels", "obstacle", null),
+              gives("metadata.image.Features", "knows", 1)),
+          late("raise no level unasked", gives("metadata.controller.NodeLevels", "isOnItsOwn", 1)),
+          late("move nothing below its level", gives("metadata.image.Features", "check", "NONE")));
 
   private OperationsDefences() {}
 

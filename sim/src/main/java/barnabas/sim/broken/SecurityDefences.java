@@ -23,10 +23,10 @@ final class SecurityDefences {
             late("answer nothing before the login", gives("broker.session.Login", "admits", 1)),
             late(
                 "forget a deleted ACL",
-                callsInstead("metadata.ImageDraft", "setAcl", "minus", "plus")),
+                callsInstead("metadata.image.ImageDraft", "setAcl", "minus", "plus")),
             late(
                 "keep ACLs in snapshots",
-                leavesOut("metadata.ImageEvents", "iterator", "acls", "EMPTY")),
+                leavesOut("metadata.image.ImageEvents", "iterator", "acls", "EMPTY")),
             late("refuse what no ACL allows", gives("metadata.acl.Access", "allowed", 1)))
         .map(each -> each.in(Seeds.SECURITY))
         .toList();

@@ -1,6 +1,6 @@
 package barnabas.sim.check;
 
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 
 /// What any leader of one partition has committed is synced on every replica that may be elected:
 /// the members of the ISR and the ELR (KIP-966).

@@ -1,6 +1,6 @@
 package barnabas.sim.check;
 
-import barnabas.metadata.ClusterImage;
+import barnabas.metadata.image.ClusterImage;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package barnabas.sim.check;
 
 import barnabas.client.TopicPartition;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

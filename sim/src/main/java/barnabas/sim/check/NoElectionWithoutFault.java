@@ -1,6 +1,6 @@
 package barnabas.sim.check;
 
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.PartitionState;
 
 /// A healthy cluster that is left alone keeps its controller, its brokers and its ISRs, whatever
 /// its wall clocks do. A partition's lead may only return to the preferred replica.

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.TopicPartition;
 import barnabas.log.producer.ProducerSummary;
-import barnabas.metadata.ClusterCreated;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Move;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Move;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.schema.ClusterCreated;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.PrincipalRules;
 import barnabas.host.StartRefused;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigReview;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigReview;
 import barnabas.security.kerberos.LocalNames;
 import java.io.IOException;
 import java.nio.file.Files;

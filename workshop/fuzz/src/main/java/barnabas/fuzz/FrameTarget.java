@@ -3,7 +3,7 @@ package barnabas.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Scram;
-import barnabas.metadata.ClusterImage;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.wire.ApiKey;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.RequestMessage;

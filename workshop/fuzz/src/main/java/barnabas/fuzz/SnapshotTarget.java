@@ -1,6 +1,6 @@
 package barnabas.fuzz;
 
-import barnabas.metadata.StoredImage;
+import barnabas.metadata.image.StoredImage;
 import barnabas.quorum.StoredEntries;
 import barnabas.wire.ApiKey;
 import barnabas.wire.MalformedMessageException;

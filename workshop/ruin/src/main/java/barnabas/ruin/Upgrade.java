@@ -1,6 +1,6 @@
 package barnabas.ruin;
 
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import barnabas.ruin.Machines.Machine;
 import barnabas.sim.check.Violation;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package barnabas.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.TopicSettings;
+import barnabas.metadata.command.TopicSettings;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package barnabas.broker.api.access;
 
 import barnabas.broker.api.common.BrokerLoggers;
-import barnabas.metadata.AlterConfigs;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.ConfigKey;
-import barnabas.metadata.ConfigResource;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.wire.AlterClientQuotasRequest;
 import barnabas.wire.AlterClientQuotasResponse;
 import barnabas.wire.AlterConfigsRequest;

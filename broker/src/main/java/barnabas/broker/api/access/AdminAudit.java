@@ -2,8 +2,8 @@ package barnabas.broker.api.access;
 
 import barnabas.auth.Principal;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.ConfigCatalogue;
-import barnabas.metadata.CreateTopics;
+import barnabas.metadata.command.CreateTopics;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;

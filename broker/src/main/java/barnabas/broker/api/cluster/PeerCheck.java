@@ -6,7 +6,7 @@ import barnabas.link.Link;
 import barnabas.link.LinkHandler;
 import barnabas.link.Links;
 import barnabas.link.Service;
-import barnabas.metadata.Broker;
+import barnabas.metadata.image.Broker;
 import barnabas.wire.DescribeNodeResponse.FailedPeer;
 import barnabas.wire.MalformedMessageException;
 import java.nio.ByteBuffer;

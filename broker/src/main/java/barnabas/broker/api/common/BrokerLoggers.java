@@ -1,8 +1,8 @@
 package barnabas.broker.api.common;
 
-import barnabas.metadata.AlterConfigs.Deed;
-import barnabas.metadata.AlterConfigs.Operation;
-import barnabas.metadata.Verdict;
+import barnabas.metadata.command.AlterConfigs.Deed;
+import barnabas.metadata.command.AlterConfigs.Operation;
+import barnabas.metadata.config.Verdict;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import barnabas.wire.ErrorCode;
 import barnabas.world.LogLevels;

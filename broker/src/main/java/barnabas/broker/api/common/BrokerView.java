@@ -2,9 +2,9 @@ package barnabas.broker.api.common;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.Broker;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.PartitionState;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionState;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

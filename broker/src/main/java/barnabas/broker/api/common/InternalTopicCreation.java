@@ -1,7 +1,7 @@
 package barnabas.broker.api.common;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.CreateTopics;
+import barnabas.metadata.command.CreateTopics;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.TreeMap;

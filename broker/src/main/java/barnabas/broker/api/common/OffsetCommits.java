@@ -1,10 +1,10 @@
 package barnabas.broker.api.common;
 
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Topic;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;

@@ -6,9 +6,9 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.ConfigResource;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.RebalanceTag;
 import barnabas.wire.UnknownTag;

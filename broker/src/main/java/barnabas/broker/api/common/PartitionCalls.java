@@ -2,7 +2,7 @@ package barnabas.broker.api.common;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package barnabas.broker.api.common;
 
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Control;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.Command;
 import barnabas.metadata.Metadata;
-import barnabas.metadata.Verdict;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.quorum.QuorumStatus;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;

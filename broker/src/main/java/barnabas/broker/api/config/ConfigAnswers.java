@@ -1,7 +1,7 @@
 package barnabas.broker.api.config;
 
-import barnabas.metadata.ConfigEntry;
-import barnabas.metadata.ConfigKey;
+import barnabas.metadata.config.ConfigEntry;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsRequest.DescribeConfigsResource;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;

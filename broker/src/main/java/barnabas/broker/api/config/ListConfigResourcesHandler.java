@@ -5,8 +5,8 @@ import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 import barnabas.broker.api.common.AdminParts;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.ClusterImage;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListConfigResourcesRequest;
 import barnabas.wire.ListConfigResourcesResponse;
@@ -83,7 +83,7 @@ public final class ListConfigResourcesHandler implements Handler {
     }
     if (wanted.contains(GROUP)) {
       for (var resource : image.configs().keySet()) {
-        if (resource.kind() == barnabas.metadata.ConfigResource.Kind.GROUP) {
+        if (resource.kind() == barnabas.metadata.config.ConfigResource.Kind.GROUP) {
           resources.add(resource(resource.name(), GROUP));
         }
       }

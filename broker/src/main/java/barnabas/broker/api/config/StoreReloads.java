@@ -1,10 +1,10 @@
 package barnabas.broker.api.config;
 
-import barnabas.metadata.AlterConfigs.Deed;
-import barnabas.metadata.AlterConfigs.Operation;
-import barnabas.metadata.ClusterImage;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.Configs;
+import barnabas.metadata.command.AlterConfigs.Deed;
+import barnabas.metadata.command.AlterConfigs.Operation;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -3,7 +3,7 @@ package barnabas.broker.api.records;
 import barnabas.broker.api.common.LeaderHints;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 import barnabas.record.BatchVerdict;
 import barnabas.replica.AppendAnswer;
 import barnabas.replica.AppendListener;

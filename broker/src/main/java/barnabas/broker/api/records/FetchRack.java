@@ -2,8 +2,8 @@ package barnabas.broker.api.records;
 
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.session.RequestContext;
-import barnabas.metadata.PartitionState;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
 import barnabas.replica.ReadAnswer;
 import barnabas.wire.ErrorCode;
 import java.util.List;

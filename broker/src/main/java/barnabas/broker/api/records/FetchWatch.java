@@ -1,7 +1,7 @@
 package barnabas.broker.api.records;
 
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.Topic;
+import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.Watch;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package barnabas.broker.api.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.ConfigCatalogue;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.AlterConfigsResponse;
 import barnabas.wire.ErrorCode;

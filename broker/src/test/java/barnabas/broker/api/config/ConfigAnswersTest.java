@@ -2,10 +2,10 @@ package barnabas.broker.api.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.ConfigEntry;
-import barnabas.metadata.ConfigKey;
-import barnabas.metadata.ConfigResource;
-import barnabas.metadata.ConfigType;
+import barnabas.metadata.config.ConfigEntry;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.ConfigType;
 import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsRequest.DescribeConfigsResource;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;

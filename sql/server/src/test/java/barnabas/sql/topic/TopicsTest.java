@@ -2,7 +2,7 @@ package barnabas.sql.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.metadata.Features;
+import barnabas.metadata.image.Features;
 import barnabas.sql.type.Language;
 import barnabas.wire.ApiVersionsResponse;
 import java.util.List;

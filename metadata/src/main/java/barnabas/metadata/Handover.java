@@ -1,4 +1,0 @@
-package barnabas.metadata;
-
-/// A planned change of a partition's leader, as decided in one partition epoch.
-public record Handover(PartitionId id, int partitionEpoch, int leaderId, int successorId) {}

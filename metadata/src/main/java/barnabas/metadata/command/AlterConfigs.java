@@ -1,0 +1,355 @@
+package barnabas.metadata.command;
+
+import static barnabas.wire.ErrorCode.INVALID_CONFIG;
+import static barnabas.wire.ErrorCode.INVALID_REQUEST;
+import static barnabas.wire.ErrorCode.POLICY_VIOLATION;
+import static barnabas.wire.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.ConfigRange;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.ConfigType;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Asker;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.Topic;
+import barnabas.metadata.schema.ConfigSet;
+import barnabas.metadata.schema.Event;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the dynamic configs of topics, brokers and groups, of each resource all or nothing.
+///
+/// @param replaceAll whether what is not named is taken away (the older AlterConfigs), or stays
+/// @param validateOnly whether to say what would happen, and do nothing
+public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean validateOnly)
+    implements Command<AlterConfigs.Answer> {
+
+  /// The most groups that may have configs; what a topic has is bounded by the topics.
+  static final int GROUPS_MAX = 10_000;
+
+  public AlterConfigs {
+    changes = List.copyOf(changes);
+  }
+
+  /// The changes of one resource.
+  public record Change(ConfigResource resource, List<Operation> operations) {}
+
+  /// What to do with one key.
+  public record Operation(String key, Deed deed, @Nullable String value) {
+    /// Without the value, which may be a password.
+    @Override
+    public String toString() {
+      return deed + " " + key;
+    }
+  }
+
+  /// The deeds of IncrementalAlterConfigs; the older AlterConfigs knows only the first.
+  public enum Deed {
+    /// Gives it a value.
+    SET,
+    /// Takes it away, so that the default counts.
+    DELETE,
+    /// Adds elements to a list.
+    APPEND,
+    /// Takes elements out of a list.
+    SUBTRACT;
+
+    /// The deed with Kafka's code, or null.
+    public static @Nullable Deed of(byte code) {
+      return code >= 0 && code < values().length ? values()[code] : null;
+    }
+  }
+
+  /// What became of each resource, in the order of the request.
+  public record Answer(List<Altered> resources) {}
+
+  /// What became of a resource.
+  public record Altered(ConfigResource resource, Verdict refusal) {}
+
+  @Override
+  public Answer refused(Verdict refusal) {
+    return new Answer(changes.stream().map(c -> new Altered(c.resource(), refusal)).toList());
+  }
+
+  /// Doing it twice gives what doing it once does.
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+
+  @Override
+  public Decision<Answer> decide(Situation situation) {
+    SortedMap<ConfigResource, Integer> timesNamed = new TreeMap<>();
+    changes.forEach(change -> timesNamed.merge(change.resource(), 1, Integer::sum));
+    List<Event> events = new ArrayList<>();
+    List<Altered> answers = new ArrayList<>();
+    for (Change change : changes) {
+      Verdict refusal =
+          timesNamed.getOrDefault(change.resource(), 0) > 1
+              ? Verdict.of(
+                  INVALID_REQUEST, "%s is in the request more than once.", change.resource())
+              : alter(situation, change, events);
+      answers.add(new Altered(change.resource(), refusal));
+    }
+    Answer answer = new Answer(List.copyOf(answers));
+    if (validateOnly) {
+      return Decision.nothing(answer);
+    }
+    if (!bearsOnElections(events)) {
+      return new Decision<>(events, answer);
+    }
+    Elections elections = new Elections(situation, events);
+    for (Broker broker : situation.image().brokers().values()) {
+      if (Cordons.covers(situation.image(), broker)) {
+        InternalTopics.growOnto(broker.id(), situation.configs(), elections);
+      }
+    }
+    elections.settle(topicsConcerned(situation.image()));
+    return elections.decision(answer, "the configs of replication changed");
+  }
+
+  /// The dynamic configs that a node would have after a change of its own; null if the controller
+  /// will refuse one of the operations.
+  public static @Nullable SortedMap<String, String> preview(
+      Configs own, ClusterImage image, Change change, boolean replaceAll) {
+    SortedMap<String, String> after =
+        new TreeMap<>(replaceAll ? Map.of() : image.configs(change.resource()));
+    for (Operation operation : change.operations()) {
+      if (operate(own, image, change.resource(), operation, after).refused()) {
+        return null;
+      }
+    }
+    return after;
+  }
+
+  /// A lower `min.insync.replicas` lets the high watermark pass the eligible leader replicas. A
+  /// broker that is uncordoned may be what internal topics have waited for.
+  private static boolean bearsOnElections(List<Event> events) {
+    return events.stream()
+        .anyMatch(
+            event ->
+                event instanceof ConfigSet set
+                    && List.of(MinIsr.KEY, Elections.UNCLEAN_KEY, Cordons.KEY).contains(set.key()));
+  }
+
+  private Collection<Topic> topicsConcerned(ClusterImage image) {
+    Map<String, Topic> named = new TreeMap<>();
+    for (Change change : changes) {
+      if (change.resource().kind() != ConfigResource.Kind.TOPIC) {
+        return image.topics().values();
+      }
+      Topic topic = image.topic(change.resource().name());
+      if (topic != null) {
+        named.put(topic.name(), topic);
+      }
+    }
+    return named.values();
+  }
+
+  private Verdict alter(Situation situation, Change change, List<Event> events) {
+    Verdict refusal = resource(situation, change.resource());
+    SortedMap<String, String> before = new TreeMap<>(situation.image().configs(change.resource()));
+    SortedMap<String, String> after = replaceAll ? new TreeMap<>() : new TreeMap<>(before);
+    SortedSet<String> named = new TreeSet<>();
+    Configs configs =
+        refusal.refused() || change.resource().kind() != ConfigResource.Kind.BROKER
+            ? situation.configs()
+            : configsOf(situation, change.resource());
+    for (Operation operation : change.operations()) {
+      if (!refusal.refused()) {
+        refusal =
+            named.add(operation.key())
+                ? operate(configs, situation.image(), change.resource(), operation, after)
+                : Verdict.of(
+                    INVALID_REQUEST,
+                    "%s is in the request more than once.",
+                    ConfigRange.shortened(operation.key()));
+      }
+    }
+    if (!refusal.refused()) {
+      refusal = check(situation, change.resource(), before, after);
+    }
+    if (!refusal.refused()) {
+      difference(change.resource(), before, after, events);
+    }
+    return refusal;
+  }
+
+  private static Verdict resource(Situation situation, ConfigResource resource) {
+    ClusterImage image = situation.image();
+    if (resource.kind() == ConfigResource.Kind.TOPIC && resource.name().isEmpty()) {
+      return Verdict.of(INVALID_REQUEST, "Default topic resources are not allowed.");
+    }
+    return switch (resource.kind()) {
+      case TOPIC ->
+          image.topic(resource.name()) != null
+              ? Verdict.NONE
+              : Verdict.of(
+                  UNKNOWN_TOPIC_OR_PARTITION,
+                  "The topic '%s' does not exist.",
+                  ConfigRange.shortened(resource.name()));
+      case BROKER -> broker(situation, resource.name());
+      case GROUP -> group(image, resource);
+    };
+  }
+
+  /// A group may have configs before it has members.
+  private static Verdict group(ClusterImage image, ConfigResource resource) {
+    if (resource.name().isEmpty()) {
+      return Verdict.of(INVALID_REQUEST, "Default group resources are not allowed.");
+    }
+    if (!image.configs(resource).isEmpty()) {
+      return Verdict.NONE;
+    }
+    long groups =
+        image.configs().keySet().stream()
+            .filter(each -> each.kind() == ConfigResource.Kind.GROUP)
+            .count();
+    return groups < GROUPS_MAX
+        ? Verdict.NONE
+        : Verdict.of(POLICY_VIOLATION, "At most %d groups have configs.", GROUPS_MAX);
+  }
+
+  /// A node that is only a controller is not registered: it is a voter, or asks for itself.
+  private static Verdict broker(Situation situation, String name) {
+    if (name.isEmpty()) {
+      return Verdict.NONE;
+    }
+    if (!name.matches("[0-9]{1,9}")) {
+      return Verdict.of(INVALID_REQUEST, "'%s' is not a broker's id.", ConfigRange.shortened(name));
+    }
+    int id = Integer.parseInt(name);
+    return situation.image().brokers().containsKey(id)
+            || situation.voters().contains(id)
+            || id == situation.asker().nodeId()
+        ? Verdict.NONE
+        : Verdict.of(INVALID_REQUEST, "Broker %s is not registered.", name);
+  }
+
+  private static Verdict operate(
+      Configs configs,
+      ClusterImage image,
+      ConfigResource resource,
+      Operation operation,
+      SortedMap<String, String> after) {
+    String value = operation.value();
+    if (operation.deed() == Deed.DELETE) {
+      after.remove(operation.key());
+      return Verdict.NONE;
+    }
+    if (value == null) {
+      return Verdict.of(
+          INVALID_REQUEST,
+          "Null value not supported for %s.",
+          ConfigRange.shortened(operation.key()));
+    }
+    if (operation.deed() == Deed.SET) {
+      after.put(operation.key(), value);
+      return Verdict.NONE;
+    }
+    return changeList(configs, image, resource, operation, value, after);
+  }
+
+  private static Verdict changeList(
+      Configs configs,
+      ClusterImage image,
+      ConfigResource resource,
+      Operation operation,
+      String value,
+      SortedMap<String, String> after) {
+    ConfigKey key = configs.catalogue().key(resource.kind(), operation.key());
+    if (key == null || key.type() != ConfigType.LIST) {
+      return Verdict.of(
+          INVALID_CONFIG,
+          "Can't %s %s: it is not a list.",
+          operation.deed() == Deed.APPEND ? "append to" : "subtract from",
+          ConfigRange.shortened(operation.key()));
+    }
+    String current = after.get(key.name());
+    if (current == null) {
+      current =
+          switch (resource.kind()) {
+            case TOPIC -> configs.topic(image, after, key.name());
+            case BROKER -> configs.find(image, key.name());
+            case GROUP -> configs.group(image, resource.name(), key.name());
+          };
+    }
+    List<String> elements = ConfigRange.elements(current == null ? "" : current);
+    for (String element : ConfigRange.elements(value)) {
+      switch (operation.deed()) {
+        case APPEND -> {
+          if (!elements.contains(element)) {
+            elements.add(element);
+          }
+        }
+        case SUBTRACT -> elements.remove(element);
+        case SET, DELETE -> throw new IllegalStateException("not of lists");
+      }
+    }
+    after.put(key.name(), String.join(",", elements));
+    return Verdict.NONE;
+  }
+
+  /// The static configuration of the broker that is altered, which is not the controller's. Clients
+  /// send such a request to that broker; of any other, only the dynamic configs are known.
+  private static Configs configsOf(Situation situation, ConfigResource broker) {
+    Asker asker = situation.asker();
+    int id = broker.name().isEmpty() ? asker.nodeId() : Integer.parseInt(broker.name());
+    return new Configs(
+        situation.configs().catalogue(),
+        id,
+        id == asker.nodeId() ? asker.settings() : new TreeMap<>());
+  }
+
+  /// Checks what is set anew, and all of it together. What was legal once stays.
+  private static Verdict check(
+      Situation situation,
+      ConfigResource resource,
+      SortedMap<String, String> before,
+      SortedMap<String, String> after) {
+    SortedMap<String, String> changed = new TreeMap<>(after);
+    changed.entrySet().removeIf(e -> e.getValue().equals(before.get(e.getKey())));
+    return switch (resource.kind()) {
+      case TOPIC ->
+          ConfigRules.topic(situation.configs(), situation.image(), resource.name(), after);
+      case BROKER -> {
+        Verdict cordon = ConfigRules.cordon(situation.image(), resource, changed);
+        yield cordon.refused()
+            ? cordon
+            : ConfigRules.broker(
+                configsOf(situation, resource), situation.image(), resource, after, changed);
+      }
+      case GROUP -> ConfigRules.group(situation.configs(), situation.image(), changed);
+    };
+  }
+
+  private static void difference(
+      ConfigResource resource,
+      SortedMap<String, String> before,
+      SortedMap<String, String> after,
+      List<Event> events) {
+    for (String key : before.keySet()) {
+      if (!after.containsKey(key)) {
+        events.add(ImageEvents.config(resource, key, null));
+      }
+    }
+    for (Map.Entry<String, String> each : after.entrySet()) {
+      if (!each.getValue().equals(before.get(each.getKey()))) {
+        events.add(ImageEvents.config(resource, each.getKey(), each.getValue()));
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.schema.ClusterCreated;
+import barnabas.metadata.schema.Event;
+import barnabas.metadata.schema.FeatureSet;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Begins the cluster, if it has not begun, or raises [Features#BARNABAS_VERSION] of one that an
+/// earlier release began on a single node. It takes the highest levels that the asker knows.
+public record BeginCluster(String clusterId) implements Command<Verdict> {
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    if (!situation.image().clusterId().isEmpty()) {
+      return raise(situation.image(), Features.highestLevel(situation.asker().features()));
+    }
+    List<Event> events = new ArrayList<>();
+    events.add(new ClusterCreated(clusterId, List.of()));
+    events.addAll(Features.ofNewCluster(situation.asker().features()));
+    return new Decision<>(events, Verdict.NONE);
+  }
+
+  private static Decision<Verdict> raise(ClusterImage image, short level) {
+    if (Features.reached(image, level)) {
+      return Decision.nothing(Verdict.NONE);
+    }
+    return new Decision<>(
+        List.of(new FeatureSet(Features.BARNABAS_VERSION, level, List.of())),
+        Verdict.NONE,
+        List.of(
+            Note.info(
+                "%s is raised to %d, since the data is that of a single node"
+                    .formatted(Features.BARNABAS_VERSION, level))));
+  }
+
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+
+  @Override
+  public Verdict refused(Verdict refusal) {
+    return refusal;
+  }
+}

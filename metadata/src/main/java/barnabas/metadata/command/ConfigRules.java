@@ -1,0 +1,201 @@
+package barnabas.metadata.command;
+
+import static barnabas.wire.ErrorCode.INVALID_CONFIG;
+import static barnabas.wire.ErrorCode.INVALID_REQUEST;
+
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.metadata.config.ConfigRange;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.ConfigType;
+import barnabas.metadata.config.NearName;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.Features;
+import barnabas.wire.ErrorCode;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// What holds of the configs of a resource as a whole.
+final class ConfigRules {
+  private static final String KEY_MEMORY = "log.cleaner.dedupe.buffer.size";
+
+  /// With no more than this a compaction pass gets through few keys.
+  private static final long KEY_MEMORY_LEAST = 1 << 20;
+
+  private static final int BROKER_KEYS_MAX = 1_000;
+  private static final int BROKER_CHARACTERS_MAX = 256 << 10;
+
+  private ConfigRules() {}
+
+  /// Whether a topic may have these configs.
+  static Verdict topic(
+      Configs configs, ClusterImage image, String topic, SortedMap<String, String> set) {
+    for (Map.Entry<String, String> each : set.entrySet()) {
+      ConfigKey key = configs.catalogue().topic(each.getKey());
+      if (key == null) {
+        return unknown(
+            INVALID_CONFIG, "topic", configs.catalogue().topicKeys().keySet(), each.getKey());
+      }
+      String fault = key.fault(each.getValue());
+      if (fault != null) {
+        return Verdict.of(INVALID_CONFIG, "%s", fault);
+      }
+    }
+    if (Boolean.parseBoolean(set.getOrDefault("remote.storage.enable", "false").trim())) {
+      return Verdict.of(
+          INVALID_CONFIG, "Topics can't be tiered yet: remote.storage.enable must be false.");
+    }
+    Verdict internal = InternalTopics.configs(topic, set);
+    if (internal.refused()) {
+      return internal;
+    }
+    if (!set.containsKey("min.compaction.lag.ms") && !set.containsKey("max.compaction.lag.ms")) {
+      return Verdict.NONE;
+    }
+    long min = Long.parseLong(configs.topic(image, set, "min.compaction.lag.ms"));
+    long max = Long.parseLong(configs.topic(image, set, "max.compaction.lag.ms"));
+    return min <= max
+        ? Verdict.NONE
+        : Verdict.of(
+            INVALID_CONFIG,
+            "min.compaction.lag.ms (%d) can't be larger than max.compaction.lag.ms (%d).",
+            min,
+            max);
+  }
+
+  /// Whether a group may have these configs. Of each the broker says the range.
+  static Verdict group(Configs configs, ClusterImage image, SortedMap<String, String> set) {
+    for (Map.Entry<String, String> each : set.entrySet()) {
+      String name = each.getKey();
+      ConfigKey key = configs.catalogue().key(ConfigResource.Kind.GROUP, name);
+      if (key == null) {
+        return unknown(INVALID_CONFIG, "group", configs.catalogue().groupKeys().keySet(), name);
+      }
+      String fault = key.fault(each.getValue());
+      if (fault != null) {
+        return Verdict.of(INVALID_CONFIG, "%s", fault);
+      }
+      long value = Long.parseLong(each.getValue().trim());
+      long min = configs.brokerNumber(image, name.replace("consumer.", "group.consumer.min."));
+      long max = configs.brokerNumber(image, name.replace("consumer.", "group.consumer.max."));
+      if (value < min || value > max) {
+        return Verdict.of(
+            INVALID_CONFIG, "%s must be in the range %d to %d inclusive.", name, min, max);
+      }
+    }
+    return Verdict.NONE;
+  }
+
+  /// Whether a broker, or all of them, may be given these configs while running.
+  ///
+  /// @param changed those among `set` that are new
+  static Verdict broker(
+      Configs configs,
+      ClusterImage image,
+      ConfigResource broker,
+      SortedMap<String, String> set,
+      SortedMap<String, String> changed) {
+    for (Map.Entry<String, String> each : changed.entrySet()) {
+      ConfigKey key = configs.catalogue().broker(each.getKey());
+      String fault = key == null ? unknownFault(set) : brokerFault(key, each.getValue(), broker);
+      if (fault != null) {
+        return Verdict.of(INVALID_REQUEST, "%s", fault);
+      }
+      if (needsLevel(each.getKey(), key)
+          && !Features.reached(image, Features.DYNAMIC_CONFIGS_LEVEL)) {
+        return Features.check(
+            image, Features.DYNAMIC_CONFIGS_LEVEL, ConfigRange.shortened(each.getKey()));
+      }
+    }
+    return isWithin(set.get(KEY_MEMORY), KEY_MEMORY_LEAST)
+        ? Verdict.of(INVALID_REQUEST, "%s must be above %d.", KEY_MEMORY, KEY_MEMORY_LEAST)
+        : connections(configs, set);
+  }
+
+  /// Whether release 0.2 does not change a key while it runs, and would ignore a stored value.
+  private static boolean needsLevel(String name, @Nullable ConfigKey key) {
+    return key == null
+        || key.scope() == ConfigKey.Scope.BROKER
+        || name.startsWith(ConfigCatalogue.LISTENER_PREFIX)
+        || name.equals("metric.reporters");
+  }
+
+  private static @Nullable String brokerFault(ConfigKey key, String value, ConfigResource broker) {
+    String name = key.name();
+    if (key.scope() == ConfigKey.Scope.FIXED) {
+      return name + " can't be changed while the broker runs.";
+    }
+    if (key.scope() == ConfigKey.Scope.BROKER && broker.name().isEmpty()) {
+      return name + " can be set for one broker, not for all.";
+    }
+    if (name.matches("ssl\\.(key|keystore|truststore)\\..*")) {
+      return "%s can be changed for one listener only, as listener.name.NAME.%s."
+          .formatted(name, name);
+    }
+    if ((key.type() == ConfigType.CLASS || name.equals("metric.reporters"))
+        && !ConfigRange.elements(value).stream()
+            .allMatch(each -> each.startsWith("org.apache.kafka."))) {
+      return name + " takes only Kafka's own classes, since no plug-ins are loaded.";
+    }
+    return key.fault(value);
+  }
+
+  /// Kafka stores unknown keys for its plug-ins, and tools rely on that.
+  private static @Nullable String unknownFault(SortedMap<String, String> set) {
+    return set.size() > BROKER_KEYS_MAX
+            || set.entrySet().stream()
+                    .mapToLong(each -> each.getKey().length() + each.getValue().length())
+                    .sum()
+                > BROKER_CHARACTERS_MAX
+        ? "Unknown keys are stored only while a broker has at most %d configs with %d characters."
+            .formatted(BROKER_KEYS_MAX, BROKER_CHARACTERS_MAX)
+        : null;
+  }
+
+  /// Whether a cordon among these configs may be set. An earlier release would pay no heed to it.
+  static Verdict cordon(ClusterImage image, ConfigResource broker, Map<String, String> changed) {
+    if (!changed.containsKey(Cordons.KEY)) {
+      return Verdict.NONE;
+    }
+    return broker.name().isEmpty()
+        ? Verdict.of(INVALID_REQUEST, "%s can be set for one broker, not for all.", Cordons.KEY)
+        : Features.check(image, Features.MOVES_LEVEL, Cordons.KEY);
+  }
+
+  private static Verdict unknown(ErrorCode code, String kind, Set<String> known, String name) {
+    return Verdict.of(
+        code,
+        "Unknown %s config name: %s%s",
+        kind,
+        ConfigRange.shortened(name),
+        NearName.question(known, name));
+  }
+
+  /// Limits that nobody gets past could never be changed again.
+  private static Verdict connections(Configs configs, SortedMap<String, String> set) {
+    if (set.keySet().stream()
+        .anyMatch(
+            name ->
+                name.endsWith("max.connections")
+                    && configs.catalogue().broker(name) != null
+                    && isWithin(set.get(name), 0))) {
+      return Verdict.of(
+          INVALID_REQUEST, "max.connections can't be 0: nobody could connect to change it again.");
+    }
+    String key = "max.connections.per.ip.overrides";
+    boolean excepted = !set.getOrDefault(key, configs.fixed().getOrDefault(key, "")).isBlank();
+    return isWithin(set.get("max.connections.per.ip"), 0) && !excepted
+        ? Verdict.of(
+            INVALID_REQUEST, "max.connections.per.ip can be 0 only where %s excepts somebody.", key)
+        : Verdict.NONE;
+  }
+
+  private static boolean isWithin(@Nullable String number, long most) {
+    return number != null && Long.parseLong(number.trim()) <= most;
+  }
+}

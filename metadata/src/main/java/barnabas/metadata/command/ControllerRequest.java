@@ -1,0 +1,16 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+
+/// Something that only the active controller can answer.
+///
+/// @param <A> its answer
+public sealed interface ControllerRequest<A> permits Command, QuorumRequest {
+  /// The answer when it was not done, or nobody knows whether it was.
+  A refused(Verdict refusal);
+
+  /// Whether it may be sent again although an earlier copy may have been done, or may yet be.
+  default boolean repeatable() {
+    return false;
+  }
+}

@@ -1,0 +1,368 @@
+package barnabas.metadata.command;
+
+import static barnabas.metadata.image.PartitionState.NO_LEADER;
+
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.Move;
+import barnabas.metadata.image.PartitionState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The rules of ISR, eligible leader replicas and elections (KIP-966, ADR 15), as one change of one
+/// partition: say what happened, [#elect], and take the [#result]. It knows nothing but its
+/// arguments. Owned by whoever made it.
+///
+/// Members of ISR and ELR have every committed record. Those of the ISR have them because the high
+/// watermark waits for them; those of the ELR because it stands still while the ISR is below its
+/// minimum, and the ELR is empty otherwise.
+final class Eligibility {
+  private final PartitionState before;
+  private final IntPredicate active;
+  private final IntUnaryOperator minIsr;
+  private final List<Integer> replicas;
+  private final Set<Integer> isr;
+  private final Set<Integer> elr;
+  private final LinkedHashSet<Integer> doubtful;
+  private final Set<Integer> adding;
+  private final Set<Integer> lost;
+  private @Nullable Move move;
+  private int leader;
+  private boolean deposed;
+  private @Nullable IntPredicate drainedTo;
+  private boolean altered;
+  private boolean mayLose;
+
+  /// Where a leader came from.
+  enum Election {
+    /// Nobody was elected.
+    NONE,
+    /// From the ISR or the ELR: nothing is lost.
+    CLEAN,
+    /// From the last known ELR, since no replica is known to be complete.
+    DOUBTFUL,
+    /// Any replica: committed records may be lost.
+    UNCLEAN
+  }
+
+  /// Brokers that are not active leave the ISR and the lead at once.
+  ///
+  /// @param active whether a broker is registered and not fenced
+  /// @param minIsr by the number of settled replicas
+  Eligibility(PartitionState before, IntPredicate active, IntUnaryOperator minIsr) {
+    this.before = before;
+    this.active = active;
+    this.minIsr = minIsr;
+    replicas = new ArrayList<>(before.replicas());
+    isr = new TreeSet<>(before.isr());
+    elr = new TreeSet<>(before.elr());
+    doubtful = new LinkedHashSet<>(before.lastKnownElr());
+    adding = new TreeSet<>(before.adding());
+    lost = new TreeSet<>(before.lost());
+    move = before.move();
+    leader = before.leader();
+    for (int member : before.isr()) {
+      if (!active.test(member)) {
+        leave(member);
+      }
+    }
+  }
+
+  /// A new partition. All its replicas are complete, but only the active ones are in sync.
+  static PartitionState fresh(List<Integer> replicas, IntPredicate active, int minIsrSetting) {
+    List<Integer> isr = new ArrayList<>();
+    List<Integer> fenced = new ArrayList<>();
+    for (int replica : replicas) {
+      (active.test(replica) ? isr : fenced).add(replica);
+    }
+    List<Integer> elr =
+        isr.size() < MinIsr.inForce(minIsrSetting, replicas.size()) ? fenced : List.of();
+    return new PartitionState(replicas, isr, isr.getFirst(), 0, 0, elr, List.of());
+  }
+
+  /// A replica stops copying, and keeps what it has.
+  void leave(int replica) {
+    if (isr.remove(replica)) {
+      elr.add(replica);
+    }
+    if (leader == replica) {
+      leader = NO_LEADER;
+      deposed = true;
+    }
+  }
+
+  /// A replica may have lost what it had not synced.
+  void doubtTail(int replica) {
+    if (disqualify(replica)) {
+      doubtful.addFirst(replica);
+    }
+  }
+
+  /// A replica may have lost any part of its log, so it comes after the other doubtful ones.
+  void doubtLog(int replica) {
+    if (disqualify(replica) || doubtful.contains(replica)) {
+      doubtful.addLast(replica);
+    }
+  }
+
+  /// A replica has no log, and may never have had one. If it was the last eligible one, the others
+  /// take its place in the last known ELR: as their leader it would empty them too.
+  void beginEmpty(int replica) {
+    doubtLog(replica);
+    List<Integer> others =
+        replicas.stream().filter(each -> each != replica && !isUnfilled(each)).toList();
+    if (doubtful.contains(replica) && isr.isEmpty() && elr.isEmpty() && !others.isEmpty()) {
+      lose(replica);
+      doubtful.addAll(others);
+    }
+  }
+
+  /// A replica has lost its log.
+  void lose(int replica) {
+    disqualify(replica);
+    doubtful.remove(replica);
+    lost.add(replica);
+  }
+
+  private boolean disqualify(int replica) {
+    leave(replica);
+    return elr.remove(replica);
+  }
+
+  /// A replica can't do its work. A leader stays unless another can take over without a loss.
+  void stepAside(int replica, Comparator<Integer> preference) {
+    Integer successor = leader == replica ? complete(preference) : null;
+    if (successor != null) {
+      lead(successor);
+    }
+    if (leader != replica) {
+      leave(replica);
+    }
+  }
+
+  /// The leader says who is in sync. Each member has all that is committed.
+  void alterIsr(List<Integer> members) {
+    for (int member : before.isr()) {
+      if (!members.contains(member)) {
+        leave(member);
+      }
+    }
+    members.forEach(this::join);
+    altered = true;
+  }
+
+  /// Adds an empty replica, at a position in the order of preference. During a move it comes last,
+  /// and stays whether the move ends or is cancelled.
+  void add(int replica, int position) {
+    if (move == null) {
+      replicas.add(position, replica);
+    } else {
+      replicas.add(move.target().size(), replica);
+      move = move.keeping(replica);
+    }
+    adding.add(replica);
+  }
+
+  /// Begins a [Move], or gives it another target.
+  void moveTo(List<Integer> target) {
+    move = new Move(original(), target);
+    target.stream().filter(replica -> !replicas.contains(replica)).forEach(adding::add);
+    replicas.removeAll(target);
+    replicas.addAll(0, target);
+  }
+
+  /// These replicas have all that the leader has acknowledged, also with `acks=1`.
+  void leaderIsDrained(IntPredicate successors) {
+    drainedTo = successors;
+  }
+
+  /// Whether a planned change of the leader loses nothing. One that is elected by this change has
+  /// acknowledged nothing yet.
+  private boolean mayPassLeadTo(int successor) {
+    boolean keepsLeader = !deposed && leader == before.leader() && leader != NO_LEADER;
+    return !keepsLeader || (drainedTo != null && drainedTo.test(successor));
+  }
+
+  /// Gives the lead to the first replica, if that is in sync and the leader is drained.
+  void preferFirst() {
+    int first = replicas.getFirst();
+    if (isr.contains(first) && mayPassLeadTo(first)) {
+      lead(first);
+    }
+  }
+
+  /// Finds a leader, if there is none.
+  ///
+  /// @param preference among equally good replicas, the least is taken
+  /// @param unclean whether committed records may be given up
+  Election elect(Comparator<Integer> preference, boolean unclean) {
+    if (leader != NO_LEADER) {
+      return Election.NONE;
+    }
+    Integer complete = complete(preference);
+    if (complete != null) {
+      lead(complete);
+      return Election.CLEAN;
+    }
+    Integer best = doubtful.stream().filter(active::test).findFirst().orElse(null);
+    if (best != null && !awaitsCompleteReplica()) {
+      lead(best);
+      mayLose = true;
+      return Election.DOUBTFUL;
+    }
+    Integer any = best != null ? best : least(replicas, filledFirst().thenComparing(preference));
+    if (any == null || !unclean) {
+      return Election.NONE;
+    }
+    forgetEligible();
+    lead(any);
+    mayLose = true;
+    return Election.UNCLEAN;
+  }
+
+  /// Whether only replicas are active that a move is still filling.
+  boolean hasOnlyNewReplicas() {
+    return move != null && replicas.stream().filter(active::test).allMatch(adding::contains);
+  }
+
+  private boolean awaitsCompleteReplica() {
+    return !elr.isEmpty();
+  }
+
+  private Comparator<Integer> filledFirst() {
+    return Comparator.comparing(this::isUnfilled);
+  }
+
+  private boolean isUnfilled(int replica) {
+    return lost.contains(replica) || adding.contains(replica);
+  }
+
+  /// An active replica other than the leader that has every committed record, or null.
+  private @Nullable Integer complete(Comparator<Integer> preference) {
+    Integer inSync = least(isr, preference);
+    return inSync != null ? inSync : least(elr, preference);
+  }
+
+  private @Nullable Integer least(Collection<Integer> among, Comparator<Integer> preference) {
+    Integer least = null;
+    for (int replica : replicas) {
+      boolean candidate = replica != leader && among.contains(replica) && active.test(replica);
+      if (candidate && (least == null || preference.compare(replica, least) < 0)) {
+        least = replica;
+      }
+    }
+    return least;
+  }
+
+  private void lead(int replica) {
+    join(replica);
+    leader = replica;
+  }
+
+  private void join(int replica) {
+    isr.add(replica);
+    elr.remove(replica);
+    doubtful.remove(replica);
+    adding.remove(replica);
+    lost.remove(replica);
+  }
+
+  private void forgetEligible() {
+    elr.clear();
+    doubtful.clear();
+  }
+
+  private List<Integer> original() {
+    return move == null ? replicas : move.original();
+  }
+
+  private int minIsrInForce() {
+    return minIsr.applyAsInt(PartitionState.settled(original(), adding));
+  }
+
+  private void settleEligible() {
+    if (isr.size() >= minIsrInForce()) {
+      forgetEligible();
+    }
+  }
+
+  /// Takes away the replicas that the move can do without by now.
+  private void advance(Move moving) {
+    List<Integer> spare = moving.spare(state(before.partitionEpoch()), minIsrInForce());
+    remove(mayRemove(spare) ? spare : spare.stream().filter(each -> each != leader).toList());
+    PartitionState now = state(before.partitionEpoch());
+    if (moving.isDone(now, minIsr) && mayRemove(moving.removing(now))) {
+      move = null;
+      remove(moving.removing(now));
+      settleEligible();
+    }
+  }
+
+  private boolean mayRemove(List<Integer> gone) {
+    return !gone.contains(leader)
+        || mayPassLeadTo(
+            ordered(isr).stream().filter(each -> !gone.contains(each)).findFirst().orElseThrow());
+  }
+
+  private void remove(List<Integer> gone) {
+    replicas.removeAll(gone);
+    List.of(isr, elr, doubtful, adding, lost).forEach(each -> each.removeAll(gone));
+    if (gone.contains(leader)) {
+      leader = ordered(isr).getFirst();
+    }
+  }
+
+  /// The partition in its next epoch, or null if nothing has changed.
+  @Nullable PartitionState result() {
+    settleEligible();
+    if (move != null) {
+      advance(move);
+    }
+    if (leader == NO_LEADER ? !isr.isEmpty() : !isr.contains(leader)) {
+      throw new IllegalStateException("leader " + leader + " with ISR " + isr + " after " + before);
+    }
+    // The first comparison of two records takes milliseconds to link; a fail-over needs none.
+    boolean moved = altered || deposed || isr.size() != before.isr().size();
+    boolean same = !moved && state(before.partitionEpoch()).equals(before);
+    return same ? null : state(Math.addExact(before.partitionEpoch(), 1));
+  }
+
+  private boolean needsNewLeaderEpoch() {
+    return deposed || leader != before.leader() || hasRemovedReplica();
+  }
+
+  /// The replica may be added again, empty. A leader that learns both at once must not believe what
+  /// it had reported before.
+  private boolean hasRemovedReplica() {
+    return !replicas.containsAll(before.replicas());
+  }
+
+  private PartitionState state(int partitionEpoch) {
+    int leaderEpoch = Math.addExact(before.leaderEpoch(), needsNewLeaderEpoch() ? 1 : 0);
+    return new PartitionState(
+        replicas,
+        ordered(isr),
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        ordered(elr),
+        List.copyOf(doubtful),
+        ordered(adding),
+        ordered(lost),
+        mayLose ? leaderEpoch : before.uncleanEpoch(),
+        move);
+  }
+
+  private List<Integer> ordered(Set<Integer> some) {
+    List<Integer> ordered = new ArrayList<>(replicas);
+    ordered.retainAll(some);
+    return ordered;
+  }
+}

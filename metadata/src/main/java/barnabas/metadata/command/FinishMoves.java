@@ -1,0 +1,39 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.PartitionId;
+import java.util.List;
+
+/// The controller removes leaders that a reassignment no longer needs, once they are drained.
+/// `DepartingLeaders` says when.
+public record FinishMoves(List<PartitionId> partitions) implements Command<Verdict> {
+  public FinishMoves {
+    partitions = List.copyOf(partitions);
+  }
+
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    Elections elections = new Elections(situation, List.of());
+    for (PartitionId id : partitions) {
+      if (elections.partition(id) != null) {
+        elections.change(id, _ -> {});
+      }
+    }
+    return elections.decision(Verdict.NONE, "the leaders that leave are drained");
+  }
+
+  @Override
+  public Verdict refused(Verdict refusal) {
+    return refusal;
+  }
+
+  @Override
+  public boolean changesLeadersByPlan() {
+    return true;
+  }
+
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+}

@@ -1,0 +1,237 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.controller.BrokerSessions;
+import barnabas.metadata.controller.HeartbeatSender;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.Broker.AbsentDirectory;
+import barnabas.metadata.image.Broker.Endpoint;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A broker's process announces itself when it starts, and is active at once.
+///
+/// It leaves the ISR and the lead of every replicated partition, and stays eligible where it has
+/// lost nothing. It keeps the lead of partitions that only it has; after an unclean stop their
+/// leader epoch grows, so that nobody takes what the last process had not yet synced for what this
+/// one serves. For the only broker that is one event, however many partitions there are: a start on
+/// a full disk has to find room for it. Internal topics that have too few replicas get one on this
+/// broker.
+///
+/// @param directories the ids of the log directories that it has
+/// @param missed log directories of earlier processes that are gone, and whose logs it misses
+/// @param cleanStart whether the last process on its data stopped cleanly
+/// @param previousEpoch of the registration that it has compared its directories with; -1 if none
+/// @param shortened replicas that lack synced records at the end of their logs
+/// @param absent replicas whose folder is missing on the same disks
+/// @param lost replicas whose disk is empty or an older copy
+/// @param interBrokerListener the endpoint at which other brokers reach it, if any
+public record RegisterBroker(
+    int brokerId,
+    Uuid incarnationId,
+    List<Endpoint> endpoints,
+    @Nullable String rack,
+    List<Uuid> directories,
+    List<Uuid> missed,
+    boolean cleanStart,
+    long previousEpoch,
+    List<PartitionId> shortened,
+    List<PartitionId> absent,
+    List<PartitionId> lost,
+    @Nullable String interBrokerListener)
+    implements Command<RegisterBroker.Answer> {
+
+  /// The static keys that are registered, since later controllers decide by them.
+  private static final List<String> SHARED_KEYS =
+      List.of(
+          MinIsr.KEY,
+          MinIsr.TRANSACTIONS_KEY,
+          Elections.UNCLEAN_KEY,
+          Cordons.KEY,
+          HeartbeatSender.INTERVAL_KEY,
+          BrokerSessions.TIMEOUT_KEY,
+          "log.flush.interval.messages");
+
+  public RegisterBroker {
+
+    endpoints = List.copyOf(endpoints);
+    directories = List.copyOf(directories);
+    missed = List.copyOf(missed);
+    shortened = List.copyOf(shortened);
+    absent = List.copyOf(absent);
+    lost = List.copyOf(lost);
+  }
+
+  /// The epoch that it is registered with, if it was not refused.
+  public record Answer(Verdict refusal, long brokerEpoch) {}
+
+  @Override
+  public Decision<Answer> decide(Situation situation) {
+    ClusterImage image = situation.image();
+    Broker known = image.brokers().get(brokerId);
+    if (known != null && known.incarnationId().equals(incarnationId)) {
+      return Decision.nothing(new Answer(Verdict.NONE, known.epoch()));
+    }
+    Verdict refusal =
+        follows(known) ? supports(situation) : Verdict.staleBroker(brokerId, previousEpoch);
+    if (refusal.refused()) {
+      return Decision.nothing(refused(refusal));
+    }
+    Broker broker = registered(situation, known);
+
+    Answer answer = new Answer(Verdict.NONE, broker.epoch());
+    if (isAlone(image)) {
+      return new Decision<>(List.of(ImageEvents.registration(broker, !cleanStart)), answer);
+    }
+    Elections elections =
+        new Elections(situation, List.of(ImageEvents.registration(broker, false)));
+    restartReplicas(situation, known, elections);
+    InternalTopics.growOnto(brokerId, situation.configs(), elections);
+    elections.settleAll();
+    String after =
+        known == null ? "" : cleanStart ? " after a clean stop" : " after an unclean stop";
+    return elections.decision(
+        answer, "broker " + brokerId + " is registered with epoch " + broker.epoch() + after);
+  }
+
+  @Override
+  public Answer refused(Verdict refusal) {
+    return new Answer(refusal, -1);
+  }
+
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+
+  /// Whether it comes from other disks than the registered broker's: a replacement, or a second
+  /// node with its id.
+  public boolean rivals(Broker known) {
+    return !known.incarnationId().equals(incarnationId)
+        && Collections.disjoint(known.directories(), directories);
+  }
+
+  /// The late request of a dead process must not displace its successor.
+  private boolean follows(@Nullable Broker known) {
+    return previousEpoch == (known == null ? -1 : known.epoch());
+  }
+
+  private Verdict supports(Situation situation) {
+    for (Map.Entry<String, Short> each : situation.image().features().entrySet()) {
+      if (!Features.knows(situation.asker().features(), each.getKey(), each.getValue())) {
+        return Verdict.of(
+            ErrorCode.UNSUPPORTED_VERSION,
+            "The cluster has level %d of %s, which the release of broker %d does not know.",
+            each.getValue(),
+            each.getKey(),
+            brokerId);
+      }
+    }
+    return Verdict.NONE;
+  }
+
+  private Broker registered(Situation situation, @Nullable Broker known) {
+    SortedMap<String, String> settings = new TreeMap<>(situation.asker().settings());
+    settings.keySet().retainAll(SHARED_KEYS);
+    return new Broker(
+        brokerId,
+        situation.image().nextBrokerEpoch(),
+        incarnationId,
+        endpoints,
+        rack,
+        directories,
+        absentDirectories(known),
+        interBrokerListener,
+        situation.asker().features(),
+        settings,
+        Broker.State.ACTIVE);
+  }
+
+  /// The directories that it misses, each with the last process that had it.
+  private List<AbsentDirectory> absentDirectories(@Nullable Broker known) {
+    List<AbsentDirectory> gone = new ArrayList<>();
+    if (known != null) {
+      known.absent().stream().filter(each -> missed.contains(each.id())).forEach(gone::add);
+      known.directories().stream()
+          .filter(missed::contains)
+          .forEach(id -> gone.add(new AbsentDirectory(id, known.incarnationId())));
+    }
+    return gone;
+  }
+
+  private boolean isAlone(ClusterImage image) {
+    for (Topic topic : image.topics().values()) {
+      for (PartitionState partition : topic.partitions()) {
+        if (!leadsAlone(partition)) {
+          return false;
+        }
+      }
+    }
+    return !image.hasBrokerBesides(brokerId);
+  }
+
+  private boolean leadsAlone(PartitionState partition) {
+    return partition.replicas().size() == 1 && partition.leader() == brokerId;
+  }
+
+  private void restartReplicas(Situation situation, @Nullable Broker known, Elections elections) {
+    Set<PartitionId> cut = new TreeSet<>(shortened);
+    Set<PartitionId> missing = new TreeSet<>(absent);
+    Set<PartitionId> gone = new TreeSet<>(lost);
+    if (known == null) {
+      // It was unregistered, so nothing says that these are the same disks.
+      gone.addAll(absent);
+      gone.addAll(shortened);
+    }
+    Set<Uuid> unsynced = known == null || cleanStart ? Set.of() : relaxedTopics(situation, known);
+    for (PartitionId id : elections.select(each -> each.replicas().contains(brokerId))) {
+      if (gone.contains(id)) {
+        elections.change(id, replicas -> replicas.lose(brokerId));
+      } else if (missing.contains(id)) {
+        elections.change(id, replicas -> replicas.beginEmpty(brokerId));
+      } else if (cut.contains(id)) {
+        elections.change(id, replicas -> replicas.doubtLog(brokerId));
+      } else if (unsynced.contains(id.topicId())) {
+        elections.change(id, replicas -> replicas.doubtTail(brokerId));
+      } else if (!cleanStart || !leadsAlone(Objects.requireNonNull(elections.partition(id)))) {
+        elections.change(id, replicas -> replicas.leave(brokerId));
+      }
+    }
+  }
+
+  /// The topics whose records the last process acknowledged before it had synced them.
+  private static Set<Uuid> relaxedTopics(Situation situation, Broker known) {
+    Configs its = situation.configs().of(known);
+    Set<Uuid> relaxed = new TreeSet<>();
+    for (Topic topic : situation.image().topics().values()) {
+      if (!TopicSettings.of(its, situation.image(), topic.name()).synced()) {
+        relaxed.add(topic.id());
+      }
+    }
+    return relaxed;
+  }
+}

@@ -1,0 +1,44 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import java.util.List;
+
+/// The controller gives partitions back to their preferred leaders. `PreferredLeaders` says when.
+public record ReturnLeaders(List<PartitionId> partitions) implements Command<Verdict> {
+  public ReturnLeaders {
+    partitions = List.copyOf(partitions);
+  }
+
+  /// Whether its preferred leader is in sync, but does not lead. One that moves is left alone.
+  public static boolean isDisplaced(PartitionState partition) {
+    int preferred = partition.replicas().getFirst();
+    return partition.leader() != preferred
+        && partition.move() == null
+        && partition.isr().contains(preferred);
+  }
+
+  /// Below the minimum ISR a new leader could not find out what is committed, so the old one stays.
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    Elections elections = new Elections(situation, List.of());
+    for (PartitionId id : partitions) {
+      PartitionState partition = elections.partition(id);
+      if (partition != null && isDisplaced(partition) && elections.hasMinIsr(id)) {
+        elections.change(id, Eligibility::preferFirst);
+      }
+    }
+    return elections.decision(Verdict.NONE, "the preferred leaders are steadily in sync");
+  }
+
+  @Override
+  public boolean changesLeadersByPlan() {
+    return true;
+  }
+
+  @Override
+  public Verdict refused(Verdict refusal) {
+    return refusal;
+  }
+}

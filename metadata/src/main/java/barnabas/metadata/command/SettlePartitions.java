@@ -1,0 +1,25 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import java.util.List;
+
+/// A new controller holds the elections that are due: those that the last one left half done, and
+/// those that its own configuration allows.
+public record SettlePartitions() implements Command<Verdict> {
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    Elections elections = new Elections(situation, List.of());
+    elections.settleAll();
+    return elections.decision(Verdict.NONE, "the new controller holds the elections that are due");
+  }
+
+  @Override
+  public Verdict refused(Verdict refusal) {
+    return refusal;
+  }
+
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+}

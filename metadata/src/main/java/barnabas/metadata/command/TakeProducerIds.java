@@ -1,0 +1,44 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.schema.ProducerIdsTaken;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+
+/// A broker takes a block of producer ids, which nobody is ever given again.
+public record TakeProducerIds(int brokerId, long brokerEpoch)
+    implements Command<TakeProducerIds.Answer> {
+
+  /// Ids in one block.
+  public static final int BLOCK_IDS = 1000;
+
+  /// The block: `count` ids from `firstId` on, if it was not refused.
+  public record Answer(Verdict refusal, long firstId, int count) {}
+
+  @Override
+  public Decision<Answer> decide(Situation situation) {
+    if (!situation.image().isRegistered(brokerId, brokerEpoch)) {
+      return Decision.nothing(refused(Verdict.staleBroker(brokerId, brokerEpoch)));
+    }
+    long first = situation.image().nextProducerId();
+    if (first > Long.MAX_VALUE - BLOCK_IDS) {
+      return new Decision<>(
+          List.of(),
+          refused(Verdict.of(ErrorCode.UNKNOWN_SERVER_ERROR, "All producer ids are given out.")));
+    }
+    return new Decision<>(
+        List.of(new ProducerIdsTaken(first + BLOCK_IDS, brokerId, brokerEpoch, List.of())),
+        new Answer(Verdict.NONE, first, BLOCK_IDS));
+  }
+
+  @Override
+  public Answer refused(Verdict refusal) {
+    return new Answer(refusal, -1, 0);
+  }
+
+  /// A block that nobody heard of stays unused.
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+}

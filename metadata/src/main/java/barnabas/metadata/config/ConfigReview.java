@@ -1,0 +1,74 @@
+package barnabas.metadata.config;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What there is to say of a broker's configuration before it starts: a line for each key.
+///
+/// @param faults values that can't be: the broker must not start
+/// @param unknown keys that nobody knows
+/// @param idle Kafka's keys that do nothing here
+public record ConfigReview(
+    SortedMap<String, String> faults,
+    SortedMap<String, String> unknown,
+    SortedMap<String, String> idle) {
+
+  private static final String IDLE = " is a key of Apache Kafka's that does nothing here yet";
+
+  /// Reviews a configuration.
+  public static ConfigReview of(ConfigCatalogue catalogue, SortedMap<String, String> fixed) {
+    SortedMap<String, String> faults = new TreeMap<>();
+    SortedMap<String, String> unknown = new TreeMap<>();
+    SortedMap<String, String> idle = new TreeMap<>();
+    for (Map.Entry<String, String> each : fixed.entrySet()) {
+      String name = each.getKey();
+      ConfigKey key = catalogue.broker(name);
+      String fault = key == null ? null : key.fault(each.getValue());
+      String nothing = key == null ? idle(name) : idle(key);
+      if (fault != null) {
+        faults.put(name, fault);
+      } else if (nothing != null) {
+        idle.put(name, nothing);
+      } else if (key == null && !name.startsWith("config.providers.")) {
+        unknown.put(name, unknown(catalogue, name));
+      }
+    }
+    return new ConfigReview(faults, unknown, idle);
+  }
+
+  /// What to warn of.
+  public SortedMap<String, String> warnings() {
+    SortedMap<String, String> warnings = new TreeMap<>(unknown);
+    warnings.putAll(idle);
+    return warnings;
+  }
+
+  private static @Nullable String idle(ConfigKey key) {
+    return key.mark() == ConfigKey.Mark.KNOWN || key.mark() == ConfigKey.Mark.INTERNAL
+        ? key.name() + IDLE
+        : null;
+  }
+
+  /// What to say of a key that isn't in the catalogue but is Kafka's, or was; else null.
+  private static @Nullable String idle(String name) {
+    boolean ofSecurity = name.contains(".ssl.") || name.contains(".sasl.");
+    return name.startsWith(ConfigCatalogue.LISTENER_PREFIX) && !ofSecurity
+        ? name + IDLE
+        : FormerKeys.words(name);
+  }
+
+  private static String unknown(ConfigCatalogue catalogue, String name) {
+    ConfigKey topic = catalogue.topic(name);
+    if (topic != null) {
+      return topic.fallbacks().isEmpty()
+          ? name + " is a key of topics, not of brokers"
+          : "%s is a key of topics; for brokers it is called %s"
+              .formatted(name, topic.fallbacks().getFirst().name());
+    }
+    return "unknown key "
+        + ConfigRange.shortened(name)
+        + NearName.question(catalogue.brokerNames(), name);
+  }
+}

@@ -1,0 +1,100 @@
+package barnabas.metadata.controller;
+
+import barnabas.metadata.schema.Heartbeat;
+import org.jspecify.annotations.Nullable;
+
+/// What the controller has heard of one broker's process, and what it concludes. Time is what the
+/// controller's ticks add up to, so a controller that was paused blames nobody. Owned by
+/// [BrokerSessions].
+final class BrokerSession {
+  /// A broker whose image is behind and stands still for so many session timeouts is fenced.
+  private static final int STALLED_SESSIONS = 6;
+
+  /// A fenced broker must be well for a time that doubles with each fencing, up to this.
+  private static final long PROBATION_MS_MAX = 8_000;
+
+  private static final long PROBATION_MS_MIN = 250;
+
+  /// After so long without a fencing, the earlier ones are forgotten.
+  private static final long FORGIVEN_MS = 30_000;
+
+  private final long timeoutMs;
+  private long silentMs;
+  private long stalledMs;
+  private long wellMs;
+  private long activeMs;
+  private long probationMs;
+  private long index = -1;
+  private long beats;
+  private boolean heardInTick = true;
+  private boolean heardInOffice;
+  private boolean healthy = true;
+
+  BrokerSession(long timeoutMs) {
+    this.timeoutMs = timeoutMs;
+  }
+
+  /// A controller takes office, and gives the broker time to find it.
+  ///
+  /// @param suspect whether the quorum has just given up on its node; it gets half the time
+  void renew(boolean suspect) {
+    silentMs = suspect ? timeoutMs / 2 : 0;
+    stalledMs = 0;
+    wellMs = 0;
+    heardInTick = true;
+    heardInOffice = false;
+    healthy = true;
+  }
+
+  void heard(Heartbeat beat) {
+    beats++;
+    heardInTick = true;
+    heardInOffice = true;
+    silentMs = 0;
+    healthy = beat.healthy();
+    wellMs = healthy ? wellMs : 0;
+    stalledMs = beat.index() > index ? 0 : stalledMs;
+    index = beat.index();
+  }
+
+  /// @param controllerIndex the last entry that the controller's image has
+  void tick(long tickMs, long controllerIndex, boolean fenced) {
+    silentMs += heardInTick ? 0 : tickMs;
+    heardInTick = false;
+    stalledMs = index < controllerIndex ? stalledMs + tickMs : 0;
+    wellMs = heardInOffice && silentMs <= timeoutMs / 2 && fault() == null ? wellMs + tickMs : 0;
+    activeMs = fenced ? 0 : activeMs + tickMs;
+    probationMs = activeMs >= FORGIVEN_MS ? 0 : probationMs;
+  }
+
+  void fenced() {
+    wellMs = 0;
+    heardInOffice = false;
+    probationMs = Math.clamp(2 * probationMs, PROBATION_MS_MIN, PROBATION_MS_MAX);
+  }
+
+  /// Why it is to be fenced, or null.
+  @Nullable String fault() {
+    if (hasExpired()) {
+      return "no heartbeat for " + silentMs + " ms";
+    }
+    if (stalledMs >= STALLED_SESSIONS * timeoutMs) {
+      return "its metadata has not moved for " + stalledMs + " ms";
+    }
+    return healthy ? null : "it says that it can't do its work";
+  }
+
+  /// Whether it may be unfenced.
+  boolean hasRecovered() {
+    return wellMs > probationMs && silentMs == 0 && stalledMs <= timeoutMs;
+  }
+
+  boolean hasExpired() {
+    return silentMs >= timeoutMs;
+  }
+
+  /// How many heartbeats have come.
+  long beats() {
+    return beats;
+  }
+}

@@ -1,0 +1,115 @@
+package barnabas.metadata.controller;
+
+import barnabas.metadata.command.FinishMoves;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ImageFollower;
+import barnabas.metadata.image.Move;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Topic;
+import barnabas.world.Loop;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Finishes the reassignments that wait only for their leader's drain, and retries those that were
+/// postponed. Owned by the quorum's loop, for one term of the controller.
+final class DepartingLeaders {
+  /// A new controller has a fail-over to see to before it reads the image.
+  private static final long FIRST_READ_MS = 1_000;
+
+  /// A failed drain has paused appends, so the next one is not tried at once.
+  private static final long RETRY_MS = 5_000;
+
+  private static final int STEP_PARTITIONS_MAX = 500;
+
+  private final Loop loop;
+  private final ImageFollower committed;
+  private final BiConsumer<FinishMoves, Runnable> controller;
+  private final Set<PartitionId> departing = new LinkedHashSet<>();
+  private final SequencedSet<PartitionId> due = new LinkedHashSet<>();
+  private Loop.@Nullable Timer timer;
+  private boolean finishing;
+  private boolean stopped;
+
+  /// @param controller tries a change, and says when that is over
+  DepartingLeaders(
+      Loop loop, ImageFollower committed, BiConsumer<FinishMoves, Runnable> controller) {
+    this.loop = loop;
+    this.committed = committed;
+    this.controller = controller;
+    this.timer = loop.after(FIRST_READ_MS, this::readImage);
+  }
+
+  void stop() {
+    stopped = true;
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  void changed(ClusterDelta delta) {
+    delta.changedPartitions().forEach(this::note);
+    finishDue();
+  }
+
+  private void readImage() {
+    timer = null;
+    for (Topic topic : committed.image().topics().values()) {
+      int index = 0;
+      for (PartitionState partition : topic.partitions()) {
+        if (partition.move() != null) {
+          note(new PartitionId(topic.id(), index));
+        }
+        index++;
+      }
+    }
+    finishDue();
+  }
+
+  private void retry() {
+    timer = null;
+    List<PartitionId> postponed = List.copyOf(departing);
+    departing.clear();
+    postponed.forEach(this::note);
+    finishDue();
+  }
+
+  private void note(PartitionId id) {
+    PartitionState partition = committed.image().partition(id);
+    Move move = partition == null ? null : partition.move();
+    if (partition != null && move != null && move.mayRemoveLeader(partition)) {
+      if (departing.add(id)) {
+        due.add(id);
+      }
+    } else {
+      departing.remove(id);
+      due.remove(id);
+    }
+  }
+
+  private void finishDue() {
+    if (stopped || finishing) {
+      return;
+    }
+    List<PartitionId> step = new ArrayList<>();
+    while (!due.isEmpty() && step.size() < STEP_PARTITIONS_MAX) {
+      step.add(due.removeFirst());
+    }
+    if (!step.isEmpty()) {
+      finishing = true;
+      controller.accept(new FinishMoves(step), this::finished);
+    } else if (timer == null && !departing.isEmpty()) {
+      timer = loop.after(RETRY_MS, this::retry);
+    }
+  }
+
+  private void finished() {
+    finishing = false;
+    finishDue();
+  }
+}

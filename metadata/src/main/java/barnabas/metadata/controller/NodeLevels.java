@@ -1,0 +1,75 @@
+package barnabas.metadata.controller;
+
+import barnabas.link.Links;
+import barnabas.metadata.command.UpdateFeatures;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.Asker;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
+import barnabas.quorum.Consensus;
+import barnabas.quorum.QuorumStatus;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Which levels of [Features#BARNABAS_VERSION] the nodes know, as the active controller sees it.
+/// Only brokers register theirs, but every running node has a link to each voter, and tells its
+/// level there. Owned by the quorum's loop.
+final class NodeLevels {
+  private final Links links;
+  private final Consensus consensus;
+  private final Asker self;
+
+  NodeLevels(Links links, Consensus consensus, Asker self) {
+    this.links = links;
+    this.consensus = consensus;
+    this.self = self;
+  }
+
+  /// This node, knowing no more than every running node does.
+  Asker common() {
+    short lowest = Features.highestLevel(self.features());
+    for (short level : links.levels().values()) {
+      lowest = (short) Math.min(lowest, level);
+    }
+    return new Asker(self.nodeId(), self.settings(), Features.upTo(lowest));
+  }
+
+  /// Whether the level is to be raised without being asked for.
+  boolean risesUnasked(ClusterImage image) {
+    return !Features.reached(image, Features.highestLevel(self.features())) && isOnItsOwn(image);
+  }
+
+  /// Refuses to raise the level beyond what a node knows.
+  Verdict check(UpdateFeatures command, ClusterImage image) {
+    for (UpdateFeatures.Update update : command.updates()) {
+      boolean raises =
+          update.feature().equals(Features.BARNABAS_VERSION)
+              && !Features.reached(image, update.level());
+      String obstacle = raises ? obstacle(image, update.level()) : null;
+      if (obstacle != null) {
+        return update.invalid(obstacle);
+      }
+    }
+    return Verdict.NONE;
+  }
+
+  private boolean isOnItsOwn(ClusterImage image) {
+    return !image.hasBrokerBesides(self.nodeId()) && consensus.status().voters().size() == 1;
+  }
+
+  private @Nullable String obstacle(ClusterImage image, short level) {
+    SortedMap<Integer, Short> running = links.levels();
+    for (Map.Entry<Integer, Short> node : running.entrySet()) {
+      if (node.getValue() < level) {
+        return "Node %d only supports versions 0-%d.".formatted(node.getKey(), node.getValue());
+      }
+    }
+    for (QuorumStatus.Member voter : consensus.status().voters()) {
+      if (!running.containsKey(voter.nodeId()) && !image.brokers().containsKey(voter.nodeId())) {
+        return "Controller %d is down, so its release is not known.".formatted(voter.nodeId());
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,14 @@
+package barnabas.metadata.controller;
+
+/// What became of one attempt at a request. One of the two is called, once.
+public interface Reply<A> {
+  /// The controller has done it, or has refused it for good.
+  ///
+  /// @param index an entry of the log whose image has all that the answer speaks of
+  void answered(A answer, long index);
+
+  /// There is no answer; another attempt may get one.
+  ///
+  /// @param inDoubt whether it may have been done, or may yet be
+  void failed(String reason, boolean inDoubt);
+}

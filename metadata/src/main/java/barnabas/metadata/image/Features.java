@@ -1,0 +1,189 @@
+package barnabas.metadata.image;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.schema.AclSet;
+import barnabas.metadata.schema.BrokerStateSet;
+import barnabas.metadata.schema.Event;
+import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.PartitionSet;
+import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.metadata.schema.UsersBegun;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What a cluster may agree to do in a newer way (KIP-584): each feature has levels that this
+/// release knows, and one that is finalized.
+public final class Features {
+
+  /// Which release's metadata the cluster has; tools read the version of the cluster from it. That
+  /// of Apache Kafka 4.4.
+  public static final String METADATA_VERSION = "metadata.version";
+
+  /// Level 1: consumer groups of KIP-848.
+  public static final String GROUP_VERSION = "group.version";
+
+  /// Level 2: each transaction raises its producer's epoch, and partitions join it implicitly
+  /// (KIP-890). Clients choose their protocol by it.
+  public static final String TRANSACTION_VERSION = "transaction.version";
+
+  /// What Barnabas may store, and what its nodes may say to each other. Level 1: brokers are
+  /// fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of language
+  /// version 2, and dynamic TLS and SASL configs. It is never lowered.
+  public static final String BARNABAS_VERSION = "barnabas.version";
+
+  /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
+  public static final short MOVES_LEVEL = 2;
+
+  /// The level of [#BARNABAS_VERSION] from which the metadata has ACLs and SCRAM users.
+  public static final short SECURITY_LEVEL = 3;
+
+  /// The level of [#BARNABAS_VERSION] from which the SQL server stores language version 2.
+  public static final short SQL_LANGUAGE_LEVEL = 4;
+
+  /// The level of [#BARNABAS_VERSION] from which brokers have dynamic configs of TLS, SASL and
+  /// single listeners, and unknown ones.
+  public static final short DYNAMIC_CONFIGS_LEVEL = 4;
+
+  /// A key of [Configs#fixed] for tests: the highest level of [#BARNABAS_VERSION] that the node
+  /// admits to know, so that it plays an earlier release.
+  public static final String LEVEL_MAX_KEY = "barnabas.version.max";
+
+  /// The features that are whole here, by name. A client believes what it reads of them.
+  public static final List<Feature> SUPPORTED =
+      List.of(
+          new Feature(METADATA_VERSION, (short) 33, (short) 33),
+          new Feature(GROUP_VERSION, (short) 0, (short) 1),
+          new Feature(TRANSACTION_VERSION, (short) 0, (short) 2),
+          new Feature(BARNABAS_VERSION, (short) 0, SQL_LANGUAGE_LEVEL));
+
+  private Features() {}
+
+  /// A feature and the levels that this release knows.
+  ///
+  /// @param lowest 0 if the cluster can do without it
+  public record Feature(String name, short lowest, short highest) {}
+
+  /// The feature of that name, or null.
+  public static @Nullable Feature of(String name) {
+    for (Feature feature : SUPPORTED) {
+      if (feature.name().equals(name)) {
+        return feature;
+      }
+    }
+    return null;
+  }
+
+  /// The level at which a feature is finalized, 0 if it is not.
+  public static short level(ClusterImage image, String name) {
+    Short level = image.features().get(name);
+    if (level != null) {
+      return level;
+    }
+    Feature feature = of(name);
+    return feature == null ? 0 : feature.lowest();
+  }
+
+  /// What the node with this configuration supports.
+  public static List<Feature> supported(Configs configs) {
+    String levelMax = configs.fixed().get(LEVEL_MAX_KEY);
+    return levelMax == null ? SUPPORTED : upTo(Short.parseShort(levelMax));
+  }
+
+  /// The highest level of [#BARNABAS_VERSION] among these features.
+  public static short highestLevel(List<Feature> supported) {
+    for (Feature feature : supported) {
+      if (feature.name().equals(BARNABAS_VERSION)) {
+        return feature.highest();
+      }
+    }
+    return 0;
+  }
+
+  /// Says that a release does not know the cluster's level of [#BARNABAS_VERSION].
+  public static String tooOld(String release, short level) {
+    return "%s is too old: the cluster is at level %d of %s"
+        .formatted(release, level, BARNABAS_VERSION);
+  }
+
+  /// What a release supports whose highest level of [#BARNABAS_VERSION] is this one.
+  public static List<Feature> upTo(short levelMax) {
+    Feature earlier = new Feature(BARNABAS_VERSION, (short) 0, levelMax);
+    return SUPPORTED.stream().map(f -> f.name().equals(BARNABAS_VERSION) ? earlier : f).toList();
+  }
+
+  /// Whether the cluster is at this level of [#BARNABAS_VERSION], or above.
+  public static boolean reached(ClusterImage image, short level) {
+    return level(image, BARNABAS_VERSION) >= level;
+  }
+
+  /// Refuses what needs a level of [#BARNABAS_VERSION] that the cluster has not reached.
+  ///
+  /// @param what begins the message, such as "Moving replicas"
+  public static Verdict check(ClusterImage image, short level, String what) {
+    return reached(image, level)
+        ? Verdict.NONE
+        : Verdict.of(
+            ErrorCode.UNSUPPORTED_VERSION,
+            "%s needs level %d of %s. When all nodes are upgraded, run: barnabas cluster finalize",
+            what,
+            level,
+            BARNABAS_VERSION);
+  }
+
+  /// The finalized features with their levels.
+  public static SortedMap<String, Short> finalized(ClusterImage image) {
+    SortedMap<String, Short> levels = new TreeMap<>(image.features());
+    for (Feature feature : SUPPORTED) {
+      if (feature.lowest() > 0) {
+        levels.putIfAbsent(feature.name(), feature.lowest());
+      }
+    }
+    return levels;
+  }
+
+  /// Whether a node that supports these features can work at a level.
+  public static boolean knows(List<Feature> supported, String name, short level) {
+    for (Feature feature : supported) {
+      if (feature.name().equals(name)) {
+        return feature.lowest() <= level && level <= feature.highest();
+      }
+    }
+    return level == 0;
+  }
+
+  /// Asserts that every node of the cluster can read these events.
+  public static void requireReadable(ClusterImage image, List<Event> events) {
+    short level = level(image, BARNABAS_VERSION);
+    for (Event event : events) {
+      if (levelNeeded(event) > level) {
+        throw new IllegalStateException(
+            event + " needs level " + levelNeeded(event) + " of " + BARNABAS_VERSION);
+      }
+    }
+  }
+
+  private static int levelNeeded(Event event) {
+    if (event instanceof PartitionSet set && !set.target().isEmpty()) {
+      return MOVES_LEVEL;
+    }
+    if (event instanceof AclSet
+        || event instanceof ScramCredentialSet
+        || event instanceof UsersBegun) {
+      return SECURITY_LEVEL;
+    }
+    return event instanceof BrokerStateSet ? 1 : 0;
+  }
+
+  /// What a new cluster begins with: all that its nodes can do.
+  public static List<Event> ofNewCluster(List<Feature> supported) {
+    List<Event> events = new ArrayList<>();
+    for (Feature feature : supported) {
+      events.add(new FeatureSet(feature.name(), feature.highest(), List.of()));
+    }
+    return events;
+  }
+}

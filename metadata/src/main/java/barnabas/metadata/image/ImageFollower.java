@@ -1,0 +1,168 @@
+package barnabas.metadata.image;
+
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.schema.BrokerEpochsTaken;
+import barnabas.metadata.schema.Event;
+import barnabas.quorum.Consensus;
+import barnabas.wire.MalformedMessageException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes this node's image of the committed entries, and says what changed. Owned by the quorum's
+/// loop.
+public final class ImageFollower {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
+
+  /// Entries from this size on are applied off the loop: about 15 partitions.
+  private static final int OFF_LOOP_BYTES_MIN = 1 << 10;
+
+  private final ConfigCatalogue catalogue;
+  private final Offload offload;
+  private final Consumer<ClusterDelta> changes;
+  private final Consumer<String> failure;
+  private ClusterImage image = ClusterImage.EMPTY;
+  private long index;
+  private boolean publishing;
+  private boolean unreadable;
+
+  public ImageFollower(
+      ConfigCatalogue catalogue,
+      Offload offload,
+      Consumer<ClusterDelta> changes,
+      Consumer<String> failure) {
+    this.offload = offload;
+    this.catalogue = catalogue;
+    this.changes = changes;
+    this.failure = failure;
+  }
+
+  public ClusterImage image() {
+    return image;
+  }
+
+  /// The last entry with events. Nodes with the same image have the same index, wherever their
+  /// snapshots end.
+  public long index() {
+    return index;
+  }
+
+  /// Tells all of the image, unless that was done, and each change from now on.
+  public void publish() {
+    if (!publishing) {
+      publishing = true;
+      changes.accept(ClusterDelta.whole(index, image));
+      ConfigWarnings.of(catalogue, image).forEach(LOG::warn);
+    }
+  }
+
+  /// Reads one piece at a time: the heap has to hold the old image and the new one already.
+  public void restore(long snapshotIndex, List<ByteBuffer> pieces) {
+    if (unreadable) {
+      return;
+    }
+    ImageDraft draft = new ImageDraft(ClusterImage.EMPTY);
+    long lastIndex = snapshotIndex;
+    for (ByteBuffer piece : pieces) {
+      List<Event> events;
+      try {
+        events = Entries.decode(piece);
+      } catch (MalformedMessageException e) {
+        giveUp(e);
+        return;
+      }
+      events.forEach(draft::apply);
+      lastIndex = lastEntry(events, lastIndex);
+    }
+    ClusterImage before = image;
+    image = draft.image();
+    index = lastIndex;
+    if (publishing) {
+      changes.accept(ClusterDelta.between(index, before, image));
+    }
+  }
+
+  /// @param applied runs once the image has the entry, possibly before this call returns
+  public void apply(Consensus.Entry entry, Runnable applied) {
+    ClusterImage before = image;
+    boolean withDelta = publishing;
+    offload.run(
+        publishing && entry.bytes().remaining() >= OFF_LOOP_BYTES_MIN,
+        () -> read(entry, before, withDelta),
+        result -> {
+          if (!unreadable) {
+            take(entry.index(), result);
+          }
+          applied.run();
+        });
+  }
+
+  /// An entry, applied to the image before it.
+  private sealed interface Applied {
+    /// @param delta null while changes are not published
+    record Read(ClusterImage after, @Nullable ClusterDelta delta, List<String> warnings)
+        implements Applied {}
+
+    record Unreadable(MalformedMessageException cause) implements Applied {}
+  }
+
+  /// Touches nothing that the loop owns.
+  private Applied read(Consensus.Entry entry, ClusterImage before, boolean withDelta) {
+    List<Event> events;
+    try {
+      events = Entries.decode(entry.bytes());
+    } catch (MalformedMessageException e) {
+      return new Applied.Unreadable(e);
+    }
+    ClusterImage after = before.with(events);
+    return withDelta
+        ? new Applied.Read(
+            after,
+            ClusterDelta.of(entry.index(), before, after, events),
+            ConfigWarnings.of(catalogue, events))
+        : new Applied.Read(after, null, List.of());
+  }
+
+  /// No `switch` over the sealed type: linking one slows the start.
+  private void take(long entryIndex, Applied applied) {
+    if (applied instanceof Applied.Unreadable entry) {
+      giveUp(entry.cause());
+    } else if (applied instanceof Applied.Read read) {
+      image = read.after();
+      index = entryIndex;
+      ClusterDelta delta = read.delta();
+      if (delta != null) {
+        changes.accept(delta);
+      }
+      read.warnings().forEach(LOG::warn);
+    }
+  }
+
+  public Consensus.Snapshot snapshot() {
+    if (unreadable) {
+      throw new IllegalStateException("a snapshot would lack the entries that can't be read");
+    }
+    Iterable<ByteBuffer> pieces = Entries.pieces(image, index);
+    return () -> pieces;
+  }
+
+  /// Snapshots of earlier releases don't say it.
+  private static long lastEntry(List<Event> events, long otherwise) {
+    for (Event event : events.reversed()) {
+      if (event instanceof BrokerEpochsTaken taken && taken.lastEntryIndex() >= 0) {
+        return taken.lastEntryIndex();
+      }
+    }
+    return otherwise;
+  }
+
+  /// An entry that can't be read was written by a newer release, since its bytes are checksummed.
+  /// Nothing behind it may be applied.
+  private void giveUp(MalformedMessageException cause) {
+    unreadable = true;
+    failure.accept("the metadata log holds what this release can't read: " + cause.getMessage());
+  }
+}

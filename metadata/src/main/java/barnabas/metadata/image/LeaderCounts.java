@@ -1,0 +1,37 @@
+package barnabas.metadata.image;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+
+/// How many partitions each broker leads while a command is decided, so that new leaders are spread
+/// evenly: first within their topic, then over all topics. Owned by its `Elections`.
+public final class LeaderCounts {
+  private final Map<String, LeaderTally> changedTopics = new HashMap<>();
+  private LeaderTally overall;
+
+  public LeaderCounts(ClusterImage image) {
+    this.overall = image.leaders();
+  }
+
+  /// Orders brokers by how much they lead.
+  public Comparator<Integer> fewestFirst(Topic topic) {
+    return (one, other) -> {
+      int inTopic = compare(of(topic), one, other);
+      return inTopic != 0 ? inTopic : compare(overall, one, other);
+    };
+  }
+
+  public void moved(Topic topic, int from, int to) {
+    changedTopics.put(topic.name(), of(topic).moved(from, to));
+    overall = overall.moved(from, to);
+  }
+
+  private static int compare(LeaderTally tally, int one, int other) {
+    return Integer.compare(tally.of(one), tally.of(other));
+  }
+
+  private LeaderTally of(Topic topic) {
+    return changedTopics.getOrDefault(topic.name(), topic.leaders());
+  }
+}

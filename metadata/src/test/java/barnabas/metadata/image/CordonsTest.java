@@ -1,0 +1,103 @@
+package barnabas.metadata.image;
+
+import static barnabas.metadata.command.AlterConfigs.Deed.DELETE;
+import static barnabas.metadata.command.AlterConfigs.Deed.SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.metadata.House;
+import barnabas.metadata.command.CreatePartitions;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.TopicNames;
+import barnabas.metadata.config.Verdict;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class CordonsTest {
+  private final Rulings rulings = new Rulings().finalized().brokers(3);
+
+  @Test
+  void aCordonedBrokerGetsNoNewPartitions() {
+    cordon(2);
+
+    rulings.created("t", 3, -1);
+    rulings.decide(new CreatePartitions(List.of(new CreatePartitions.Wanted("t", 6, null)), false));
+
+    assertAllOn("t", 1, 3);
+    assertThat(rulings.created("u", 1, 3).message()).endsWith("2, not counting 1 cordoned.");
+  }
+
+  @Test
+  void aMoveMayKeepACordonedBrokerButNotAddOne() {
+    rulings.assigned("t", 1);
+    cordon(1);
+    cordon(2);
+
+    assertThat(move(1, 2)).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(move(1, 3)).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void internalTopicsGrowOntoABrokerOnlyWhenItsCordonEnds() {
+    cordon(3);
+    rulings.created(TopicNames.CONSUMER_OFFSETS, 2, -1);
+
+    rulings.decide(House.broker(rulings.image, 3, true));
+    assertAllOn(TopicNames.CONSUMER_OFFSETS, 1, 2);
+
+    rulings.alter(ConfigResource.broker(3), Cordons.KEY, DELETE, null);
+    assertAllOn(TopicNames.CONSUMER_OFFSETS, 1, 2, 3);
+  }
+
+  @Test
+  void anInternalPartitionGrowsWhileItMoves() {
+    cordon(3);
+    PartitionId id = rulings.assigned(TopicNames.CONSUMER_OFFSETS, 1);
+    rulings.decide(Rulings.move(TopicNames.CONSUMER_OFFSETS, List.of(2)));
+
+    rulings.alter(ConfigResource.broker(3), Cordons.KEY, DELETE, null);
+
+    assertThat(rulings.image.partition(id).original()).containsExactly(1, 3);
+    assertThat(rulings.image.partition(id).replicas()).containsExactly(2, 3, 1);
+    assertThat(rulings.minIsr(TopicNames.CONSUMER_OFFSETS, 0)).isOne();
+    rulings.decide(rulings.alterIsr(id, 1, 2, 3));
+    assertAllOn(TopicNames.CONSUMER_OFFSETS, 2, 3);
+  }
+
+  @Test
+  void aBrokerRegistersTheCordonOfItsConfiguration() {
+    rulings.configs = new Configs(House.CATALOGUE, 4, new TreeMap<>(Map.of(Cordons.KEY, "*")));
+
+    rulings.decide(House.broker(rulings.image, 4, true));
+
+    assertThat(Cordons.uncordoned(rulings.image)).extracting(Broker::id).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aCordonIsRefusedForAllBrokersAndBeforeTheUpgradeIsFinalized() {
+    assertThat(rulings.alter(ConfigResource.ALL_BROKERS, Cordons.KEY, SET, "*").code())
+        .isEqualTo(ErrorCode.INVALID_REQUEST);
+    assertThat(
+            new Rulings()
+                .brokers(1)
+                .alter(ConfigResource.broker(1), Cordons.KEY, SET, "*")
+                .message())
+        .contains("finalize");
+  }
+
+  private void cordon(int broker) {
+    assertThat(rulings.alter(ConfigResource.broker(broker), Cordons.KEY, SET, "*"))
+        .isEqualTo(Verdict.NONE);
+  }
+
+  private ErrorCode move(Integer... target) {
+    return rulings.decide(Rulings.move("t", List.of(target))).partitions().getFirst().code();
+  }
+
+  private void assertAllOn(String topic, Integer... brokers) {
+    assertThat(rulings.image.topic(topic).partitions())
+        .allSatisfy(each -> assertThat(each.replicas()).containsExactlyInAnyOrder(brokers));
+  }
+}
