@@ -81,13 +81,13 @@
                     <exclude>barnabas/host/Main.class</exclude>
                     <exclude>barnabas/host/LocalCluster*.class</exclude>
                     <exclude>barnabas/host/LaunchedProcess*.class</exclude>
-                    <exclude>barnabas/host/Exec.class</exclude>
+                    <exclude>barnabas/host/os/Exec.class</exclude>
                     <exclude>barnabas/host/Server.class</exclude>
-                    <exclude>barnabas/host/HugePages.class</exclude>
-                    <exclude>barnabas/host/CLibrary.class</exclude>
-                    <exclude>barnabas/host/HeldFile.class</exclude>
-                    <exclude>barnabas/host/GradualDeletion*.class</exclude>
-                    <exclude>barnabas/host/NativeFileMeans*.class</exclude>
+                    <exclude>barnabas/host/disk/HugePages.class</exclude>
+                    <exclude>barnabas/host/os/CLibrary.class</exclude>
+                    <exclude>barnabas/host/disk/HeldFile.class</exclude>
+                    <exclude>barnabas/host/disk/GradualDeletion*.class</exclude>
+                    <exclude>barnabas/host/disk/NativeFileMeans*.class</exclude>
                     <exclude>barnabas/host/Connect*.class</exclude>
                     <exclude>barnabas/host/Child*.class</exclude>
                     <exclude>barnabas/host/Sql*.class</exclude>

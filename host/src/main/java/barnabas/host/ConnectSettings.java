@@ -1,6 +1,9 @@
 package barnabas.host;
 
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.Listeners;
 import barnabas.host.connect.Plans;
+import barnabas.host.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

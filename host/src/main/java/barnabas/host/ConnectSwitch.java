@@ -2,7 +2,13 @@ package barnabas.host;
 
 import barnabas.broker.Node;
 import barnabas.connect.WorkerState;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.Listeners;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.host.connect.ConnectService;
+import barnabas.host.os.HostMeter;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.image.Configs;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;

@@ -1,6 +1,8 @@
 package barnabas.host;
 
 import barnabas.broker.shard.NodeProcess;
+import barnabas.host.os.Exec;
+import barnabas.host.os.ProcessAge;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;

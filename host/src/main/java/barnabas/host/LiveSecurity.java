@@ -1,6 +1,11 @@
 package barnabas.host;
 
 import barnabas.broker.shard.SecurityUpdates;
+import barnabas.host.config.ClusterKeys;
+import barnabas.host.config.ClusterPlace;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.Membership;
+import barnabas.host.config.ServerSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.LiveListener.Part;
 import barnabas.security.LiveListener.Use;

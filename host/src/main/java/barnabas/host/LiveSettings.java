@@ -1,6 +1,11 @@
 package barnabas.host;
 
 import barnabas.broker.Node;
+import barnabas.host.config.AddressLimits;
+import barnabas.host.config.NodeConfiguration;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
+import barnabas.host.os.OpenFiles;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigResource;

@@ -1,5 +1,11 @@
 package barnabas.host;
 
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.LauncherName;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
+import barnabas.host.disk.DirectoryLock;
+import barnabas.host.os.ProcessAge;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.io.PrintStream;

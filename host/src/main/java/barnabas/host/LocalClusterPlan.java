@@ -1,5 +1,14 @@
 package barnabas.host;
 
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.HttpSetting;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.Listeners;
+import barnabas.host.config.LocalNodes;
+import barnabas.host.config.QuorumKeys;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
+import barnabas.host.disk.DataDirectory;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import barnabas.host.config.EnvironmentNames;
 import barnabas.host.logging.Loggers;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,8 +1,17 @@
 package barnabas.host;
 
 import barnabas.broker.shard.NodeProcess;
+import barnabas.host.config.CommandLine;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.LauncherName;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.Membership;
+import barnabas.host.config.QuorumKeys;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
+import barnabas.host.os.ProcessAge;
 import barnabas.metadata.Metadata;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.world.LogLevels;

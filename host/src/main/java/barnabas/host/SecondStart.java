@@ -1,5 +1,11 @@
 package barnabas.host;
 
+import barnabas.host.config.CommandLine;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
+import barnabas.host.disk.FolderCheck;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,6 +2,9 @@ package barnabas.host;
 
 import barnabas.broker.Node;
 import barnabas.connect.WorkerState;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.os.HostMeter;
 import barnabas.host.sql.SqlHosting;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.image.Configs;

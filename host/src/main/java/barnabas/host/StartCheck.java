@@ -1,5 +1,14 @@
 package barnabas.host;
 
+import barnabas.host.config.ClusterPlace;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.NodeConfiguration;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.Setting;
+import barnabas.host.config.StartRefused;
+import barnabas.host.disk.FolderCheck;
+import barnabas.host.os.MemoryLimit;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;

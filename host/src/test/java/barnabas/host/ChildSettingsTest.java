@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.auth.PasswordLogin;
 import barnabas.auth.PlainServer;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.ServerSecurity;
 import barnabas.world.Certificate;

@@ -2,6 +2,9 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,8 @@
 package barnabas.host;
 
+import barnabas.host.disk.HostDisk;
+import barnabas.host.disk.MemoryDisk;
+import barnabas.host.os.HostMeter;
 import barnabas.sockets.ConnectionLimits;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
@@ -15,7 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /// The real ports, on a folder of the test's.
-final class HostRig implements Rig {
+public final class HostRig implements Rig {
 
   private final HostMeter meter = new HostMeter();
   private final Map<String, HostLoop> loops = new ConcurrentHashMap<>();
@@ -23,12 +26,12 @@ final class HostRig implements Rig {
   private final Disk disk;
   private final HostNetwork network;
 
-  HostRig(Path folder) {
+  public HostRig(Path folder) {
     this(folder, true);
   }
 
   /// @param journalApart whether the directory's journal has a loop of its own, or shares `loop-0`
-  HostRig(Path folder, boolean journalApart) {
+  public HostRig(Path folder, boolean journalApart) {
     try {
       Loop journal = journalApart ? blockingLoop("journal") : loop("loop-0");
       disk = HostDisk.open(folder, (HostLoop) journal);
@@ -44,7 +47,7 @@ final class HostRig implements Rig {
     network = new HostNetwork(new ConnectionLimits(100, 1_000), HostNetwork.SYSTEM_BUFFER, meter);
   }
 
-  HostMeter meter() {
+  public HostMeter meter() {
     return meter;
   }
 

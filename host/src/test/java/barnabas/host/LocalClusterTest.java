@@ -3,6 +3,8 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.host.config.CommandLine;
+import barnabas.host.config.GivenSettings;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.host.disk.MemoryDisk;
 import barnabas.world.Loop;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.host.config.StartRefused;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

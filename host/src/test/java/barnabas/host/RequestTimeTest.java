@@ -2,6 +2,7 @@ package barnabas.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.host.config.StartRefused;
 import barnabas.wire.ApiKey;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;

@@ -6,7 +6,7 @@ import barnabas.world.Network;
 import java.util.function.BooleanSupplier;
 
 /// The ports of one world, real or simulated, as the contract tests drive them.
-interface Rig extends AutoCloseable {
+public interface Rig extends AutoCloseable {
 
   /// A loop with sockets. The same name gives the same loop.
   Loop loop(String name);

@@ -3,6 +3,12 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.host.config.ClusterPlace;
+import barnabas.host.config.CommandLine;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.tls.TlsNetwork;
 import java.nio.file.Files;

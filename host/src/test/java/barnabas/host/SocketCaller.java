@@ -1,5 +1,6 @@
 package barnabas.host;
 
+import barnabas.host.config.StartRefused;
 import barnabas.wire.ApiKey;
 import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;

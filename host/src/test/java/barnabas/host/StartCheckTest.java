@@ -3,6 +3,9 @@ package barnabas.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.host.config.CommandLine;
+import barnabas.host.config.GivenSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.auth.PasswordLogin;
 import barnabas.auth.PlainServer;
+import barnabas.host.config.ServerSettings;
+import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.security.pki.Authority;
 import barnabas.security.pki.Identity;

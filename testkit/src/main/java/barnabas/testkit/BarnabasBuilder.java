@@ -1,6 +1,6 @@
 package barnabas.testkit;
 
-import barnabas.host.LocalNodes;
+import barnabas.host.config.LocalNodes;
 import barnabas.metadata.command.CreateTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;

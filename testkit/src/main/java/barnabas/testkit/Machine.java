@@ -1,6 +1,6 @@
 package barnabas.testkit;
 
-import barnabas.host.MemoryDisk;
+import barnabas.host.disk.MemoryDisk;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package barnabas.tools;
 
-import barnabas.host.PropertiesText;
-import barnabas.host.SecretKeys;
+import barnabas.host.text.PropertiesText;
+import barnabas.host.text.SecretKeys;
 import barnabas.tools.ConnectPlugins.ConnectorClass;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package barnabas.tools;
 
-import barnabas.host.DirectoryLock;
-import barnabas.host.ReadOnlyFolder;
+import barnabas.host.disk.DirectoryLock;
+import barnabas.host.disk.ReadOnlyFolder;
 import barnabas.quorum.Identity;
 import barnabas.world.Folder;
 import java.io.Closeable;

@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.client.ProducerRecord;
-import barnabas.host.Utf8Input;
+import barnabas.host.text.Utf8Input;
 import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package barnabas.tools;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.Secret;
-import barnabas.host.SecretKeys;
-import barnabas.host.Utf8Input;
+import barnabas.host.text.SecretKeys;
+import barnabas.host.text.Utf8Input;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.host.PropertiesText;
+import barnabas.host.text.PropertiesText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.host.LauncherName;
+import barnabas.host.config.LauncherName;
 import barnabas.metadata.image.Features;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.host.LauncherName;
+import barnabas.host.config.LauncherName;
 import barnabas.metadata.acl.IpAddress;
 import barnabas.security.pki.AuthorityFolder;
 import barnabas.security.pki.CertificateRequest;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.host.Utf8Input;
+import barnabas.host.text.Utf8Input;
 import barnabas.tools.SqlSplitter.Statement;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.host.LauncherName;
+import barnabas.host.config.LauncherName;
 import barnabas.tools.ClusterFacts.Partition;
 import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
 import barnabas.wire.DescribeQuorumResponse.Listener;

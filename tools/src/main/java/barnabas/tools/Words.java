@@ -1,6 +1,6 @@
 package barnabas.tools;
 
-import barnabas.host.LauncherName;
+import barnabas.host.config.LauncherName;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;

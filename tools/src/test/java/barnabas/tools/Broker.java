@@ -1,7 +1,7 @@
 package barnabas.tools;
 
 import barnabas.host.Server;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;

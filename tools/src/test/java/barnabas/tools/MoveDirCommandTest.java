@@ -2,7 +2,7 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

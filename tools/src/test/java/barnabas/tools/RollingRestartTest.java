@@ -2,8 +2,8 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.host.LocalNodes;
 import barnabas.host.Server;
+import barnabas.host.config.LocalNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

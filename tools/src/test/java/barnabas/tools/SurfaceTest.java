@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.application.Cluster;
 import barnabas.host.Server;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

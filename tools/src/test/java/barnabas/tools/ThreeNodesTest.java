@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Cluster;
 import barnabas.client.TopicPartition;
-import barnabas.host.LocalNodes;
 import barnabas.host.Server;
+import barnabas.host.config.LocalNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

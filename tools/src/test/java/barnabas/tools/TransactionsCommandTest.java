@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.TopicPartition;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

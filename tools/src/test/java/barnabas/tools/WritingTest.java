@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,7 +2,7 @@ package barnabas.host.child;
 
 import barnabas.connect.Backoff;
 import barnabas.connect.Message;
-import barnabas.host.HostMeter.CounterReading;
+import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package barnabas.host.connect;
 
 import barnabas.broker.Node;
 import barnabas.connect.WorkerState;
-import barnabas.host.HostMeter;
 import barnabas.host.child.SupervisorLoop;
+import barnabas.host.os.HostMeter;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import java.nio.file.Path;
 import java.util.List;

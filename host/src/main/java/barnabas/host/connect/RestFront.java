@@ -6,7 +6,7 @@ import barnabas.broker.HttpAccess.Need;
 import barnabas.broker.Node;
 import barnabas.connect.AuditSubject;
 import barnabas.connect.Parent;
-import barnabas.host.ListenerSetting;
+import barnabas.host.config.ListenerSetting;
 import barnabas.host.http.HostCheck;
 import barnabas.host.http.HttpCarrier;
 import barnabas.host.http.HttpGuard;

@@ -6,7 +6,7 @@ import barnabas.broker.HttpAccess;
 import barnabas.broker.HttpAccess.Need;
 import barnabas.broker.HttpAccess.Verdict;
 import barnabas.broker.Node;
-import barnabas.host.ListenerSetting;
+import barnabas.host.config.ListenerSetting;
 import barnabas.security.ServerSecurity;
 import barnabas.security.tls.CertificateNames;
 import barnabas.security.tls.TlsContext;

@@ -11,7 +11,7 @@ import barnabas.broker.measure.ShardReading;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.coordinator.GroupSurvey;
 import barnabas.coordinator.transaction.TransactionSurvey;
-import barnabas.host.HostMeter;
+import barnabas.host.os.HostMeter;
 import barnabas.quorum.QuorumStatus;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;

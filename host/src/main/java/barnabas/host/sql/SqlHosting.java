@@ -2,9 +2,9 @@ package barnabas.host.sql;
 
 import barnabas.broker.Node;
 import barnabas.connect.WorkerState;
-import barnabas.host.HostMeter;
-import barnabas.host.ListenerSetting;
 import barnabas.host.child.SupervisorLoop;
+import barnabas.host.config.ListenerSetting;
+import barnabas.host.os.HostMeter;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package barnabas.host.sql;
 
-import barnabas.host.ListenerSetting;
+import barnabas.host.config.ListenerSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

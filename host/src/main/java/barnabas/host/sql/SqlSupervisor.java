@@ -2,10 +2,10 @@ package barnabas.host.sql;
 
 import barnabas.connect.Message;
 import barnabas.connect.WorkerState;
-import barnabas.host.HostMeter.CounterReading;
 import barnabas.host.child.Child;
 import barnabas.host.child.Role;
 import barnabas.host.child.Upkeep;
+import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.world.Loop;
 import barnabas.world.Meter;

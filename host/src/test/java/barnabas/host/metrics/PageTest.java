@@ -10,7 +10,7 @@ import barnabas.broker.measure.LagReport;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.TransactionReport;
 import barnabas.coordinator.transaction.TransactionSurvey.Open;
-import barnabas.host.HostMeter;
+import barnabas.host.os.HostMeter;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.connect.Message;
 import barnabas.connect.Message.Kind;
-import barnabas.host.HostMeter.CounterReading;
 import barnabas.host.child.Child;
 import barnabas.host.child.Upkeep;
+import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.sim.ports.SimWorld;
 import barnabas.world.Loop;
 import barnabas.world.Meter;

@@ -1,7 +1,7 @@
 package barnabas.bench;
 
-import barnabas.host.HostDisk;
-import barnabas.host.HostMeter;
+import barnabas.host.disk.HostDisk;
+import barnabas.host.os.HostMeter;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.directory.LogShelf;

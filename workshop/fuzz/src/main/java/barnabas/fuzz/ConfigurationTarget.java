@@ -3,7 +3,7 @@ package barnabas.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.auth.PrincipalRules;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigReview;
 import barnabas.security.kerberos.LocalNames;
@@ -26,7 +26,11 @@ final class ConfigurationTarget implements Target {
   private final ConfigCatalogue catalogue = ConfigCatalogue.load();
   private final HiddenParser settings =
       new HiddenParser(
-          "barnabas.host.SettingsFile", "read", Path.class, ConfigCatalogue.class, List.class);
+          "barnabas.host.config.SettingsFile",
+          "read",
+          Path.class,
+          ConfigCatalogue.class,
+          List.class);
   private final HiddenParser jaas =
       new HiddenParser("barnabas.security.JaasLine", "parse", String.class, String.class);
   private final Path file;

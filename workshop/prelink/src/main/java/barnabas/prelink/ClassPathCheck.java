@@ -19,9 +19,9 @@ public final class ClassPathCheck {
   private static final List<String> NOT_FOR_OTHERS =
       List.of(
           "barnabas/prelink/",
-          "barnabas/host/CLibrary.class",
-          "barnabas/host/Exec.class",
-          "barnabas/host/HeldFile.class",
+          "barnabas/host/os/CLibrary.class",
+          "barnabas/host/os/Exec.class",
+          "barnabas/host/disk/HeldFile.class",
           "barnabas/host/Main.class",
           "barnabas/host/Server.class",
           "barnabas/host/logging/",

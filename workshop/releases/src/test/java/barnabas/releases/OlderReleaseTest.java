@@ -2,9 +2,9 @@ package barnabas.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.host.HostDisk;
-import barnabas.host.HostMeter;
 import barnabas.host.Server;
+import barnabas.host.disk.HostDisk;
+import barnabas.host.os.HostMeter;
 import barnabas.log.recovery.DirectoryFormat;
 import barnabas.sockets.HostLoop;
 import barnabas.world.Outcome;

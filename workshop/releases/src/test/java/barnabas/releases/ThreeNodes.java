@@ -1,6 +1,6 @@
 package barnabas.releases;
 
-import barnabas.host.LocalNodes;
+import barnabas.host.config.LocalNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package barnabas.releases;
 
 import barnabas.host.Server;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.host.Server;
-import barnabas.host.StartRefused;
+import barnabas.host.config.StartRefused;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

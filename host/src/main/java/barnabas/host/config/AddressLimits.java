@@ -1,0 +1,54 @@
+package barnabas.host.config;
+
+import barnabas.sockets.HostNetwork;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// How many connections single addresses may have, as a setting says it.
+public final class AddressLimits {
+  public static final String KEY = "max.connections.per.ip.overrides";
+
+  /// Reads `max.connections.per.ip.overrides`: `host:count` with commas between, where a host may
+  /// be a name, and an address of IPv6 may stand in brackets. Looks names up, which may block for
+  /// seconds.
+  static Map<InetAddress, Integer> overrides(String text) throws StartRefused {
+    Map<InetAddress, Integer> overrides = new HashMap<>();
+    for (String element : text.split(",", -1)) {
+      String pair = element.strip();
+      if (pair.isEmpty()) {
+        continue;
+      }
+      try {
+        int count = Integer.parseInt(pair.substring(pair.lastIndexOf(':') + 1).strip());
+        String host = host(pair);
+        if (host.isEmpty() || count < 0) {
+          throw new NumberFormatException(pair);
+        }
+        for (InetAddress address : InetAddress.getAllByName(host)) {
+          overrides.put(address, count);
+        }
+      } catch (NumberFormatException _) {
+        throw StartRefused.of(KEY, KEY + " must be host:count,host:count, not " + pair);
+      } catch (UnknownHostException _) {
+        throw StartRefused.of(KEY, KEY + " names an unknown host: " + pair).forNow();
+      }
+    }
+    return overrides;
+  }
+
+  /// Whether there are names to look up.
+  public static boolean haveNames(String text) {
+    return Stream.of(text.split(",", -1))
+        .map(AddressLimits::host)
+        .anyMatch(host -> !host.isEmpty() && HostNetwork.literal(host) == null);
+  }
+
+  private static String host(String pair) {
+    return pair.substring(0, Math.max(0, pair.lastIndexOf(':'))).strip();
+  }
+
+  private AddressLimits() {}
+}

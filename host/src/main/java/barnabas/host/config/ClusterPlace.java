@@ -1,0 +1,20 @@
+package barnabas.host.config;
+
+import barnabas.quorum.Discovery;
+import barnabas.security.ClientSecurity;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A node's place in a cluster as the settings have it: [ClusterSettings] before there is a
+/// network.
+public record ClusterPlace(
+    Discovery discovery,
+    boolean broker,
+    List<ListenerSetting> controllerListeners,
+    @Nullable String interBrokerListener,
+    String votersListener,
+    Map<String, ClientSecurity> dialling) {
+  static final ClusterPlace ALONE =
+      new ClusterPlace(Discovery.ALONE, true, List.of(), null, "", Map.of());
+}

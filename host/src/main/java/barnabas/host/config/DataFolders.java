@@ -1,0 +1,152 @@
+package barnabas.host.config;
+
+import barnabas.host.disk.DataDirectory;
+import barnabas.host.text.SettingText;
+import barnabas.metadata.config.ConfigCatalogue;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Where the data lies: reads `log.dirs` and, where that is not given, `log.dir`. A folder that
+/// nobody would make by that name is refused, since an empty cluster would start in it.
+final class DataFolders {
+  private static final String KEY = "log.dirs";
+  private static final String OLDER_KEY = "log.dir";
+
+  /// What a shell, Windows, a browser or another format would understand: variables, drives,
+  /// addresses, semicolons between folders, and quotes or brackets that belong to a list.
+  private static final Pattern STRANGE =
+      Pattern.compile(
+          "~.*|\\$.*|.*\\$[{(].*|%\\w+%.*|[A-Za-z]:.*|\\w+://.*|.*;\\s*/.*"
+              + "|[\\[{\"'\u201c].*|.*[;\"'\u201d]");
+
+  private DataFolders() {}
+
+  /// The folders, absolute, in the order of the setting.
+  static List<Path> of(GivenSettings given, ConfigCatalogue catalogue, List<String> warnings)
+      throws StartRefused {
+    Path usual = absolute(KEY, ServerSettings.defaultOf(catalogue, OLDER_KEY));
+    Setting setting = setting(given);
+    if (setting == null) {
+      // Templates and compose files leave an empty value where a variable is not set.
+      for (String key : List.of(KEY, OLDER_KEY)) {
+        if (given.get(key) != null) {
+          warnings.add(given.about(key, key + " is empty, so the data is kept in " + usual));
+        }
+      }
+      return List.of(usual);
+    }
+    List<Path> folders = asked(setting);
+    if (folders.stream().allMatch(DataDirectory::isOurs)) {
+      return folders;
+    }
+    List<Path> earlier = earlier(setting);
+    if (!earlier.isEmpty() && !earlier.equals(folders)) {
+      warnings.add(
+          setting.about(
+              ("%s is %s, but its data is in %s, as Barnabas 0.1 read this setting; it stays there"
+                      + " until you stop the broker and rename the folder")
+                  .formatted(setting.key(), words(folders), words(earlier))));
+      return earlier;
+    }
+    if (DataDirectory.isOurs(usual) && folders.stream().noneMatch(DataDirectory::isOurs)) {
+      warnings.add(
+          setting.about(
+              "%s is %s, which has no data yet; there is some in %s, where it is kept by default"
+                  .formatted(setting.key(), words(folders), usual)));
+    }
+    if (setting.written().contains("#") && !setting.value().contains("#")) {
+      warnings.add(
+          setting.about(
+              ("what begins with # behind %s is taken for a comment; put the value in quotes if it"
+                      + " is not")
+                  .formatted(setting.key())));
+    }
+    return folders;
+  }
+
+  /// The one that counts, or null if neither names a folder.
+  private static @Nullable Setting setting(GivenSettings given) {
+    for (String key : List.of(KEY, OLDER_KEY)) {
+      Setting setting = given.get(key);
+      if (setting != null && !setting.value().isEmpty()) {
+        return setting;
+      }
+    }
+    return null;
+  }
+
+  private static List<Path> asked(Setting setting) throws StartRefused {
+    List<Path> folders = new ArrayList<>();
+    for (String element : elements(setting.value())) {
+      Path folder = absolute(setting.key(), element);
+      if (STRANGE.matcher(element).matches() && !DataDirectory.isOurs(folder)) {
+        throw StartRefused.of(
+            setting.key(),
+            ("%s: nothing expands or converts '%s'; write the folder's whole path, such as"
+                    + " /srv/barnabas")
+                .formatted(setting.key(), element));
+      }
+      if (folders.contains(folder)) {
+        throw StartRefused.of(setting.key(), setting.key() + " names " + folder + " twice");
+      }
+      folders.add(folder);
+    }
+    if (folders.isEmpty()) {
+      throw StartRefused.of(setting.key(), setting.key() + " names no folder");
+    }
+    return List.copyOf(folders);
+  }
+
+  /// The folders in which Barnabas 0.1 kept data by the same setting; none if it did not. It took
+  /// quotes and comments for parts of the value, and read every file as Latin-1.
+  private static List<Path> earlier(Setting setting) {
+    String asLatin1 =
+        new String(setting.written().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    for (String text : List.of(setting.written(), asLatin1)) {
+      try {
+        List<Path> folders =
+            elements(text).stream()
+                .map(each -> Path.of(each).toAbsolutePath().normalize())
+                .toList();
+        if (folders.stream().allMatch(DataDirectory::isOurs)) {
+          return folders;
+        }
+      } catch (InvalidPathException _) {
+        // Then it is not there.
+      }
+    }
+    return List.of();
+  }
+
+  private static String words(List<Path> folders) {
+    return folders.stream().map(Path::toString).collect(Collectors.joining(" and "));
+  }
+
+  private static Path absolute(String key, String element) throws StartRefused {
+    try {
+      return Path.of(element).toAbsolutePath().normalize();
+    } catch (InvalidPathException e) {
+      throw StartRefused.of(
+          key,
+          ("%s: this process can't name the folder %s (%s); a UTF-8 locale helps, such as"
+                  + " LC_ALL=C.UTF-8")
+              .formatted(key, element, e.getReason()));
+    }
+  }
+
+  private static List<String> elements(String text) {
+    List<String> elements = new ArrayList<>();
+    for (String element : text.split(",", -1)) {
+      if (!element.isBlank()) {
+        elements.add(SettingText.stripped(element));
+      }
+    }
+    return elements;
+  }
+}

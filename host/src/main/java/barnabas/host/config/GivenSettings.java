@@ -1,0 +1,155 @@
+package barnabas.host.config;
+
+import barnabas.host.text.KeyLooks;
+import barnabas.host.text.SettingText;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
+import barnabas.security.ConfigProviders;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The settings as they were given, by Kafka's keys: from a properties file, from the environment
+/// in the way of Kafka's container images, and from the command line. Later ones replace earlier
+/// ones. Immutable.
+///
+/// @param settings by key
+/// @param warnings what was read in one of several ways, a line each
+public record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings) {
+
+  /// Variables that look like settings but begin with the name of this broker.
+  private static final String OWN_PREFIX = "BARNABAS_";
+
+  public GivenSettings {
+    settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
+    warnings = List.copyOf(warnings);
+  }
+
+  /// Settings that a program gives.
+  public static GivenSettings of(SortedMap<String, String> values) {
+    SortedMap<String, Setting> settings = new TreeMap<>();
+    values.forEach((key, value) -> settings.put(key, new Setting(key, value, value, "")));
+    return new GivenSettings(settings, List.of());
+  }
+
+  public static GivenSettings merged(
+      CommandLine commandLine, Map<String, String> environment, ConfigCatalogue catalogue)
+      throws StartRefused {
+    List<String> warnings = new ArrayList<>();
+    SortedMap<String, Setting> settings = new TreeMap<>();
+    if (commandLine.file() != null) {
+      for (Setting setting : SettingsFile.read(commandLine.file(), catalogue, warnings)) {
+        Setting earlier = settings.put(setting.key(), setting);
+        if (earlier != null) {
+          warnings.add(setting.about(setting.key() + " is given again; this one counts"));
+        }
+      }
+    }
+    addFormatOptions(
+        environment.getOrDefault(InitialControllers.VARIABLE, ""), catalogue, settings);
+    new TreeMap<>(environment)
+        .forEach(
+            (name, value) -> {
+              String key = EnvironmentNames.key(name);
+              if (key != null) {
+                settings.put(key, setting(key, value, name, catalogue));
+              } else if (name.startsWith(OWN_PREFIX)) {
+                warnOfOwnName(name, catalogue, warnings);
+              }
+            });
+    commandLine
+        .overrides()
+        .forEach(
+            (name, value) -> {
+              String key = Setting.key(name, catalogue);
+              if (!KeyLooks.isKey(key, value, catalogue)) {
+                warnings.add("--override: " + KeyLooks.IGNORED);
+                return;
+              }
+              Setting setting = setting(key, value, "--override", catalogue);
+              settings.put(key, setting);
+              warnOfVisibleSecret(setting, catalogue, warnings);
+            });
+    return new GivenSettings(settings, warnings);
+  }
+
+  private static void addFormatOptions(
+      String options, ConfigCatalogue catalogue, Map<String, Setting> settings)
+      throws StartRefused {
+    var values = new TreeMap<String, @Nullable String>();
+    values.put(InitialControllers.KEY, InitialControllers.ofFormatOptions(options));
+    values.put("cluster.id", InitialControllers.clusterId(options));
+    values.forEach(
+        (key, value) -> {
+          if (value != null) {
+            settings.put(key, setting(key, value, InitialControllers.VARIABLE, catalogue));
+          }
+        });
+  }
+
+  private static Setting setting(
+      String key, String value, String place, ConfigCatalogue catalogue) {
+    return Setting.of(key, new SettingText(value), place, catalogue);
+  }
+
+  private static void warnOfOwnName(
+      String variable, ConfigCatalogue catalogue, List<String> warnings) {
+    String ofKafka = "KAFKA_" + variable.substring(OWN_PREFIX.length());
+    String key = EnvironmentNames.key(ofKafka);
+    if (key != null && catalogue.broker(key) != null) {
+      warnings.add(variable + " is no setting; the variable for " + key + " is " + ofKafka);
+    }
+  }
+
+  private static void warnOfVisibleSecret(
+      Setting setting, ConfigCatalogue catalogue, List<String> warnings) {
+    ConfigKey key = catalogue.broker(setting.key());
+    if (key != null && key.sensitive() && !setting.refers()) {
+      warnings.add(
+          setting.about(
+              setting.key()
+                  + " is in the list of processes, for every user of this machine to see;"
+                  + " give it in a file, or as ${env:VARIABLE}"));
+    }
+  }
+
+  /// The same with references to files and variables replaced.
+  public GivenSettings resolved(Map<String, String> environment) throws StartRefused {
+    SortedMap<String, Setting> resolved = new TreeMap<>(settings);
+    for (Setting each : settings.values()) {
+      if (each.refers()) {
+        try {
+          String value =
+              new ConfigProviders(values(), environment).resolve(each.key(), each.value());
+          resolved.put(
+              each.key(), new Setting(each.key(), value.strip(), each.written(), each.place()));
+        } catch (IllegalArgumentException e) {
+          throw StartRefused.of(each.key(), String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return new GivenSettings(resolved, warnings);
+  }
+
+  /// The values by key.
+  public SortedMap<String, String> values() {
+    SortedMap<String, String> values = new TreeMap<>();
+    settings.forEach((key, setting) -> values.put(key, setting.value()));
+    return values;
+  }
+
+  /// The setting of that key, or null if it was not given.
+  @Nullable Setting get(String key) {
+    return settings.get(key);
+  }
+
+  /// A line about a key, with the place of its setting in front where that is known.
+  String about(String key, String line) {
+    Setting setting = settings.get(key);
+    return setting == null ? line : setting.about(line);
+  }
+}

@@ -1,0 +1,125 @@
+package barnabas.host.config;
+
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.PasswordLogin;
+import barnabas.auth.SecurityProtocol;
+import barnabas.auth.ServerMechanism;
+import barnabas.security.ListenerKeys;
+import barnabas.security.ServerSecurity;
+import barnabas.world.Network;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The address of an HTTP endpoint as a setting has it: `host:port`, with `http://` or `https://`
+/// in front if one likes, or a port alone, which is one of this machine's loopback address.
+public record HttpSetting(Network.Address address, boolean secure) {
+  private static final String METRICS_KEY = "metrics.listener";
+  private static final String SCHEME = "http://";
+  private static final String SECURE_SCHEME = "https://";
+
+  public static HttpSetting parse(String key, String text) throws StartRefused {
+    boolean secure = text.startsWith(SECURE_SCHEME);
+    String scheme = secure ? SECURE_SCHEME : SCHEME;
+    String plain = text.startsWith(scheme) ? text.substring(scheme.length()) : text;
+    int colon = plain.lastIndexOf(':');
+    String host =
+        colon < 0 ? "127.0.0.1" : ListenerSetting.withoutBrackets(plain.substring(0, colon));
+    int port = ListenerSetting.port(plain.substring(colon + 1));
+    if (port < 0) {
+      throw StartRefused.of(key, key + " needs host:port, not " + text);
+    }
+    return new HttpSetting(new Network.Address(host, port), secure);
+  }
+
+  /// Null if metrics are told nowhere. Without `https://`, nobody has to say who they are, so an
+  /// address that other machines reach needs the same leave as a plain listener.
+  static @Nullable ListenerSetting metrics(
+      SortedMap<String, String> given, List<ListenerSetting> listeners, List<String> warnings)
+      throws StartRefused {
+    String text = given.getOrDefault(METRICS_KEY, "").strip();
+    if (text.isEmpty()) {
+      return null;
+    }
+    HttpSetting setting = parse(METRICS_KEY, text);
+    Network.Address address = setting.address();
+    ServerSecurity security =
+        setting.secure()
+            ? following(setting.logins(METRICS_KEY, "METRICS", given), listeners, given)
+            : null;
+    var listener = new ListenerSetting("METRICS", address, address, security);
+    if (security == null && isOpen(METRICS_KEY, listener, given)) {
+      warnings.add(
+          "metrics are open, without authentication, to every machine that reaches " + address);
+    }
+    return listener;
+  }
+
+  /// Metrics that share their PLAIN users with a listener follow its dynamic configs.
+  private static ServerSecurity following(
+      ServerSecurity own, List<ListenerSetting> listeners, SortedMap<String, String> given) {
+    ListenerSecurity sessions = own.sessions();
+    ServerMechanism users = sessions.offers().getFirst().mechanism();
+    for (ListenerSetting listener :
+        hasOwnUsers("METRICS", given) ? List.<ListenerSetting>of() : listeners) {
+      ServerSecurity its = listener.security();
+      if (its != null
+          && its.sessions().offers().stream().anyMatch(each -> each.mechanism().equals(users))) {
+        var login = new ListenerSecurity.Offer(new PasswordLogin(its.sessions(), true), 0);
+        return own.withSessions(
+            new ListenerSecurity(
+                sessions.protocol(), List.of(login), sessions.principalRules(), sessions.limits()));
+      }
+    }
+    return own;
+  }
+
+  /// Whether an endpoint has `sasl.` keys behind its own prefix.
+  public static boolean hasOwnUsers(String name, SortedMap<String, String> given) {
+    String prefix = "listener.name." + name.toLowerCase(Locale.ROOT) + ".";
+    return given.keySet().stream()
+        .anyMatch(key -> key.startsWith(prefix) && key.contains(".sasl."));
+  }
+
+  /// Whether other machines reach an endpoint without TLS.
+  ///
+  /// @throws StartRefused if they do, and that was not allowed
+  public static boolean isOpen(
+      String key, ListenerSetting listener, SortedMap<String, String> given) throws StartRefused {
+    String danger =
+        "%s %s would be open to other machines without %s"
+            .formatted(
+                key,
+                listener.bind(),
+                listener.security() == null ? "authentication" : "encryption");
+    return listener.checkOpen(key, danger, "https:// in front gives it TLS and logins", given);
+  }
+
+  /// The value for the same listener at another port.
+  public static String text(ListenerSetting listener, int port) {
+    return (listener.security() == null ? SCHEME : SECURE_SCHEME)
+        + new Network.Address(listener.bind().host(), port);
+  }
+
+  /// HTTP's Basic authentication has what PLAIN has: a name and a password.
+  ///
+  /// @param name as in `listener.name.metrics.ssl.client.auth`
+  public ServerSecurity logins(String key, String name, SortedMap<String, String> given)
+      throws StartRefused {
+    SortedMap<String, String> keys = new TreeMap<>(given);
+    keys.put(
+        "listener.name." + name.toLowerCase(Locale.ROOT) + "." + ListenerKeys.MECHANISMS, "PLAIN");
+    var protocol = secure ? SecurityProtocol.SASL_SSL : SecurityProtocol.SASL_PLAINTEXT;
+    try {
+      ServerSecurity security = new ListenerKeys(name, protocol, keys).server();
+      if (security.takesPublicCertificates()) {
+        throw StartRefused.of(key, key + ": client certificates need ssl.truststore.location");
+      }
+      return security;
+    } catch (IllegalArgumentException e) {
+      throw StartRefused.of(key, key + ": " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package barnabas.host.config;
+
+import barnabas.security.ServerSecurity;
+import barnabas.security.tls.TlsContext;
+import barnabas.sockets.HostNetwork;
+import barnabas.world.Network;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// A listener as the settings have it.
+///
+/// @param name in capitals
+/// @param bind where to listen; an empty host is every address of the machine
+/// @param advertised what clients are told; port 0 stands for the port that it came to listen at
+/// @param security null if it is plain
+/// @param hosts of an endpoint of Connect or SQL: its host for the clients of each of the broker's
+///   listeners, by the listener's name
+public record ListenerSetting(
+    String name,
+    Network.Address bind,
+    Network.Address advertised,
+    @Nullable ServerSecurity security,
+    Map<String, String> hosts) {
+
+  public static final String ALLOW_INSECURE = "allow.insecure.public.listener";
+
+  private static final Set<String> WILDCARDS = Set.of("", "0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+  private static final int PORT_MAX = 65_535;
+
+  public ListenerSetting(
+      String name,
+      Network.Address bind,
+      Network.Address advertised,
+      @Nullable ServerSecurity security) {
+    this(name, bind, advertised, security, Map.of());
+  }
+
+  /// An address of this endpoint for a client of one of the broker's listeners.
+  ///
+  /// @param address `host:port` or `scheme://host:port`; empty if there is none yet
+  public String addressFor(String listener, String address) {
+    String host = hosts.get(listener);
+    if (host == null || address.isEmpty()) {
+      return address;
+    }
+    String scheme = address.substring(0, address.lastIndexOf('/') + 1);
+    return scheme
+        + new Network.Address(host, port(address.substring(address.lastIndexOf(':') + 1)));
+  }
+
+  public @Nullable TlsContext tls() {
+    return security == null ? null : security.tls();
+  }
+
+  /// Whether only those get in who were given a way to.
+  public boolean authenticates() {
+    return security != null && security.authenticates();
+  }
+
+  /// Refuses it if other machines reach it, it lacks encryption or authentication, and that was not
+  /// allowed. Warns if it was.
+  void checkExposure(SortedMap<String, String> given, List<String> warnings) throws StartRefused {
+    if (authenticates() && tls() != null) {
+      return;
+    }
+    String words = "the listener " + name + "://" + bind;
+    String lack = authenticates() ? "encryption" : "authentication";
+    String remedy =
+        security == null
+            ? LauncherName.in("./barnabas secure sets up TLS and logins")
+            : "SASL_SSL is safe, and so is SSL with ssl.client.auth=required and a trust store";
+    if (checkOpen(
+        "listeners", words + " would be open to other machines without " + lack, remedy, given)) {
+      warnings.add(
+          words + " is open, without " + lack + ", to every machine that reaches this one");
+    }
+  }
+
+  /// The number of a port, or -1 if the text is none.
+  public static int port(String text) {
+    try {
+      int port = Integer.parseInt(text);
+      return port >= 0 && port <= PORT_MAX ? port : -1;
+    } catch (NumberFormatException _) {
+      return -1;
+    }
+  }
+
+  /// A host without the brackets that an address of IPv6 has in front of a port.
+  static String withoutBrackets(String host) {
+    return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+  }
+
+  /// Refuses to listen where other machines reach this one, unless that was allowed.
+  ///
+  /// @param key of the setting that has the address
+  /// @return whether other machines reach it
+  public boolean checkOpen(
+      String key, String danger, String remedy, SortedMap<String, String> given)
+      throws StartRefused {
+    if (onlyThisMachineReaches(key, bind.host())) {
+      return false;
+    }
+    if (!Boolean.parseBoolean(given.getOrDefault(ALLOW_INSECURE, "false"))) {
+      throw StartRefused.of(
+          key,
+          "%s; listen on 127.0.0.1, or allow it by %s=true (%s)"
+              .formatted(danger, ALLOW_INSECURE, remedy));
+    }
+    return true;
+  }
+
+  /// Whether other machines get in without saying who they are.
+  public boolean admitsStrangers() throws StartRefused {
+    return !authenticates() && !onlyThisMachineReaches(Listeners.BOUND, bind.host());
+  }
+
+  private static boolean onlyThisMachineReaches(String key, String host) throws StartRefused {
+    try {
+      return !isWildcard(host) && InetAddress.getByName(host).isLoopbackAddress();
+    } catch (UnknownHostException _) {
+      throw StartRefused.of(key, key + ": nobody knows the host " + host).forNow();
+    }
+  }
+
+  /// Whether a host stands for every address of the machine.
+  public static boolean isWildcard(String host) {
+    return WILDCARDS.contains(host);
+  }
+
+  /// Whether a host is this machine's loopback address by its look, without asking for its name.
+  public static boolean isLoopback(String host) {
+    InetAddress address = host.isEmpty() ? null : HostNetwork.literal(host);
+    return host.equalsIgnoreCase("localhost") || address != null && address.isLoopbackAddress();
+  }
+}

@@ -1,0 +1,88 @@
+package barnabas.host.config;
+
+import barnabas.metadata.config.ConfigCatalogue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+
+/// What the settings make of a node: one on its own, or a member of a cluster.
+///
+/// @param listeners for clients and other brokers; none on a node that is only a controller
+/// @param optional whether the settings are as good for a single node, which then starts on its own
+///   if it can't let others in
+public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, boolean optional) {
+
+  static Membership of(
+      SortedMap<String, String> given, int nodeId, ConfigCatalogue catalogue, List<String> warnings)
+      throws StartRefused {
+    if (QuorumKeys.areGiven(given)) {
+      return ClusterKeys.read(given, nodeId, catalogue, warnings);
+    }
+    if (QuorumKeys.joinsOnly(given)) {
+      throw StartRefused.of(
+          InitialControllers.KEY,
+          "%s is none, so this node only joins a cluster; set %s, or use standalone to form one"
+              .formatted(InitialControllers.KEY, QuorumKeys.BOOTSTRAP));
+    }
+    List<String> roles = roles(given);
+    if (roles.size() == 1) {
+      String cause =
+          "process.roles is " + roles.getFirst() + ", but " + QuorumKeys.VOTERS + " is not set";
+      return aloneDespite(StartRefused.of("process.roles", cause), given, catalogue, warnings);
+    }
+    return alone(Listeners.of(given, catalogue, warnings));
+  }
+
+  static Membership alone(List<ListenerSetting> listeners) {
+    return new Membership(listeners, ClusterPlace.ALONE, false);
+  }
+
+  /// A single node starts whatever the keys for clusters say, if it has clients to serve.
+  static Membership aloneDespite(
+      StartRefused mistake,
+      SortedMap<String, String> given,
+      ConfigCatalogue catalogue,
+      List<String> warnings)
+      throws StartRefused {
+    if (!roles(given).contains("broker")
+        && new Listeners(given, catalogue, warnings).excludeClients()) {
+      throw mistake;
+    }
+    warnings.add(aloneBecause(mistake));
+    return alone(Listeners.of(given, catalogue, warnings));
+  }
+
+  public static String aloneBecause(StartRefused mistake) {
+    return "this node runs on its own, and no other can join it: " + mistake.getMessage();
+  }
+
+  /// `process.roles`; both if it is not set.
+  static List<String> roles(SortedMap<String, String> given) {
+    List<String> roles = Listeners.elements(given.getOrDefault("process.roles", ""));
+    return roles.isEmpty() ? List.of("broker", "controller") : roles;
+  }
+
+  /// Those for clients and brokers, then those of its controller.
+  public List<ListenerSetting> allListeners() {
+    List<ListenerSetting> all = new ArrayList<>(listeners);
+    all.addAll(cluster.controllerListeners());
+    return all;
+  }
+
+  public boolean hasTls() {
+    return allListeners().stream().anyMatch(each -> each.tls() != null);
+  }
+
+  /// Whether it has no listener for other nodes.
+  public boolean isAlone() {
+    return cluster.controllerListeners().isEmpty() && cluster.interBrokerListener() == null;
+  }
+
+  /// Its roles, for people.
+  public String roleWords() {
+    if (!cluster.broker()) {
+      return "controller";
+    }
+    return cluster.discovery().mayVote() ? "broker and controller" : "broker";
+  }
+}

@@ -1,0 +1,179 @@
+package barnabas.host.config;
+
+import barnabas.auth.ListenerSecurity;
+import barnabas.broker.ClusterSettings;
+import barnabas.broker.NodeSettings;
+import barnabas.broker.session.SessionLimits;
+import barnabas.host.os.OpenFiles;
+import barnabas.link.Dialling;
+import barnabas.log.compaction.CompactorSettings;
+import barnabas.log.directory.LogDirectorySettings;
+import barnabas.log.directory.ScrubSettings;
+import barnabas.log.journal.JournalSettings;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.image.Configs;
+import barnabas.quorum.QuorumSettings;
+import barnabas.security.ClientSecurity;
+import barnabas.security.ServerSecurity;
+import barnabas.sockets.HostNetwork;
+import barnabas.world.Folder;
+import barnabas.world.Meter;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// From the settings of a server to those of its node: what is given by Kafka's keys, what is
+/// shared out over loops and directories, and what follows from the heap.
+public final class NodeConfiguration {
+
+  /// Memory for large requests where `queued.max.request.bytes` does not say.
+  private static final long REQUEST_BYTES_MAX = 128L << 20;
+
+  private static final long SCRUB_INTERVAL_MS = 86_400_000;
+  private static final double SCRUB_BYTES = 4 << 20;
+
+  /// What a producer takes that a log remembers: measured with 300,000.
+  private static final int PRODUCER_BYTES = 350;
+
+  private static final int HEAP_SHARE = 6;
+
+  private NodeConfiguration() {}
+
+  /// What a node of that many loops has to be told.
+  public static NodeSettings of(
+      ServerSettings settings, ConfigCatalogue catalogue, int loops, HostNetwork tcp, Meter meter) {
+    var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());
+    SessionLimits limits = SessionLimits.DEFAULT;
+    return new NodeSettings(
+        configs,
+        settings.clusterId(),
+        settings.fixed().get("broker.rack"),
+        listeners(settings.listeners(), tcp, meter),
+        new SessionLimits(
+            (int) settings.number("socket.request.max.bytes", limits.frameBytesMax()),
+            limits.requestsInFlightMax(),
+            limits.queuedBytesMax(),
+            limits.frameTimeoutMs(),
+            settings.number("connections.max.idle.ms", limits.idleMsMax())),
+        requestBytesMax(settings),
+        Runtime.getRuntime().maxMemory(),
+        logs(settings, loops),
+        QuorumSettings.DEFAULT,
+        cluster(settings.membership(), tcp, meter),
+        settings.initialUsers());
+  }
+
+  /// Memory for large requests, over all loops; answers may take as much again.
+  public static long requestBytesMax(ServerSettings settings) {
+    long asked = settings.number("queued.max.request.bytes", -1);
+    return asked > 0 ? asked : REQUEST_BYTES_MAX;
+  }
+
+  public static LogDirectorySettings logs(ServerSettings settings, int loops) {
+    LogDirectorySettings logs = LogDirectorySettings.DEFAULT;
+    JournalSettings journal = logs.journal();
+    long leastBytes = 4L * journal.groupBytesMax();
+    long asked = Math.max(leastBytes, settings.number("log.journal.bytes", journal.ringBytesMax()));
+    long ringBytesMax = asked - asked % Folder.BLOCK_BYTES;
+    return new LogDirectorySettings(
+        logs.checkpointMs(),
+        logs.checkpointBytes(),
+        settings.number("log.initial.task.delay.ms", logs.retentionDelayMs()),
+        settings.number("log.retention.check.interval.ms", logs.retentionIntervalMs()),
+        new JournalSettings(
+            Math.min(journal.ringBytesMin(), ringBytesMax),
+            ringBytesMax,
+            journal.groupBytesMax(),
+            journal.entryBytesMax()),
+        cleaner(settings),
+        scrub(settings, loops),
+        producers(settings, loops),
+        files(settings, loops));
+  }
+
+  /// As many as fit into a sixth of the heap, for one loop of one directory.
+  private static int producers(ServerSettings settings, int loops) {
+    long all = Runtime.getRuntime().maxMemory() / HEAP_SHARE / PRODUCER_BYTES;
+    return (int) Math.min(all / loops / settings.directories().size(), Integer.MAX_VALUE);
+  }
+
+  /// As many as the process may open for logs, for one loop of one directory.
+  private static int files(ServerSettings settings, int loops) {
+    return Math.max(
+        1, OpenFiles.forLogs(OpenFiles.limit()) / loops / settings.directories().size());
+  }
+
+  /// Each loop reads its share.
+  private static ScrubSettings scrub(ServerSettings settings, int loops) {
+    double bytesPerSecond = settings.decimal("log.scrub.max.bytes.per.second", SCRUB_BYTES);
+    return new ScrubSettings(
+        settings.number("log.scrub.interval.ms", SCRUB_INTERVAL_MS), bytesPerSecond / loops);
+  }
+
+  /// What one directory gets of the memory and the rate that are meant for all of them. The keys
+  /// get an eighth of the heap at most.
+  public static CompactorSettings cleaner(ServerSettings settings) {
+    CompactorSettings usual = CompactorSettings.DEFAULT;
+    int directories = settings.directories().size();
+    long mapBytes = settings.number("log.cleaner.dedupe.buffer.size", usual.mapBytes());
+    return new CompactorSettings(
+        settings.isOn("log.cleaner.enable", usual.enabled()),
+        settings.number("log.cleaner.backoff.ms", usual.backoffMs()),
+        Math.min(mapBytes, Runtime.getRuntime().maxMemory() / 8) / directories,
+        settings.decimal("log.cleaner.io.buffer.load.factor", usual.mapLoad()),
+        settings.decimal("log.cleaner.io.max.bytes.per.second", usual.bytesPerSecond())
+            / directories,
+        usual.pieceBytes());
+  }
+
+  private static List<NodeSettings.Listener> listeners(
+      List<ListenerSetting> settings, HostNetwork tcp, Meter meter) {
+    return settings.stream().map(each -> listener(each, tcp, meter)).toList();
+  }
+
+  private static NodeSettings.Listener listener(
+      ListenerSetting setting, HostNetwork tcp, Meter meter) {
+    ServerSecurity security = setting.security();
+    return new NodeSettings.Listener(
+        setting.name(),
+        security == null ? ListenerSecurity.PLAINTEXT : security.sessions(),
+        security == null ? null : security.network(tcp, meter),
+        setting.bind(),
+        setting.advertised());
+  }
+
+  private static ClusterSettings cluster(Membership membership, HostNetwork tcp, Meter meter) {
+    ClusterPlace place = membership.cluster();
+
+    Map<String, Dialling> dialling = new TreeMap<>();
+    for (var each : place.dialling().entrySet()) {
+      ServerSecurity own =
+          membership.allListeners().stream()
+              .filter(listener -> listener.name().equals(each.getKey()))
+              .findFirst()
+              .map(ListenerSetting::security)
+              .orElse(null);
+      dialling.put(each.getKey(), dialling(each.getValue(), own, tcp));
+    }
+    return new ClusterSettings(
+        place.discovery(),
+        place.broker(),
+        listeners(place.controllerListeners(), tcp, meter),
+        place.interBrokerListener(),
+        place.votersListener(),
+        dialling);
+  }
+
+  /// @param own null if the node has no such listener, or a plain one
+  private static Dialling dialling(
+      ClientSecurity security, @Nullable ServerSecurity own, HostNetwork tcp) {
+    return new Dialling(
+        () ->
+            own == null || own.live().changedLogin() == null
+                ? security.login()
+                : own.live().changedLogin(),
+        security.tls() == null ? null : security.network(tcp),
+        security::certificate);
+  }
+}

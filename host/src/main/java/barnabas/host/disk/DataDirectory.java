@@ -1,0 +1,60 @@
+package barnabas.host.disk;
+
+import barnabas.quorum.Identity;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/// The folder that a directory's data lies in, before anything is in it.
+public final class DataDirectory {
+
+  private DataDirectory() {}
+
+  /// Makes the folder, readable for its owner alone, if there is none.
+  ///
+  /// @throws IOException with one line for the user if it can't be made or written
+  public static void prepare(Path directory) throws IOException {
+    try {
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(
+            directory,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      }
+    } catch (FileSystemException e) {
+      throw new IOException("the data directory " + directory + " cannot be made" + words(e), e);
+    }
+    check(directory);
+  }
+
+  /// @throws IOException with one line for the user if a folder that is there is of no use
+  static void check(Path directory) throws IOException {
+    if (Files.exists(directory.resolve(Identity.KAFKA_FILE)) && !isOurs(directory)) {
+      throw new IOException(
+          "the data directory " + directory + " holds data of Apache Kafka: choose another one");
+    }
+    if (!Files.isWritable(directory)) {
+      throw new IOException("the data directory " + directory + " cannot be written");
+    }
+  }
+
+  /// Whether a folder holds data of a broker like this one.
+  public static boolean isOurs(Path directory) {
+    return Files.exists(directory.resolve(Identity.FILE));
+  }
+
+  private static String words(FileSystemException e) {
+    if (e instanceof AccessDeniedException) {
+      return ": permission denied on " + e.getFile();
+    }
+    if (e instanceof FileAlreadyExistsException) {
+      return ": " + e.getFile() + " is a file";
+    }
+    return e.getReason() == null
+        ? " in " + Path.of(e.getFile()).getParent()
+        : ": " + e.getFile() + ": " + e.getReason();
+  }
+}

@@ -1,0 +1,127 @@
+package barnabas.host.disk;
+
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.LogId;
+import barnabas.log.recovery.DirectoryFormat;
+import barnabas.quorum.Identity;
+import barnabas.quorum.MetadataFormat;
+import barnabas.world.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What a start would find where a log directory is or would be made.
+///
+/// @param words what is there
+/// @param holder the process that has it now, or null
+public record FolderCheck(String words, @Nullable String holder) {
+
+  /// Looks, and changes nothing.
+  ///
+  /// @param freshBytes what a start writes into a folder without data
+  /// @throws IOException with one line for the user if no broker could start with that folder
+  public static FolderCheck of(Path directory, Identity.Wanted wanted, long freshBytes)
+      throws IOException {
+    boolean there = Files.isDirectory(directory);
+    if (there) {
+      DataDirectory.check(directory);
+    } else {
+      requireParent(directory);
+    }
+    if (!DataDirectory.isOurs(directory)) {
+      requireRoom(directory, freshBytes);
+      return new FolderCheck(
+          there ? "there and writable, without data" : "not there yet, would be made", null);
+    }
+    String holder = holder(directory);
+    if (holder == null) {
+      requireAccess(directory);
+    }
+    return new FolderCheck(
+        "there and writable, with data of cluster "
+            + clusterId(directory, wanted)
+            + (holder == null ? "" : ", in use now by " + holder),
+        holder);
+  }
+
+  /// A start by another user, such as root, leaves files that this one can't change.
+  private static void requireAccess(Path directory) throws IOException {
+    for (String name : new ReadOnlyFolder(directory).list("")) {
+      if (!name.equals(Checkpoint.NAME) && !LogId.isFolderName(name)) {
+        continue;
+      }
+      try (Stream<Path> files = Files.walk(directory.resolve(name))) {
+        Optional<Path> barred = files.filter(file -> !Files.isWritable(file)).findFirst();
+        if (barred.isPresent()) {
+          throw new IOException(
+              "%s belongs to %s, and the user %s cannot write it"
+                  .formatted(
+                      barred.get(), Files.getOwner(barred.get()), System.getProperty("user.name")));
+        }
+      } catch (UncheckedIOException unreadable) {
+        throw unreadable.getCause();
+      }
+    }
+  }
+
+  /// The process that has locked a directory, or null.
+  public static @Nullable String holder(Path directory) throws IOException {
+    try {
+      DirectoryLock.share(directory).close();
+      return null;
+    } catch (DirectoryLock.InUse e) {
+      return e.holder();
+    }
+  }
+
+  private static String clusterId(Path directory, Identity.Wanted wanted) throws IOException {
+    var folder = new ReadOnlyFolder(directory);
+    try {
+      MetadataFormat.check(folder);
+      DirectoryFormat.check(folder);
+      return Objects.requireNonNull(Identity.read(folder, wanted)).clusterId();
+    } catch (IOException e) {
+      throw new IOException("log directory " + directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void requireParent(Path directory) throws IOException {
+    Path there = nearest(directory);
+    if (!Files.isDirectory(there) || !Files.isWritable(there)) {
+      throw new IOException(
+          "the data directory %s cannot be made: %s %s"
+              .formatted(directory, there, obstacle(there)));
+    }
+  }
+
+  private static String obstacle(Path there) {
+    if (Files.isDirectory(there)) {
+      return "cannot be written";
+    }
+    return Files.exists(there) ? "is a file" : "is a broken link";
+  }
+
+  private static void requireRoom(Path directory, long bytes) throws IOException {
+    Disk.Space space = HostDisk.space(nearest(directory));
+    if (space.totalBytes() > 0 && space.freeBytes() < bytes) {
+      throw new IOException(
+          "the data directory %s needs %d MiB to begin with, and the disk has %d left"
+              .formatted(directory, (bytes >> 20) + 1, space.freeBytes() >> 20));
+    }
+  }
+
+  /// The folder itself or, if it is not there, the nearest one around it that is.
+  private static Path nearest(Path directory) {
+    Path there = directory;
+    while (!Files.exists(there, LinkOption.NOFOLLOW_LINKS)) {
+      there = Objects.requireNonNull(there.getParent());
+    }
+    return there;
+  }
+}

@@ -1,0 +1,112 @@
+package barnabas.host.disk;
+
+import barnabas.host.os.OpenFiles;
+import barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes a large file's name at once, and frees its blocks little by little. Used by the threads
+/// of one directory.
+///
+/// A file system that discards freed blocks can hold every sync up for a millisecond per MB. A file
+/// goes all at once if the disk is nearly full, or if too many wait. Whoever still reads it keeps
+/// all of it.
+final class GradualDeletion {
+  private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
+
+  /// Each file that waits takes a descriptor of the process.
+  private static final Semaphore DESCRIPTORS =
+      new Semaphore(OpenFiles.forDeletions(OpenFiles.limit()));
+
+  private static final int FREE_PERCENT_MIN = 10;
+  private static final int RESTS_PER_CUT = 4;
+
+  /// A file system with a journal cuts quickly, and discards later.
+  private static final long REST_NANOS_MIN = 2_000_000;
+
+  private static final long REST_NANOS_MAX = 50_000_000;
+
+  /// The log closes a segment at about the time at which it deletes it.
+  private static final long READERS_NANOS = 200_000_000;
+
+  private final Executor background;
+
+  /// @param background runs one task after the other
+  GradualDeletion(Executor background) {
+    this.background = background;
+  }
+
+  void delete(Path path) throws IOException {
+    long cuts = path.toFile().length() / HeldFile.CUT_BYTES;
+    Path folder = Objects.requireNonNull(path.getParent());
+    HeldFile file = cuts > 1 && hasRoom(folder) ? hold(path) : null;
+    if (file == null) {
+      Files.delete(path);
+      return;
+    }
+    try {
+      Files.delete(path);
+      // Else a power cut could bring the name back, with a part of the bytes.
+      HostFolder.syncFolder(folder);
+    } catch (IOException e) {
+      DESCRIPTORS.release();
+      file.close();
+      throw e;
+    }
+    background.execute(() -> free(path, file, cuts));
+  }
+
+  private static boolean hasRoom(Path place) {
+    Disk.Space space = HostDisk.space(place);
+    return space.freeBytes() > space.totalBytes() / 100 * FREE_PERCENT_MIN;
+  }
+
+  private static @Nullable HeldFile hold(Path path) {
+    if (!DESCRIPTORS.tryAcquire()) {
+      return null;
+    }
+    try {
+      if (HeldFile.canBeCut(path)) {
+        return new HeldFile(path);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} is freed at once: {}", path, e.getMessage());
+    }
+    DESCRIPTORS.release();
+    return null;
+  }
+
+  private static void free(Path path, HeldFile file, long cuts) {
+    try (file) {
+      if (file.hasName() || !awaitReaders(file)) {
+        return;
+      }
+      for (long left = cuts; left >= 0 && hasRoom(file.path()); left--) {
+        long beganNanos = System.nanoTime();
+        file.cutTo(left);
+        long restNanos = RESTS_PER_CUT * (System.nanoTime() - beganNanos);
+        LockSupport.parkNanos(Math.clamp(restNanos, REST_NANOS_MIN, REST_NANOS_MAX));
+      }
+    } catch (IOException e) {
+      LOG.info("the deleted {} is freed at once: {}", path, e.toString());
+    } finally {
+      DESCRIPTORS.release();
+    }
+  }
+
+  /// @return whether all have closed it
+  private static boolean awaitReaders(HeldFile file) throws IOException {
+    if (!file.isHeldAlone()) {
+      LockSupport.parkNanos(READERS_NANOS);
+    }
+    return file.isHeldAlone();
+  }
+}

@@ -1,0 +1,417 @@
+package barnabas.host.disk;
+
+import barnabas.host.os.PageCache;
+import barnabas.sockets.HostLoop;
+import barnabas.world.Disk;
+import barnabas.world.DiskFile;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One log directory of the real file system, with its threads. Shared by all loops.
+///
+/// In its turns, no loop with sockets calls into the file system to change something: a write to
+/// the page cache hangs with the disk. What such a loop writes in a turn is one job for the
+/// directory's journal loop or, if it is large, for the directory's threads. Where that loop is the
+/// journal's too, its thread does the job between two turns. A loop that may block does its work
+/// itself.
+public final class HostDisk implements Disk {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
+
+  /// More than there are cores: most of what they do is to wait for syncs, and a device flushes for
+  /// many of them at once.
+  private static final int THREADS = 16;
+
+  /// Fewer, because they are all busy for seconds and compete with the loops for the cores.
+  private static final int BULK_THREADS = 8;
+
+  /// Longer than from one checkpoint to the next: a thread that ends leaves its buffers as garbage.
+  private static final int THREAD_IDLE_SECONDS = 90;
+
+  private static final int INLINE_READ_BYTES_MAX = 256 << 10;
+  private static final long SPACE_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// Beside a write this long, two wake-ups cost less than a loop that serves nobody.
+  private static final long SLOW_NANOS = 1_000_000;
+
+  private final Path directory;
+  private final Closeable lock;
+  private final HostLoop journal;
+  private final HostFolder folder;
+  private final Warmth.Clock clock;
+  private final ThreadGroup group;
+  private final ThreadPoolExecutor threads;
+
+  /// For the metadata log: a vote must not wait behind the syncs of a thousand partitions.
+  private final ThreadPoolExecutor urgent;
+
+  /// For [#runInBulk]. A replica whose appends wait for seconds takes its disk for hung.
+  private final ThreadPoolExecutor bulk;
+
+  private final Map<Integer, Lane> lanes = new HashMap<>();
+  private final Map<HostLoop, WriteGathering> gatherings = new ConcurrentHashMap<>();
+  private final AtomicBoolean spaceAsked = new AtomicBoolean();
+  private volatile Space space;
+  private volatile long spaceNanos;
+
+  /// Whether the last task of [#runSoon] took longer than [#SLOW_NANOS].
+  private volatile boolean slow;
+
+  private HostDisk(Path directory, Closeable lock, HostLoop journal, FileMeans means) {
+    this.directory = directory;
+    this.lock = lock;
+    this.journal = journal;
+    this.folder = new HostFolder(this, directory, means);
+    this.clock = new Warmth.Clock(PageCache.trustedBytes());
+    this.group = new ThreadGroup("disk " + directory.getFileName());
+    ThreadFactory factory = named(group);
+    this.threads = pool(THREADS, factory);
+    this.urgent = pool(1, factory);
+    this.bulk = pool(BULK_THREADS, factory);
+    this.space = space(directory);
+    this.spaceNanos = System.nanoTime();
+  }
+
+  /// Its threads are made when they are needed, and end when they are not.
+  private static ThreadPoolExecutor pool(int count, ThreadFactory factory) {
+    var pool =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            THREAD_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  private static ThreadFactory named(ThreadGroup group) {
+    var count = new AtomicInteger();
+    return work -> {
+      // The builder's own numbering links method handles, which would cost each start 5 ms.
+      var thread = new Thread(group, work, group.getName() + " " + count.getAndIncrement());
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
+
+  /// Opens a directory, making it if there is none, and keeps other processes out of it.
+  ///
+  /// @param journal the directory's journal loop, which may block, or which all else runs on too
+  /// @throws IOException with one line for the user
+  public static HostDisk open(Path directory, HostLoop journal) throws IOException {
+    return open(directory, journal, FileMeans.PORTABLE);
+  }
+
+  public static HostDisk open(Path directory, HostLoop journal, FileMeans means)
+      throws IOException {
+    Path absolute = directory.toAbsolutePath().normalize();
+    DataDirectory.prepare(absolute);
+    Closeable lock = DirectoryLock.take(absolute);
+    return new HostDisk(absolute, lock, journal, means);
+  }
+
+  /// Ends the threads once what they were given is done, and gives up the lock.
+  ///
+  /// @return whether all was done in time; if not, the lock goes with the process
+  public boolean close(long timeoutMs) {
+    List<ThreadPoolExecutor> pools = List.of(threads, urgent, bulk);
+    pools.forEach(ThreadPoolExecutor::shutdown);
+    try {
+      for (ThreadPoolExecutor pool : pools) {
+        if (!pool.awaitTermination(timeoutMs, TimeUnit.MILLISECONDS)) {
+          return false;
+        }
+      }
+      lock.close();
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (IOException e) {
+      LOG.warn("{}: the lock was not given up: {}", directory, e.getMessage());
+      return false;
+    }
+  }
+
+  @Override
+  public String path() {
+    return directory.toString();
+  }
+
+  @Override
+  public <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    Lane numbered = enterLane(lane);
+    Runnable piece = piece(owner, lane, numbered, task, outcome);
+    if (!mayBlock(owner) || !numbered.runIfIdle(piece)) {
+      numbered.add(piece);
+    }
+  }
+
+  @Override
+  public <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    if (owner != journal) {
+      runOn(urgent, owner, lane, task, outcome);
+      return;
+    }
+    if (journal.blocking()) {
+      run(owner, lane, task, outcome);
+      return;
+    }
+    if (slow) {
+      run(owner, lane, timed(task), outcome);
+      return;
+    }
+    Lane numbered = enterLane(lane);
+    numbered.prepare(piece(owner, lane, numbered, timed(task), outcome));
+    journal.betweenTurns(numbered::runWaiting);
+  }
+
+  @Override
+  public <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    runOn(bulk, owner, lane, task, outcome);
+  }
+
+  private <T> void runOn(
+      ThreadPoolExecutor pool, Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
+    Lane numbered = enterLane(lane);
+    numbered.prepare(piece(owner, lane, numbered, task, outcome));
+    pool.execute(numbered::runWaiting);
+  }
+
+  private <T> Task<T> timed(Task<T> task) {
+    return files -> {
+      long beganNanos = journal.nanos();
+      T value = task.run(files);
+      slow = journal.nanos() - beganNanos > SLOW_NANOS;
+      return value;
+    };
+  }
+
+  private <T> Runnable piece(
+      Loop owner, int lane, Lane numbered, Task<T> task, Outcome<T> outcome) {
+    return () -> {
+      attempt(owner, () -> task.run(folder), outcome);
+      leaveLane(lane, numbered);
+    };
+  }
+
+  @Override
+  public <T> T call(Loop owner, Task<T> task) throws IOException {
+    if (!mayBlock(owner)) {
+      throw new IllegalStateException("not on a loop that may block");
+    }
+    return task.run(folder);
+  }
+
+  @Override
+  public void write(
+      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
+    gatheringOf(owner).add((HostFile) file, position, bytes, false, outcome);
+  }
+
+  @Override
+  public void writeUncached(
+      Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
+    gatheringOf(owner).add((HostFile) file, position, bytes, folder.hasDirectIo(), outcome);
+  }
+
+  private WriteGathering gatheringOf(Loop owner) {
+    return gatherings.computeIfAbsent(
+        (HostLoop) owner, loop -> new WriteGathering(loop, journal, threads));
+  }
+
+  @Override
+  public void read(
+      Loop owner, DiskFile file, long position, ByteBuffer target, Outcome<Integer> outcome) {
+    var hostFile = (HostFile) file;
+    Operation<Integer> reading = () -> hostFile.read(position, target);
+    int size = target.remaining();
+    boolean inline =
+        owner.current()
+            && !hostFile.hasWritesUnderWay()
+            && (size == 0
+                || mayBlock(owner)
+                || (size <= INLINE_READ_BYTES_MAX && hostFile.isWarm(position, size)));
+    if (inline) {
+      attempt(owner, reading, outcome);
+    } else {
+      perform((HostLoop) owner, hostFile, reading, outcome);
+    }
+  }
+
+  @Override
+  public void sync(Loop owner, DiskFile file, Outcome<Long> outcome) {
+    var hostFile = (HostFile) file;
+    if (mayBlock(owner) && !hostFile.hasWritesUnderWay()) {
+      attempt(
+          owner,
+          () -> {
+            hostFile.sync();
+            return hostFile.size();
+          },
+          outcome);
+      return;
+    }
+    hostFile.beginLease();
+    Outcome<Long> delivered =
+        Outcome.of(
+            size -> {
+              hostFile.endLease();
+              owner.post(() -> outcome.done(size));
+            },
+            cause -> {
+              hostFile.endLease();
+              owner.post(() -> outcome.failed(cause));
+            });
+    hostFile.afterWrites(() -> hostFile.syncTogether(delivered));
+  }
+
+  @Override
+  public Space space() {
+    if (System.nanoTime() - spaceNanos > SPACE_AGE_NANOS && spaceAsked.compareAndSet(false, true)) {
+      execute(this::askForSpace);
+    }
+    return space;
+  }
+
+  private void askForSpace() {
+    space = space(directory);
+    spaceNanos = System.nanoTime();
+    spaceAsked.set(false);
+  }
+
+  /// The space around a file or folder; 0 of both where the file system does not tell, as some of
+  /// FUSE and the network don't.
+  ///
+  /// Not by [java.nio.file.FileStore], which looks the folder up in the table of mounts: in a
+  /// chroot it isn't there.
+  static Space space(Path path) {
+    File file = path.toFile();
+    return new Space(file.getUsableSpace(), file.getTotalSpace());
+  }
+
+  /// An operation that may block.
+  interface Operation<T> {
+    T run() throws IOException;
+  }
+
+  HostFile file(String path, FileChannel channel) {
+    return new HostFile(this, path, channel, new Warmth(clock));
+  }
+
+  void execute(Runnable piece) {
+    threads.execute(piece);
+  }
+
+  /// Does an operation on a file on the directory's threads, after the writes issued so far.
+  <T> void perform(HostLoop owner, HostFile file, Operation<T> operation, Outcome<T> outcome) {
+    file.beginLease();
+    Runnable piece =
+        () -> {
+          attempt(owner, operation, outcome);
+          file.endLease();
+        };
+    file.afterWrites(() -> execute(piece));
+  }
+
+  /// Closes a channel: at once in a task, which may block, else by the directory's threads. A queue
+  /// of tasks that each leave some files to be closed behind it would hold them all open.
+  void close(FileChannel channel, String path) {
+    Runnable closing =
+        () -> {
+          try {
+            channel.close();
+          } catch (IOException e) {
+            LOG.warn("{}/{} did not close: {}", directory, path, e.getMessage());
+          }
+        };
+    boolean inTask = Thread.currentThread().getThreadGroup() == group || mayBlock(journal);
+    if (inTask || threads.isShutdown()) {
+      closing.run();
+    } else {
+      execute(closing);
+    }
+  }
+
+  /// Does it here and now and tells the owner. An exception that is no failure of the disk is a
+  /// bug, and becomes the owner's.
+  private static <T> void attempt(Loop owner, Operation<T> operation, Outcome<T> outcome) {
+    T value;
+    try {
+      value = operation.run();
+    } catch (IOException e) {
+      deliver(owner, () -> outcome.failed(inWords(e)));
+      return;
+    } catch (RuntimeException | Error e) {
+      deliver(
+          owner,
+          () -> {
+            throw new IllegalStateException("a disk task threw", e);
+          });
+      return;
+    }
+    deliver(owner, () -> outcome.done(value));
+  }
+
+  /// Java's exception for a file that may not be used has the file's name for all its message.
+  private static IOException inWords(IOException e) {
+    if (!(e instanceof AccessDeniedException denied) || denied.getReason() != null) {
+      return e;
+    }
+    String user = System.getProperty("user.name");
+    var named =
+        new AccessDeniedException(
+            denied.getFile(), denied.getOtherFile(), "permission denied to the user " + user);
+    named.initCause(e);
+    return named;
+  }
+
+  private static void deliver(Loop owner, Runnable message) {
+    if (owner.current()) {
+      message.run();
+    } else {
+      owner.post(message);
+    }
+  }
+
+  private static boolean mayBlock(Loop owner) {
+    return owner.current() && ((HostLoop) owner).blocking();
+  }
+
+  private Lane enterLane(int number) {
+    synchronized (lanes) {
+      Lane lane = lanes.computeIfAbsent(number, _ -> new Lane(threads));
+      lane.pieces++;
+      return lane;
+    }
+  }
+
+  private void leaveLane(int number, Lane lane) {
+    synchronized (lanes) {
+      if (--lane.pieces == 0) {
+        lanes.remove(number);
+      }
+    }
+  }
+}

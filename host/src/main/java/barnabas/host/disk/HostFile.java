@@ -1,0 +1,338 @@
+package barnabas.host.disk;
+
+import barnabas.sockets.HostLoop;
+import barnabas.sockets.SendableFile;
+import barnabas.world.Folder;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// An open file of a [HostDisk]. Its order of operations is guarded by itself; the rest is final.
+///
+/// Everything that still needs the file holds a lease: whoever opened it, each slice, each
+/// operation under way. With the last lease the channel is closed, never on a loop that may not
+/// block, because closing the last name of a deleted file may take as long as its deletion.
+final class HostFile implements LeasedFile, SendableFile {
+
+  /// The JDK reads into the heap through direct memory of the same size. It keeps a small piece for
+  /// the next read, and gets a large one from the system each time.
+  private static final int HEAP_PIECE_BYTES = 128 << 10;
+
+  private final HostDisk disk;
+  private final String path;
+  private final FileChannel channel;
+  private final Warmth warmth;
+  private final AtomicInteger leases = new AtomicInteger(1);
+  private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>(0);
+  private List<Outcome<Long>> syncsWaiting = new ArrayList<>();
+  private boolean syncing;
+
+  /// Held during a sync. Linux tells of a failed write once for each open file, so of two syncs at
+  /// a time one would succeed.
+  private final Object oneSync = new Object();
+
+  /// The way that the last write took. Owned by the loop that writes the file.
+  WriteGathering.@Nullable Route route;
+
+  /// Counts changes that have ended. The first is whatever happened before the file was opened.
+  private long changes = 1;
+
+  private long changesSynced;
+  private boolean closed;
+  private long writesIssued;
+  private long writesDone;
+  private @Nullable IOException syncFailure;
+
+  /// An operation that has to follow the writes issued before it.
+  private record AfterWrites(long writes, Runnable begin) {}
+
+  HostFile(HostDisk disk, String path, FileChannel channel, Warmth warmth) {
+    this.disk = disk;
+    this.path = path;
+    this.channel = channel;
+    this.warmth = warmth;
+  }
+
+  @Override
+  public String path() {
+    return path;
+  }
+
+  @Override
+  public int read(long position, ByteBuffer target) throws IOException {
+    int total = 0;
+    while (target.hasRemaining()) {
+      int count = readPiece(position + total, target);
+      if (count < 0) {
+        break;
+      }
+      total += count;
+    }
+    warmth.read(position, total, target.hasRemaining());
+    return total;
+  }
+
+  private int readPiece(long position, ByteBuffer target) throws IOException {
+    if (target.isDirect() || target.remaining() <= HEAP_PIECE_BYTES) {
+      return channel.read(target, position);
+    }
+    int count = channel.read(target.slice(target.position(), HEAP_PIECE_BYTES), position);
+    target.position(target.position() + Math.max(0, count));
+    return count;
+  }
+
+  @Override
+  public void write(long position, ByteBuffer source) throws IOException {
+    int size = source.remaining();
+    try {
+      writeAll(position, source);
+    } finally {
+      changed();
+    }
+    warmth.written(position, size);
+  }
+
+  /// Writes the whole blocks among the bytes with O_DIRECT, and both ends through the page cache.
+  ///
+  /// @param source at least a block
+  /// @param aligned memory to copy the blocks through
+  void writeUncached(long position, ByteBuffer source, ByteBuffer aligned) throws IOException {
+    FileChannel direct = DirectAccess.reopen(channel, Path.of(disk.path(), path));
+    if (direct == null) {
+      write(position, source);
+      return;
+    }
+    warmth.cut(position);
+    try (direct) {
+      long at = writeAll(position, take(source, Math.floorMod(-position, Folder.BLOCK_BYTES)));
+      while (source.remaining() >= Folder.BLOCK_BYTES) {
+        int size = Math.min(source.remaining(), aligned.capacity());
+        aligned.clear().put(take(source, size - size % Folder.BLOCK_BYTES)).flip();
+        at += direct.write(aligned, at);
+        if (aligned.hasRemaining()) {
+          // The disk is full. An ordinary write says so, wherever the short one ended.
+          at = writeAll(at, aligned);
+        }
+      }
+      writeAll(at, source);
+    } finally {
+      changed();
+    }
+  }
+
+  private static ByteBuffer take(ByteBuffer source, int size) {
+    ByteBuffer piece = source.slice(source.position(), size);
+    source.position(source.position() + size);
+    return piece;
+  }
+
+  /// @return the position behind the bytes
+  private long writeAll(long position, ByteBuffer source) throws IOException {
+    long at = position;
+    while (source.hasRemaining()) {
+      at += channel.write(source, at);
+    }
+    return at;
+  }
+
+  @Override
+  public void resize(long size) throws IOException {
+    long before = channel.size();
+    try {
+      if (size < before) {
+        channel.truncate(size);
+        warmth.cut(size);
+      } else if (size > before) {
+        channel.write(ByteBuffer.wrap(new byte[1]), size - 1);
+      }
+    } finally {
+      changed();
+    }
+  }
+
+  private synchronized void changed() {
+    changes++;
+  }
+
+  /// Costs nothing if all changes made through this object are synced already.
+  @Override
+  public void sync() throws IOException {
+    synchronized (oneSync) {
+      syncAlone();
+    }
+  }
+
+  private void syncAlone() throws IOException {
+    long covered;
+    synchronized (this) {
+      if (syncFailure != null) {
+        throw new IOException(path + " failed to sync before", syncFailure);
+      }
+      if (changesSynced == changes) {
+        return;
+      }
+      covered = changes;
+    }
+    try {
+      channel.force(false);
+    } catch (IOException e) {
+      synchronized (this) {
+        syncFailure = e;
+      }
+      throw e;
+    }
+    synchronized (this) {
+      changesSynced = covered;
+    }
+  }
+
+  @Override
+  public long size() throws IOException {
+    return channel.size();
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+    }
+    endLease();
+  }
+
+  @Override
+  public HostSlice slice(long position, int size) {
+    beginLease();
+    return new HostSlice(this, position, size);
+  }
+
+  /// Holds the file open until [#endLease].
+  void beginLease() {
+    if (leases.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+      throw new IllegalStateException(path + " is closed");
+    }
+  }
+
+  @Override
+  public void endLease() {
+    int left = leases.decrementAndGet();
+    if (left == 0) {
+      disk.close(channel, path);
+    } else if (left < 0) {
+      throw new IllegalStateException(path + " has more leases ended than begun");
+    }
+  }
+
+  @Override
+  public boolean isWarm(long position, int size) {
+    return warmth.isWarm(position, size);
+  }
+
+  @Override
+  public long transferTo(long position, int size, WritableByteChannel target) throws IOException {
+    return channel.transferTo(position, size, target);
+  }
+
+  @Override
+  public void readIn(Loop owner, long position, int size, Outcome<Integer> outcome) {
+    disk.perform((HostLoop) owner, this, () -> readIn(position, size), outcome);
+  }
+
+  private int readIn(long position, int size) throws IOException {
+    long from = position - position % Warmth.PART_BYTES;
+    long end = position + size;
+    end += (Warmth.PART_BYTES - end % Warmth.PART_BYTES) % Warmth.PART_BYTES;
+    ByteBuffer part = ByteBuffer.allocate(Warmth.PART_BYTES);
+    for (long at = from; at < end; at += part.capacity()) {
+      int count = read(at, part.clear());
+      if (count < part.capacity() && at + count < position + size) {
+        throw new EOFException(path + " ends before " + (position + size));
+      }
+    }
+    return size;
+  }
+
+  /// Counts a write whose completion [#writeDone] will tell.
+  synchronized void writeIssued() {
+    writesIssued++;
+  }
+
+  void writeDone() {
+    synchronized (this) {
+      writesDone++;
+    }
+    for (Runnable due = dueAfterWrites(); due != null; due = dueAfterWrites()) {
+      due.run();
+    }
+  }
+
+  private synchronized @Nullable Runnable dueAfterWrites() {
+    AfterWrites first = afterWrites.peek();
+    if (first == null || first.writes > writesDone) {
+      return null;
+    }
+    afterWrites.remove();
+    return first.begin;
+  }
+
+  /// Begins an operation once the writes issued so far are done: now if they are.
+  void afterWrites(Runnable begin) {
+    synchronized (this) {
+      if (writesDone < writesIssued) {
+        afterWrites.add(new AfterWrites(writesIssued, begin));
+        return;
+      }
+    }
+    begin.run();
+  }
+
+  synchronized boolean hasWritesUnderWay() {
+    return writesDone < writesIssued;
+  }
+
+  /// Syncs, with all others that wait for the same, and tells `outcome` on a thread of the
+  /// directory's.
+  void syncTogether(Outcome<Long> outcome) {
+    synchronized (this) {
+      syncsWaiting.add(outcome);
+      if (syncing) {
+        return;
+      }
+      syncing = true;
+    }
+    disk.execute(this::syncWaiting);
+  }
+
+  private void syncWaiting() {
+    while (true) {
+      List<Outcome<Long>> group;
+      synchronized (this) {
+        group = syncsWaiting;
+        if (group.isEmpty()) {
+          syncing = false;
+          return;
+        }
+        syncsWaiting = new ArrayList<>();
+      }
+      try {
+        sync();
+        long size = size();
+        group.forEach(outcome -> outcome.done(size));
+      } catch (IOException e) {
+        group.forEach(outcome -> outcome.failed(e));
+      }
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package barnabas.host.disk;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import barnabas.host.os.CLibrary;
+import barnabas.world.Folder;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Memory in Linux's transparent huge pages. A write past the page cache reaches the device as one
+/// piece from there, and as one piece for each 4 KiB from other memory.
+final class HugePages {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
+  private static final long PAGE_BYTES = 2 << 20;
+  private static final int MADV_HUGEPAGE = 14;
+
+  private HugePages() {}
+
+  /// A direct buffer, aligned to a block, that lives as long as the process. It is ordinary memory
+  /// where the system has no huge pages. The first call takes some tens of milliseconds.
+  @SuppressWarnings("restricted")
+  static ByteBuffer buffer(int bytes) {
+    if (!"Linux".equals(System.getProperty("os.name"))) {
+      return Folder.alignedBuffer(bytes);
+    }
+    long size = Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES;
+    try {
+      // Not by an Arena, which touches the memory before the kernel has the advice.
+      MethodHandle allocate =
+          CLibrary.link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG));
+      MethodHandle advise =
+          CLibrary.link("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+      var memory = (MemorySegment) allocate.invokeExact(PAGE_BYTES, size);
+      if (memory.address() == 0) {
+        return Folder.alignedBuffer(bytes);
+      }
+      if ((int) advise.invokeExact(memory, size, MADV_HUGEPAGE) != 0) {
+        LOG.debug("the kernel has no transparent huge pages");
+      }
+      return memory.reinterpret(bytes).fill((byte) 0).asByteBuffer();
+    } catch (Throwable unlinked) {
+      LOG.info("the journal is written without huge pages: {}", unlinked.toString());
+      return Folder.alignedBuffer(bytes);
+    }
+  }
+}

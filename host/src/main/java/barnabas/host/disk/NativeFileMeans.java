@@ -1,0 +1,25 @@
+package barnabas.host.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/// The [FileMeans] of one log directory in the broker's own process.
+public final class NativeFileMeans implements FileMeans {
+  private final GradualDeletion deletion =
+      new GradualDeletion(new Lane(NativeFileMeans::onOwnThread)::add);
+
+  @Override
+  public ByteBuffer contiguousBuffer(int bytes) {
+    return HugePages.buffer(bytes);
+  }
+
+  @Override
+  public void delete(Path path) throws IOException {
+    deletion.delete(path);
+  }
+
+  private static void onOwnThread(Runnable work) {
+    Thread.ofPlatform().name("deletion").daemon().start(work);
+  }
+}

@@ -1,0 +1,44 @@
+package barnabas.host.os;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
+
+/// Calls of the C library, for the few things that Java has no API for. They are not quick, and
+/// linking the first takes some tens of milliseconds.
+public final class CLibrary {
+  private CLibrary() {}
+
+  /// @throws IOException if this system lacks the function
+  @SuppressWarnings("restricted")
+  public // The launcher allows native access.
+  static MethodHandle link(String name, FunctionDescriptor type, Linker.Option... options)
+      throws IOException {
+    try {
+      Linker linker = Linker.nativeLinker();
+      return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+    } catch (RuntimeException | LinkageError e) {
+      throw new IOException(name + " can't be called: " + e, e);
+    }
+  }
+
+  /// fcntl(2), for the commands that take a number.
+  public static MethodHandle fcntl() throws IOException {
+    return link(
+        "fcntl",
+        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
+        Linker.Option.firstVariadicArg(2));
+  }
+
+  /// Calls a function that returns an `int`.
+  public static int call(MethodHandle function, Object... arguments) throws IOException {
+    try {
+      return (int) function.invokeWithArguments(arguments);
+    } catch (Throwable e) {
+      throw new IOException("a call of the C library failed: " + e, e);
+    }
+  }
+}

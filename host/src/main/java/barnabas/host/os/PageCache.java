@@ -1,0 +1,40 @@
+package barnabas.host.os;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// How much the system's page cache may be trusted to hold.
+public final class PageCache {
+
+  private static final long FALLBACK_BYTES = 256L << 20;
+
+  /// A directory trusts a quarter: others use memory too.
+  private static final int SHARE = 4;
+
+  private PageCache() {}
+
+  public static long trustedBytes() {
+    return Math.min(availableBytes(), MemoryLimit.bytes()) / SHARE;
+  }
+
+  private static long availableBytes() {
+    for (String line : lines(Path.of("/proc/meminfo"))) {
+      if (line.startsWith("MemAvailable:")) {
+        return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+      }
+    }
+    return FALLBACK_BYTES;
+  }
+
+  /// The lines of a file that Linux makes; none where it doesn't.
+  static List<String> lines(Path file) {
+    try {
+      return Files.readAllLines(file);
+    } catch (IOException _) {
+      // Not Linux, or nothing of that kind.
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package barnabas.host.text;
+
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.NearName;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Tells a key, be it mistyped or another program's, from text that only stands in a key's place.
+/// Such text may be a password that has lost its line or its quotes, so no message repeats it.
+public final class KeyLooks {
+
+  /// What a warning says in the place of such text.
+  public static final String IGNORED =
+      "this is no setting, and is ignored; it is not shown, since it may be part of a secret";
+
+  /// Keys of other brokers, of older versions of Kafka and of clients begin with these.
+  private static final List<String> OTHER_PREFIXES =
+      List.of(
+          "bootstrap.",
+          "config.providers.",
+          "confluent.",
+          "control.",
+          "password.encoder.",
+          "redpanda.",
+          "reserved.",
+          "zookeeper.");
+
+  private static final Pattern DOTTED = Pattern.compile("[a-z][a-z0-9]*\\.[\\w.$-]+");
+
+  private KeyLooks() {}
+
+  /// Whether a message may name it.
+  ///
+  /// @param value what stands behind its `=` or `:`; empty if there is neither
+  public static boolean isKey(String name, String value, ConfigCatalogue catalogue) {
+    if (catalogue.broker(name) != null
+        || catalogue.topic(name) != null
+        || name.startsWith(ConfigCatalogue.LISTENER_PREFIX)
+        || name.startsWith("config.providers.")) {
+      return true;
+    }
+    // Base64 ends with = or ==.
+    boolean hasValue = !value.replace("=", "").isBlank();
+    if (hasValue && isDotted(name)) {
+      return true;
+    }
+    return (hasValue || name.contains("."))
+        && !NearName.question(catalogue.brokerNames(), name).isEmpty();
+  }
+
+  /// The same for a line of a file, where a password such as `a.b=c` may stand alone. Dots and a
+  /// value are not enough there: the first word must be known, or the whole be near a known key.
+  public static boolean isKeyInFile(String name, String value, ConfigCatalogue catalogue) {
+    if (!isKey(name, value, catalogue)) {
+      return false;
+    }
+    String prefix = name.substring(0, name.indexOf('.') + 1);
+    return catalogue.broker(name) != null
+        || catalogue.topic(name) != null
+        || OTHER_PREFIXES.stream().anyMatch(name::startsWith)
+        || catalogue.brokerNames().stream().anyMatch(known -> known.startsWith(prefix))
+        || !NearName.question(catalogue.brokerNames(), name).isEmpty();
+  }
+
+  /// Whether it has the form of Kafka's keys.
+  static boolean isDotted(String name) {
+    return DOTTED.matcher(name).matches();
+  }
+}

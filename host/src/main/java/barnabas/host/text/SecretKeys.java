@@ -1,0 +1,51 @@
+package barnabas.host.text;
+
+import java.util.regex.Pattern;
+
+/// Recognizes secrets in the settings of servers, clients and connectors by their keys. Connectors
+/// define their own keys, so this goes by patterns.
+public final class SecretKeys {
+  private static final String HIDDEN = "[hidden]";
+  private static final String ENDINGS =
+      "password|passwd|passphrase|secret([._-]?access)?([._-]?key)?|token|credentials?"
+          + "|(private|api)[._-]?key|keystore[._]key|user\\.info";
+  private static final String JAAS = "jaas[._]config";
+
+  /// Finds the telling part of a secret's key in any text, such as a mistyped argument.
+  public static final Pattern WORD = Pattern.compile("(?i)" + ENDINGS + "|" + JAAS);
+
+  private static final Pattern WHOLLY_SECRET = Pattern.compile("(?i).*(" + ENDINGS + ")");
+  private static final Pattern PARTLY_SECRET =
+      Pattern.compile("(?i).*(" + JAAS + "|connect[._]repositories)");
+
+  /// A password inside a JAAS line, a query or a URL.
+  private static final Pattern SECRET_PART =
+      Pattern.compile(
+          "(?i)((?:password|pwd|secret)\\s*=\\s*+[\"']?+)(?!\\$\\{)(?:(?<=\")[^\"]+|[^\"'&;\\s]+)"
+              + "|(//(?!\\$\\{)[^/:@\\s]+:)(?!\\$\\{)[^/\\s]+(?=@)");
+
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
+
+  private SecretKeys() {}
+
+  /// Whether the value of this key is a secret, or usually contains one.
+  static boolean isSecret(String key) {
+    return WHOLLY_SECRET.matcher(key).matches() || PARTLY_SECRET.matcher(key).matches();
+  }
+
+  /// Whether a value contains a secret itself, and not only a reference to one.
+  public static boolean revealsSecret(String key, String value) {
+    return !shown(key, value).equals(value);
+  }
+
+  /// The value with its secrets hidden. References stay.
+  public static String shown(String key, String value) {
+    if (value.contains("PRIVATE KEY-----")) {
+      return HIDDEN;
+    }
+    if (WHOLLY_SECRET.matcher(key).matches() && !value.matches("|true|false")) {
+      return REFERENCE.matcher(value).find() ? value : HIDDEN;
+    }
+    return SECRET_PART.matcher(value).replaceAll("$1$2" + HIDDEN);
+  }
+}

@@ -1,0 +1,34 @@
+package barnabas.host.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.world.Folder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/// Proves that a buffer in huge pages can take the place of an ordinary aligned one.
+final class HugePagesTest {
+  private static final int PAGE_BYTES = 2 << 20;
+
+  @Test
+  void aBufferIsAlignedAndHoldsZerosOfTheSizeAskedFor() {
+    for (int bytes : new int[] {Folder.BLOCK_BYTES, PAGE_BYTES, PAGE_BYTES + Folder.BLOCK_BYTES}) {
+      ByteBuffer buffer = HugePages.buffer(bytes);
+
+      assertThat(buffer.isDirect()).isTrue();
+      assertThat(buffer.capacity()).isEqualTo(bytes);
+      assertThat(buffer.order()).isEqualTo(ByteOrder.BIG_ENDIAN);
+      assertThat(buffer.alignmentOffset(0, Folder.BLOCK_BYTES)).isZero();
+      assertThat(buffer).isEqualTo(ByteBuffer.allocate(bytes));
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aBufferBeginsWhereAHugePageDoes() {
+    assertThat(HugePages.buffer(1 << 20).alignmentOffset(0, PAGE_BYTES)).isZero();
+  }
+}

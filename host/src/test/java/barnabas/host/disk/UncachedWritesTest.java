@@ -1,0 +1,98 @@
+package barnabas.host.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.host.HostRig;
+import barnabas.world.DiskFile;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Writes that bypass the page cache leave the same file as others.
+class UncachedWritesTest {
+  @TempDir Path folder;
+  private final byte[] expected = new byte[4 << 20];
+  private HostRig rig;
+  private Loop loop;
+  private DiskFile file;
+  private boolean hasDirectIo;
+
+  @BeforeEach
+  void open() {
+    new Random(1).nextBytes(expected);
+    rig = new HostRig(folder.resolve("data"));
+    loop = rig.loop("loop-0");
+    var files = new ArrayList<DiskFile>();
+    rig.disk()
+        .run(
+            loop,
+            1,
+            f -> {
+              f.openDurable("journal").close();
+              hasDirectIo = ((HostFolder) f).hasDirectIo();
+              return f.open("log");
+            },
+            Outcome.of(files::add, _ -> {}));
+    rig.until(loop, () -> !files.isEmpty());
+    file = files.getFirst();
+  }
+
+  @AfterEach
+  void close() {
+    file.close();
+    rig.close();
+  }
+
+  @Test
+  void piecesOfAnySizeAndAlignmentLandInOrder() throws IOException {
+    write(0, 262_144, 524_289, 524_300, 900_000, 3_002_367, expected.length);
+
+    assertThat(((HostFile) file).isWarm(2_000_000, 1)).isEqualTo(!hasDirectIo);
+    var read = ByteBuffer.allocate(expected.length);
+    file.read(0, read);
+    assertThat(Arrays.mismatch(read.array(), expected)).isEqualTo(-1);
+    assertThat(file.size()).isEqualTo(expected.length);
+  }
+
+  @Test
+  void anotherFileThatHasTakenTheNameIsLeftAlone() throws IOException {
+    Path moved = Files.move(folder.resolve("data/log"), folder.resolve("data/moved"));
+    write(0, 500_000);
+    Path other = Files.createFile(folder.resolve("data/log"));
+    write(500_000, expected.length);
+
+    assertThat(other).isEmptyFile();
+    assertThat(Arrays.mismatch(Files.readAllBytes(moved), expected)).isEqualTo(-1);
+  }
+
+  /// Writes the pieces between the positions, all in one turn.
+  private void write(int... positions) {
+    var outcomes = new ArrayList<Object>();
+    rig.on(
+        loop,
+        () -> {
+          for (int i = 1; i < positions.length; i++) {
+            int from = positions[i - 1];
+            rig.disk()
+                .writeUncached(
+                    loop,
+                    file,
+                    from,
+                    ByteBuffer.wrap(expected, from, positions[i] - from),
+                    Outcome.of(outcomes::add, outcomes::add));
+          }
+        });
+    rig.until(loop, () -> outcomes.size() == positions.length - 1);
+    assertThat(outcomes).hasOnlyElementsOfType(Long.class);
+  }
+}
