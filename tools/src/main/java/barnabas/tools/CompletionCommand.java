@@ -1,5 +1,6 @@
 package barnabas.tools;
 
+import barnabas.tools.output.Terminal;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,6 +3,44 @@ package barnabas.tools;
 import barnabas.connect.PrintableText;
 import barnabas.host.Release;
 import barnabas.metadata.config.NearName;
+import barnabas.tools.admin.ConfigsCommand;
+import barnabas.tools.admin.GroupsCommand;
+import barnabas.tools.admin.ProducersCommand;
+import barnabas.tools.admin.QuotasCommand;
+import barnabas.tools.admin.ResetCommand;
+import barnabas.tools.admin.TopicsCommand;
+import barnabas.tools.admin.TransactionsCommand;
+import barnabas.tools.admin.TrimCommand;
+import barnabas.tools.cluster.ClusterCommand;
+import barnabas.tools.cluster.ElectCommand;
+import barnabas.tools.cluster.FinalizeCommand;
+import barnabas.tools.cluster.ReleasesCommand;
+import barnabas.tools.cluster.RestartCommand;
+import barnabas.tools.cluster.StatusCommand;
+import barnabas.tools.cluster.UpgradeCommand;
+import barnabas.tools.connect.ConnectAddCommand;
+import barnabas.tools.connect.ConnectCommand;
+import barnabas.tools.connect.ConnectPluginsCommand;
+import barnabas.tools.connect.ConnectSetCommand;
+import barnabas.tools.connect.ConnectUpgradeCommand;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Words;
+import barnabas.tools.reassignment.DrainCommand;
+import barnabas.tools.reassignment.FillCommand;
+import barnabas.tools.reassignment.MoveDirCommand;
+import barnabas.tools.reassignment.MovesCommand;
+import barnabas.tools.reassignment.RemoveCommand;
+import barnabas.tools.reassignment.ReplaceCommand;
+import barnabas.tools.reassignment.ReplicateCommand;
+import barnabas.tools.records.ConsumeCommand;
+import barnabas.tools.records.ProduceCommand;
+import barnabas.tools.security.AclsCommand;
+import barnabas.tools.security.SecureCommand;
+import barnabas.tools.security.UsersCommand;
+import barnabas.tools.sql.SqlCommand;
+import barnabas.tools.storage.DumpCommand;
+import barnabas.tools.storage.LogCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -61,7 +99,7 @@ public final class Main {
     System.exit(run(Terminal.standard(), args));
   }
 
-  static int run(Terminal terminal, String... args) {
+  public static int run(Terminal terminal, String... args) {
     for (String argument : args) {
       if (argument.indexOf(UNREADABLE) >= 0) {
         terminal.err().println("barnabas: the argument '" + argument + "' is not in UTF-8");

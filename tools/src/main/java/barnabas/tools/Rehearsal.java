@@ -1,5 +1,6 @@
 package barnabas.tools;
 
+import barnabas.tools.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ServerSocket;

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A real broker on a port of its own in this process.
-final class Broker implements AutoCloseable {
-  final String address;
+public final class Broker implements AutoCloseable {
+  public final String address;
   private final Server server;
 
-  Broker(Path folder) throws StartRefused {
+  public Broker(Path folder) throws StartRefused {
     this(folder, Map.of());
   }
 
-  Broker(Path folder, Map<String, String> settings) throws StartRefused {
+  public Broker(Path folder, Map<String, String> settings) throws StartRefused {
     var keys =
         new TreeMap<>(
             Map.of(
@@ -34,12 +34,12 @@ final class Broker implements AutoCloseable {
   }
 
   /// Runs a command with this broker.
-  Ran run(String... args) {
+  public Ran run(String... args) {
     return input("", args);
   }
 
   /// Runs a command with this broker and something to read.
-  Ran input(String text, String... args) {
+  public Ran input(String text, String... args) {
     var all = new String[args.length + 2];
     System.arraycopy(args, 0, all, 0, args.length);
     all[args.length] = "-b";

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.ClientSettings;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.connection.TopicNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

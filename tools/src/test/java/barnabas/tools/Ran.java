@@ -2,6 +2,7 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.tools.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -9,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// What a command did.
-record Ran(int code, String out, String err) {
+public record Ran(int code, String out, String err) {
 
-  static Ran of(String input, String... args) {
+  public static Ran of(String input, String... args) {
     var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
@@ -22,18 +23,18 @@ record Ran(int code, String out, String err) {
   }
 
   /// It was done; its lines.
-  List<String> done() {
+  public List<String> done() {
     assertThat(code).as(err).isZero();
     return out.lines().toList();
   }
 
   /// It was refused with one line, which it gives.
-  String refused() {
+  public String refused() {
     return failed(1);
   }
 
   /// It was called wrongly, and said so in one line, which it gives.
-  String misused() {
+  public String misused() {
     String line = failed(2);
     assertThat(line).endsWith("--help')");
     return line;

@@ -2,6 +2,7 @@ package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.tools.output.Terminal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

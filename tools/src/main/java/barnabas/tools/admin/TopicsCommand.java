@@ -1,0 +1,329 @@
+package barnabas.tools.admin;
+
+import barnabas.client.Admin;
+import barnabas.client.ConfigAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.TopicNames;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.CreatePartitionsResponse;
+import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.DeleteTopicsResponse;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Lists, creates, describes, changes and deletes topics.
+@Command(
+    name = "topics",
+    description = "Lists, creates, describes, changes and deletes topics.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas topics list",
+      "  ./barnabas topics create flights --partitions 4 --config retention.ms=-1",
+      "  ./barnabas topics describe flights",
+      "  ./barnabas topics alter flights --partitions 8 --config retention.ms=86400000",
+      "  ./barnabas topics delete flights"
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true)
+public final class TopicsCommand {
+
+  private static final byte DYNAMIC_TOPIC_CONFIG = 1;
+
+  private final Terminal terminal;
+
+  public TopicsCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Command(
+      description = "Lists the topics.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas topics list",
+        "  ./barnabas topics list --json | jq -r '.[].topic'"
+      },
+      mixinStandardHelpOptions = true)
+  void list(
+      @Mixin Connecting here,
+      @Option(names = "--internal", description = "The broker's own topics too.") boolean internal,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var admin = new Administering(here)) {
+      Topology all = admin.ask((one, reply) -> one.describe(null, reply));
+      var table = new Table("TOPIC", "PARTITIONS", "REPLICAS", "ID");
+      for (Topology.Topic topic : all.topics().values()) {
+        if (internal || !topic.internal()) {
+          int replicas =
+              topic.partitions().isEmpty() ? 0 : topic.partitions().getFirst().replicas().size();
+          table.add(topic.name(), topic.partitions().size(), replicas, topic.id());
+        }
+      }
+      table.print(terminal.out(), json);
+    }
+  }
+
+  @Command(
+      description = "Creates topics.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas topics create flights --partitions 4 --config retention.ms=-1",
+        "  ./barnabas topics create flights greetings --if-not-exists"
+      },
+      mixinStandardHelpOptions = true)
+  void create(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> topics,
+      @Option(
+              names = "--partitions",
+              paramLabel = "N",
+              defaultValue = "-1",
+              description = "How many (default: the broker's num.partitions).")
+          int partitions,
+      @Option(
+              names = "--replication-factor",
+              paramLabel = "N",
+              defaultValue = "-1",
+              description = "Copies (default: the broker's default.replication.factor).")
+          short replicationFactor,
+      @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A topic configuration.")
+          @Nullable Map<String, String> configs,
+      @Option(names = "--if-not-exists", description = "Do nothing if the topic exists.")
+          boolean lenient) {
+    Map<String, String> given = configs == null ? Map.of() : new LinkedHashMap<>(configs);
+    atLeast("--partitions", partitions, 1);
+    atLeast("--replication-factor", replicationFactor, 1);
+    if (topics.stream().skip(1).anyMatch(name -> name.contains("="))) {
+      throw ToolFailure.usage("each KEY=VALUE needs a --config of its own");
+    }
+    try (var admin = new Administering(here)) {
+      List<String> refusals = new ArrayList<>();
+      for (String topic : new LinkedHashSet<>(topics)) {
+        try {
+          terminal
+              .out()
+              .println(createOne(admin, topic, partitions, replicationFactor, given, lenient));
+        } catch (ToolFailure refusal) {
+          refusals.add((topics.size() > 1 ? topic + ": " : "") + refusal.getMessage());
+        }
+      }
+      if (!refusals.isEmpty()) {
+        throw new ToolFailure(String.join("; ", refusals));
+      }
+    }
+  }
+
+  private static String createOne(
+      Administering admin,
+      String topic,
+      int partitions,
+      short replicationFactor,
+      Map<String, String> configs,
+      boolean lenient) {
+    if (lenient && known(admin, topic) != null) {
+      return topic + " is there already";
+    }
+    CreateTopicsResponse.CreatableTopicResult made =
+        admin.change(
+            (one, reply) -> one.createTopic(topic, partitions, replicationFactor, configs, reply));
+    return "created %s with %s".formatted(topic, counted(made.numPartitions()));
+  }
+
+  @Command(
+      description = "Shows a topic's partitions and what its configuration changes.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas topics describe flights",
+        "  ./barnabas topics describe flights --json"
+      },
+      mixinStandardHelpOptions = true)
+  void describe(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "TOPIC") String name,
+      @Option(names = "--all-configs", description = "Defaults too.") boolean all,
+      @Option(names = "--json", description = "As a JSON object.") boolean json) {
+    try (var admin = new Administering(here)) {
+      Topology.Topic topic = existing(admin, name);
+      Table partitions = partitions(admin, topic);
+      Table configs =
+          ConfigsCommand.table(admin, ConfigAdmin.Resource.topic(name), all, DYNAMIC_TOPIC_CONFIG);
+      if (json) {
+        var object = new LinkedHashMap<String, Object>();
+        object.put("topic", topic.name());
+        object.put("id", topic.id());
+        object.put("partitions", partitions.objects());
+        object.put("configs", configs.objects());
+        terminal.out().println(Json.of(object));
+        return;
+      }
+      terminal.out().printf("%s  %s%n%n", topic.name(), topic.id());
+      partitions.print(terminal.out());
+      if (!configs.isEmpty()) {
+        terminal.out().println();
+        configs.print(terminal.out());
+      }
+    }
+  }
+
+  private static Table partitions(Administering admin, Topology.Topic topic) {
+    SortedMap<TopicPartition, Long> first = offsets(admin, online(topic), Admin.EARLIEST);
+    SortedMap<TopicPartition, Long> end = offsets(admin, online(topic), Admin.LATEST);
+    var partitions =
+        new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "FIRST OFFSET", "END OFFSET");
+    for (Topology.Partition one : topic.partitions()) {
+      var key = new TopicPartition(topic.name(), one.index());
+      partitions.add(
+          one.index(),
+          one.leaderId() == Topology.NO_LEADER ? null : one.leaderId(),
+          one.replicas(),
+          one.inSyncReplicas(),
+          first.get(key),
+          end.get(key));
+    }
+    return partitions;
+  }
+
+  @Command(
+      description = "Adds partitions, sets configurations or resets them.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas topics alter flights --partitions 8",
+        "  ./barnabas topics alter flights --config retention.ms=86400000",
+        "  ./barnabas topics alter flights --delete-config retention.ms"
+      },
+      mixinStandardHelpOptions = true)
+  void alter(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "TOPIC") String topic,
+      @Option(
+              names = "--partitions",
+              paramLabel = "N",
+              description = "How many there are to be then.")
+          @Nullable Integer partitions,
+      @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Sets it.")
+          @Nullable Map<String, String> set,
+      @Option(names = "--delete-config", paramLabel = "KEY", description = "Back to the default.")
+          @Nullable List<String> deleted) {
+    SortedMap<String, @Nullable String> changes = ConfigsCommand.changes(set, deleted);
+    if (partitions == null && changes.isEmpty()) {
+      throw ToolFailure.usage("nothing to change: give --partitions, --config or --delete-config");
+    }
+    if (partitions != null) {
+      atLeast("--partitions", partitions, 1);
+    }
+    try (var admin = new Administering(here)) {
+      if (partitions != null) {
+        admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>change(
+            (one, reply) -> one.createPartitions(topic, partitions, reply));
+        terminal.out().printf("%s has %s%n", topic, counted(partitions));
+      }
+      if (!changes.isEmpty()) {
+        ConfigsCommand.alter(terminal, admin, ConfigAdmin.Resource.topic(topic), changes);
+      }
+    }
+  }
+
+  @Command(
+      description = "Deletes topics with all their records.",
+      footer = {"", "Examples:", "  ./barnabas topics delete flights greetings"},
+      mixinStandardHelpOptions = true)
+  void delete(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> topics) {
+    try (var admin = new Administering(here)) {
+      Topology known = admin.ask((one, reply) -> one.describe(topics, reply));
+      List<String> absent =
+          topics.stream().filter(name -> TopicNames.isAbsent(known, name)).distinct().toList();
+      for (String topic : new LinkedHashSet<>(topics)) {
+        if (absent.contains(topic)) {
+          continue;
+        }
+        admin.<DeleteTopicsResponse.DeletableTopicResult>change(
+            (one, reply) -> one.deleteTopic(topic, reply));
+        terminal.out().println("deleted " + topic);
+      }
+      if (!absent.isEmpty()) {
+        String suggestion = TopicNames.suggestion(admin.topicsToSuggest(), absent.getLast());
+        throw new ToolFailure(
+            "there is no such topic: "
+                + String.join(", ", absent)
+                + (suggestion.isEmpty()
+                    ? "; './barnabas topics list' names the topics"
+                    : suggestion));
+      }
+    }
+  }
+
+  /// The topic, or null if there is none.
+  private static Topology.@Nullable Topic known(Administering admin, String name) {
+    Topology answer = admin.ask((one, reply) -> one.describe(List.of(name), reply));
+    return TopicNames.isAbsent(answer, name) ? null : answer.topic(name);
+  }
+
+  public static Topology.Topic existing(Administering admin, String name) {
+    Topology.Topic topic = known(admin, name);
+    if (topic == null) {
+      throw TopicNames.missing(admin.topicsToSuggest(), name);
+    }
+    if (topic.error() != ErrorCode.NONE) {
+      throw new ToolFailure(Administering.line(topic.error(), name + ": " + topic.error()));
+    }
+    return topic;
+  }
+
+  public static String counted(int partitions) {
+    return partitions + (partitions == 1 ? " partition" : " partitions");
+  }
+
+  /// @param value -1 where nothing was given
+  private static void atLeast(String option, int value, int lowest) {
+    if (value != -1 && value < lowest) {
+      throw ToolFailure.usage("%s: %d is less than %d".formatted(option, value, lowest));
+    }
+  }
+
+  /// Says that a list is incomplete if partitions of the internal topic behind it are offline: no
+  /// broker answers for those.
+  static void warnIfOffline(Administering admin, String name, Terminal terminal) {
+    Topology.Topic topic = known(admin, name);
+    if (topic != null && !online(topic).equals(topic)) {
+      terminal.err().println("the list may be incomplete: " + name + " has offline partitions");
+    }
+  }
+
+  /// The topic without its offline partitions, for commands that show what they can.
+  static Topology.Topic online(Topology.Topic topic) {
+    List<Topology.Partition> led =
+        topic.partitions().stream().filter(one -> one.leaderId() != Topology.NO_LEADER).toList();
+    return new Topology.Topic(topic.name(), topic.id(), topic.error(), topic.internal(), led);
+  }
+
+  static SortedMap<TopicPartition, Long> offsets(
+      Administering admin, Topology.Topic topic, long time) {
+    var times = new TreeMap<TopicPartition, Long>();
+    for (Topology.Partition one : topic.partitions()) {
+      times.put(new TopicPartition(topic.name(), one.index()), time);
+    }
+    return admin.ask((one, reply) -> one.listOffsets(times, reply));
+  }
+}

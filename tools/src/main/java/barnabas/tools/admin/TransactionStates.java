@@ -1,0 +1,36 @@
+package barnabas.tools.admin;
+
+import barnabas.tools.output.ToolFailure;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The states of transactional ids, as Kafka names them.
+final class TransactionStates implements Iterable<String> {
+
+  static final String ONGOING = "Ongoing";
+
+  /// Those in which partitions still wait for a marker.
+  static final List<String> OPEN =
+      List.of(ONGOING, "PrepareCommit", "PrepareAbort", "PrepareEpochFence");
+
+  private static final List<String> ALL =
+      Stream.concat(OPEN.stream(), Stream.of("CompleteCommit", "CompleteAbort", "Empty")).toList();
+
+  @Override
+  public Iterator<String> iterator() {
+    return ALL.iterator();
+  }
+
+  /// The state as brokers spell it.
+  ///
+  /// @throws ToolFailure if it is none of them, in whatever case
+  static String named(String state) {
+    return ALL.stream()
+        .filter(state::equalsIgnoreCase)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ToolFailure.usage("--state: '" + state + "' is none of " + String.join(", ", ALL)));
+  }
+}

@@ -1,0 +1,385 @@
+package barnabas.tools.admin;
+
+import barnabas.client.TopicPartition;
+import barnabas.client.Transactions;
+import barnabas.tools.admin.OpenTransactions.Open;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.PartitionChoice;
+import barnabas.tools.connection.TopicNames;
+import barnabas.tools.output.Durations;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeTransactionsResponse.TransactionState;
+import barnabas.wire.ListTransactionsResponse;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows transactions with what they hold up, and aborts them.
+@Command(
+    name = "transactions",
+    description = "Shows transactions and what they hold up, and aborts them.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas transactions list --state Ongoing",
+      "  ./barnabas transactions describe invoicing-1",
+      "  ./barnabas transactions find-hanging",
+      "  ./barnabas transactions abort invoicing-1 --dry-run"
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true)
+public final class TransactionsCommand {
+
+  /// The label of arguments that a shell completes with transactional ids.
+  public static final String ID = "TRANSACTIONAL_ID";
+
+  private static final String DRY = "nothing was changed; leave out --dry-run to do it";
+
+  private final Terminal terminal;
+
+  public TransactionsCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Command(
+      description = "Lists the transactional ids, and what their open transactions hold up.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas transactions list",
+        "  ./barnabas transactions list --state Ongoing --json"
+      },
+      mixinStandardHelpOptions = true)
+  void list(
+      @Mixin Connecting here,
+      @Option(
+              names = "--state",
+              paramLabel = "STATE",
+              completionCandidates = TransactionStates.class,
+              description = "Only those that are ${COMPLETION-CANDIDATES}.")
+          @Nullable String state,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    List<String> states = state == null ? List.of() : List.of(TransactionStates.named(state));
+    try (var admin = new Administering(here)) {
+      var all = new OpenTransactions(admin);
+      var table =
+          new Table(
+              "TRANSACTIONAL ID",
+              "STATE",
+              "PRODUCER",
+              "OPEN FOR",
+              "PARTITIONS",
+              "RECORDS HELD",
+              "GROUPS");
+      all.list(states, List.of()).stream()
+          .sorted(Comparator.comparing(ListTransactionsResponse.TransactionState::transactionalId))
+          .forEach(one -> addRow(table, all, one, json));
+      table.print(terminal.out(), json);
+      TopicsCommand.warnIfOffline(admin, OpenTransactions.STATE_TOPIC, terminal);
+    }
+  }
+
+  private static void addRow(
+      Table table,
+      OpenTransactions all,
+      ListTransactionsResponse.TransactionState one,
+      boolean json) {
+    boolean listedOpen = TransactionStates.OPEN.contains(one.transactionState());
+    TransactionState now = listedOpen ? all.describe(one.transactionalId()) : null;
+    List<Open> open = now == null ? List.of() : all.of(now);
+    Double seconds = now == null ? null : openSeconds(now);
+    var groups = new TreeSet<String>();
+    open.forEach(each -> groups.addAll(all.groupsAt(each.partition())));
+    table.add(
+        one.transactionalId(),
+        now == null ? one.transactionState() : now.transactionState(),
+        one.producerId(),
+        json || seconds == null ? seconds : Durations.words(seconds),
+        now == null ? 0 : OpenTransactions.partitionsOf(now).size(),
+        open.stream().mapToLong(Open::held).sum(),
+        cell(groups, json));
+  }
+
+  @Command(
+      description = "Shows a transaction, with the records and groups that it holds up.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas transactions describe invoicing-1",
+        "  ./barnabas transactions describe invoicing-1 --json | jq .partitions"
+      },
+      mixinStandardHelpOptions = true)
+  void describe(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = ID) String id,
+      @Option(names = "--json", description = "As a JSON object.") boolean json) {
+    try (var admin = new Administering(here)) {
+      var all = new OpenTransactions(admin);
+      TransactionState one = existing(all, id);
+      Table partitions = partitions(all, one, json);
+      if (json) {
+        terminal.out().println(Json.of(object(one, partitions)));
+        return;
+      }
+      terminal.out().println(head(one));
+      if (!partitions.isEmpty()) {
+        terminal.out().println();
+        partitions.print(terminal.out());
+      }
+    }
+  }
+
+  @Command(
+      name = "find-hanging",
+      description = {
+        "Finds transactions that are open in a partition and unknown to their coordinator.",
+        "They never time out, and stop read_committed consumers until they are aborted."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas transactions find-hanging",
+        "  ./barnabas transactions find-hanging --topic invoices --json"
+      },
+      mixinStandardHelpOptions = true)
+  void findHanging(
+      @Mixin Connecting here,
+      @Option(names = "--topic", paramLabel = "TOPIC", description = "Only in this topic.")
+          @Nullable String topic,
+      @Mixin PartitionChoice choice,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var admin = new Administering(here)) {
+      var all = new OpenTransactions(admin);
+      List<Open> hanging = all.hanging(all.in(chosen(all, topic, choice)));
+      if (hanging.isEmpty() && !json) {
+        terminal.out().println("no transaction hangs");
+        return;
+      }
+      table(all, hanging, json).print(terminal.out(), json);
+      if (!json) {
+        terminal.out().flush();
+        terminal
+            .err()
+            .println("'./barnabas transactions abort --topic TOPIC' aborts those of a topic");
+      }
+    }
+  }
+
+  @Command(
+      description = {
+        "Aborts the open transaction of an id by fencing its producer, which can't go on then.",
+        "With --topic aborts hanging transactions, and none that a coordinator still has."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas transactions abort invoicing-1",
+        "  ./barnabas transactions abort --topic invoices --dry-run",
+        "  ./barnabas transactions abort --topic invoices --partition 2 --start-offset 4711"
+      },
+      mixinStandardHelpOptions = true)
+  void abort(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = ID, arity = "0..1") @Nullable String id,
+      @Option(names = "--topic", paramLabel = "TOPIC", description = "Those that hang in it.")
+          @Nullable String topic,
+      @Mixin PartitionChoice choice,
+      @Option(
+              names = "--start-offset",
+              paramLabel = "OFFSET",
+              description = "Only the one that is open from this offset.")
+          @Nullable Long start,
+      @Option(names = "--dry-run", description = "Only show what would be aborted.") boolean dry,
+      @Option(names = "--json", description = "As a JSON object.") boolean json) {
+    if ((id == null) == (topic == null)) {
+      throw ToolFailure.usage("give either a transactional id, or --topic for hanging ones");
+    }
+    if (id != null && (start != null || choice.partitions != null)) {
+      throw ToolFailure.usage("an id is aborted everywhere: leave out --partition, --start-offset");
+    }
+    try (var admin = new Administering(here)) {
+      var all = new OpenTransactions(admin);
+      if (id != null) {
+        Table held = partitions(all, ongoing(all, id), json);
+        if (!dry) {
+          admin.<Transactions.Identity>change((one, reply) -> one.transactions().fence(id, reply));
+        }
+        tell(held, dry, "fenced " + id + "; what it had not committed is aborted", json);
+        return;
+      }
+      List<Open> hanging = toAbort(all, chosen(all, topic, choice), start);
+      if (!dry) {
+        hanging.forEach(open -> writeMarker(admin, open));
+      }
+      tell(table(all, hanging, json), dry, "aborted", json);
+    }
+  }
+
+  private static void writeMarker(Administering admin, Open open) {
+    admin.<TopicPartition>change(
+        (one, reply) -> one.transactions().abortAt(open.partition(), open.producer(), reply));
+  }
+
+  private void tell(Table held, boolean dry, String done, boolean json) {
+    if (json) {
+      var object = new LinkedHashMap<String, Object>();
+      object.put("aborted", !dry);
+      object.put("partitions", held.objects());
+      terminal.out().println(Json.of(object));
+    } else {
+      held.print(terminal.out());
+      terminal.out().println(dry ? DRY : done);
+    }
+  }
+
+  private static List<Open> toAbort(
+      OpenTransactions all, List<TopicPartition> partitions, @Nullable Long start) {
+    List<Open> meant =
+        all.in(partitions).stream()
+            .filter(one -> start == null || one.firstOffset() == start)
+            .toList();
+    List<Open> hanging = all.hanging(meant);
+    if (!hanging.isEmpty()) {
+      return hanging;
+    }
+    String owner = meant.isEmpty() ? null : all.owner(meant.getFirst());
+    if (owner == null) {
+      throw new ToolFailure(
+          "no such transaction is open; './barnabas transactions find-hanging' names those that hang");
+    }
+    throw new ToolFailure(
+        ("the transaction in %s does not hang: its coordinator has it, and it may still commit;"
+                + " './barnabas transactions abort %s' aborts all of it")
+            .formatted(meant.getFirst().partition(), owner));
+  }
+
+  private List<TopicPartition> chosen(
+      OpenTransactions all, @Nullable String topic, PartitionChoice choice) {
+    List<TopicPartition> ofTopic =
+        all.partitions().stream()
+            .filter(one -> topic == null || one.topic().equals(topic))
+            .toList();
+    List<TopicPartition> chosen =
+        ofTopic.stream().filter(one -> choice.has(one.partition())).toList();
+    if (topic != null && chosen.isEmpty()) {
+      List<String> topics =
+          all.partitions().stream().map(TopicPartition::topic).distinct().toList();
+      throw ofTopic.isEmpty()
+          ? TopicNames.missing(topics, topic)
+          : new ToolFailure(topic + " has no such partition");
+    }
+    List<TopicPartition> offline = chosen.stream().filter(one -> !all.isLed(one)).toList();
+    if (!offline.isEmpty()) {
+      terminal.err().println("transactions: left out, since they have no leader: " + offline);
+    }
+    return chosen;
+  }
+
+  private static TransactionState existing(OpenTransactions all, String id) {
+    TransactionState found = id.isEmpty() ? null : all.describe(id);
+    if (found == null) {
+      throw new ToolFailure(
+          "there is no transactional id " + id + "; './barnabas transactions list' names them");
+    }
+    return found;
+  }
+
+  private static TransactionState ongoing(OpenTransactions all, String id) {
+    TransactionState found = existing(all, id);
+    if (!found.transactionState().equals(TransactionStates.ONGOING)) {
+      throw new ToolFailure(
+          "%s has no transaction to abort: it is %s".formatted(id, found.transactionState()));
+    }
+    return found;
+  }
+
+  private static @Nullable Double openSeconds(TransactionState one) {
+    if (!TransactionStates.OPEN.contains(one.transactionState())
+        || one.transactionStartTimeMs() < 0) {
+      return null;
+    }
+    return Math.max(0, System.currentTimeMillis() - one.transactionStartTimeMs()) / 1000.0;
+  }
+
+  private static String head(TransactionState one) {
+    Double seconds = openSeconds(one);
+    return "%s  %s%s, timeout %s, producer %d, epoch %d"
+        .formatted(
+            one.transactionalId(),
+            one.transactionState(),
+            seconds == null ? "" : ", open for " + Durations.words(seconds),
+            Durations.words(one.transactionTimeoutMs() / 1000.0),
+            one.producerId(),
+            one.producerEpoch());
+  }
+
+  private static Map<String, @Nullable Object> object(TransactionState one, Table partitions) {
+    var object = new LinkedHashMap<String, @Nullable Object>();
+    object.put("transactionalId", one.transactionalId());
+    object.put("state", one.transactionState());
+    object.put("producer", one.producerId());
+    object.put("epoch", one.producerEpoch());
+    object.put("openFor", openSeconds(one));
+    object.put("timeoutMs", one.transactionTimeoutMs());
+    object.put("partitions", partitions.objects());
+    return object;
+  }
+
+  /// A row for each partition of a transaction, also where it has written nothing yet.
+  private static Table partitions(OpenTransactions all, TransactionState one, boolean json) {
+    List<Open> open = all.of(one);
+    Table table = table(all, open, json);
+    SortedSet<TopicPartition> others = OpenTransactions.partitionsOf(one);
+    open.forEach(each -> others.remove(each.partition()));
+    for (TopicPartition other : others) {
+      table.add(
+          other.topic(),
+          other.partition(),
+          one.producerId(),
+          null,
+          null,
+          null,
+          cell(new TreeSet<>(), json));
+    }
+    return table;
+  }
+
+  private static Table table(OpenTransactions all, List<Open> open, boolean json) {
+    var table =
+        new Table(
+            "TOPIC", "PARTITION", "PRODUCER", "LAST BATCH", "OPEN FROM", "RECORDS HELD", "GROUPS");
+    for (Open one : open) {
+      long at = one.producer().lastTimestamp();
+      Object when = json ? (Object) at : Instant.ofEpochMilli(at);
+      table.add(
+          one.partition().topic(),
+          one.partition().partition(),
+          one.producer().producerId(),
+          at < 0 ? null : when,
+          one.firstOffset(),
+          one.held(),
+          cell(all.groupsAt(one.partition()), json));
+    }
+    return table;
+  }
+
+  private static @Nullable Object cell(SortedSet<String> groups, boolean json) {
+    if (json) {
+      return groups;
+    }
+    return groups.isEmpty() ? null : String.join(",", groups);
+  }
+}

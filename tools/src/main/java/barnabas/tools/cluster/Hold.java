@@ -1,0 +1,63 @@
+package barnabas.tools.cluster;
+
+import barnabas.tools.connection.Administering;
+import barnabas.tools.output.Durations;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.function.Supplier;
+
+/// Waits until a cluster is well, and says why it waits. Owned by one command.
+final class Hold {
+  private static final long LOOK_MS = 250;
+
+  /// A node that is back sooner is not worth a line.
+  private static final long QUIET_MS = 2_000;
+
+  private static final long LINE_PAUSE_MS = 5_000;
+
+  private final Administering admin;
+  private final Terminal terminal;
+  private final long limitMs;
+
+  Hold(Administering admin, Terminal terminal, long limitMs) {
+    this.admin = admin;
+    this.terminal = terminal;
+    this.limitMs = limitMs;
+  }
+
+  /// Looks again and again, until nothing was wrong for some time.
+  ///
+  /// @param look throws a [ToolFailure] that says what is wrong
+  /// @return what it saw last
+  /// @throws ToolFailure if something is still wrong at the limit
+  <T> T until(long steadyMs, Supplier<T> look) {
+    long beganMs = nowMs();
+    long troubleMs = beganMs;
+    long nextLineMs = beganMs + QUIET_MS;
+    String told = "";
+    while (true) {
+      try {
+        T seen = look.get();
+        if (nowMs() - troubleMs >= steadyMs) {
+          return seen;
+        }
+      } catch (ToolFailure trouble) {
+        troubleMs = nowMs();
+        String reason = String.valueOf(trouble.getMessage());
+        if (troubleMs - beganMs >= limitMs) {
+          throw new ToolFailure("gave up after " + Durations.words(limitMs / 1e3) + ": " + reason);
+        }
+        if (troubleMs >= nextLineMs && !reason.equals(told)) {
+          terminal.err().println("held: " + reason);
+          told = reason;
+          nextLineMs = troubleMs + LINE_PAUSE_MS;
+        }
+      }
+      admin.pause(LOOK_MS);
+    }
+  }
+
+  private static long nowMs() {
+    return System.nanoTime() / 1_000_000;
+  }
+}

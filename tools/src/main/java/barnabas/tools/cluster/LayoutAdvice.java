@@ -1,0 +1,127 @@
+package barnabas.tools.cluster;
+
+import barnabas.tools.admin.TopicsCommand;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.Move;
+import barnabas.tools.output.Sizes;
+import barnabas.tools.placement.Balancer;
+import barnabas.tools.placement.Layout;
+import barnabas.tools.placement.Plan;
+import barnabas.tools.placement.Plan.Share;
+import barnabas.tools.placement.Planner;
+import barnabas.tools.reassignment.ReplicateCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+
+/// What could be better about where replicas are, and which command helps. Unlike [ClusterAdvice],
+/// none of it is a fault. Owned by one command.
+final class LayoutAdvice {
+  /// A broker that has this much of the average is not worth a line.
+  private static final double ENOUGH = 0.8;
+
+  private final ClusterFacts cluster;
+  private final DiskFacts disks;
+  private final List<String> lines = new ArrayList<>();
+
+  private LayoutAdvice(ClusterFacts cluster, DiskFacts disks) {
+    this.cluster = cluster;
+    this.disks = disks;
+  }
+
+  static List<String> on(ClusterFacts cluster, DiskFacts disks, List<String> throttledTopics) {
+    if (!cluster.quorum().hasLeader()) {
+      return List.of();
+    }
+    var advice = new LayoutAdvice(cluster, disks);
+    List<Move> moves = Move.underWay(cluster, disks);
+    advice.onMoves(moves, throttledTopics);
+    advice.onNodes();
+    if (moves.isEmpty() && cluster.brokers().keySet().stream().allMatch(disks::isOnline)) {
+      Layout layout = Layout.of(cluster, disks, Set.of());
+      advice.onReplicationFactors(layout);
+      advice.onBalance(Planner.glance(layout));
+    }
+    return advice.lines;
+  }
+
+  private void onMoves(List<Move> moves, List<String> throttledTopics) {
+    if (!moves.isEmpty()) {
+      long bytes = moves.stream().mapToLong(disks::lackingBytes).sum();
+      lines.add(
+          "Moving %s, with %s left to copy: './barnabas cluster moves'."
+              .formatted(TopicsCommand.counted(moves.size()), Sizes.words(bytes)));
+    } else if (!throttledTopics.isEmpty()) {
+      lines.add(
+          "Nothing moves, but a throttle is left on %s: './barnabas cluster moves --cancel'."
+              .formatted(named(throttledTopics)));
+    }
+  }
+
+  private void onNodes() {
+    for (int id : cluster.nodeIds()) {
+      boolean empty = cluster.partitions(one -> one.target().contains(id)).isEmpty();
+      if (disks.isCordoned(id)) {
+        lines.add(
+            "Node %d is cordoned: './barnabas cluster %s %d' goes on, './barnabas cluster fill %d' takes it back."
+                .formatted(id, empty ? "remove" : "drain", id, id));
+      } else if (cluster.state(id) == State.DOWN && !empty) {
+        lines.add(
+            "If node %d is gone for good: './barnabas cluster replace %d NEW'.".formatted(id, id));
+      }
+    }
+  }
+
+  private void onReplicationFactors(Layout layout) {
+    int usual = ReplicateCommand.usualFactor(cluster, disks);
+    List<String> topics =
+        layout.partitions().stream()
+            .filter(one -> !one.isInternal() && one.replicas().size() < usual)
+            .map(one -> one.name().topic())
+            .distinct()
+            .toList();
+    if (!topics.isEmpty()) {
+      lines.add(
+          "There are fewer than %d replicas of %s: './barnabas cluster replicate'."
+              .formatted(usual, named(topics)));
+    }
+  }
+
+  private void onBalance(Plan glance) {
+    if (glance.onMoreRacks() > 0) {
+      lines.add("Some partitions could be in more racks: './barnabas cluster fill'.");
+    }
+    List<Plan.Change> open =
+        glance.brokers().stream().filter(one -> !disks.isCordoned(one.brokerId())).toList();
+    SortedSet<Integer> lacking = new TreeSet<>(lacking(open, Share::replicas, 1));
+    lacking.addAll(lacking(open, Share::leaders, 1));
+    lacking.addAll(lacking(open, Share::bytes, Balancer.TOLERATED_BYTES));
+    for (int id : lacking) {
+      lines.add("Node %d has less than its share: './barnabas cluster fill'.".formatted(id));
+    }
+  }
+
+  /// The brokers that have little of something, and could get more.
+  private static List<Integer> lacking(
+      List<Plan.Change> brokers, ToLongFunction<Share> measure, long tolerated) {
+    double average =
+        brokers.stream().map(Plan.Change::before).mapToLong(measure).average().orElse(0);
+    double enough = Math.min(ENOUGH * average, average - tolerated);
+    return brokers.stream()
+        .filter(one -> measure.applyAsLong(one.before()) < enough)
+        .filter(one -> measure.applyAsLong(one.before()) < measure.applyAsLong(one.after()))
+        .map(Plan.Change::brokerId)
+        .toList();
+  }
+
+  private static String named(List<String> topics) {
+    return topics.size() == 1
+        ? "the topic " + topics.getFirst()
+        : topics.size() + " topics, such as " + topics.getFirst();
+  }
+}

@@ -1,0 +1,83 @@
+package barnabas.tools.cluster;
+
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.NodeFacts;
+import barnabas.tools.output.ToolFailure;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The clients by which a command asks each node itself. A node that is no broker has only
+/// controller listeners, whose TLS and login may differ from the brokers'. Owned by one command.
+final class NodeAccess implements AutoCloseable {
+
+  private static final String CONFIG = "--controller-config";
+
+  private final Administering admin;
+  private final @Nullable Administering forControllers;
+
+  NodeAccess(Options options) {
+    admin = new Administering(options.connecting);
+    try {
+      forControllers =
+          options.config == null
+              ? null
+              : Administering.forSingleNodes(options.connecting.withOnly(options.config));
+    } catch (ToolFailure wrong) {
+      admin.close();
+      throw wrong;
+    }
+  }
+
+  /// The client for the brokers.
+  Administering admin() {
+    return admin;
+  }
+
+  /// A controller is tried with both clients: a restart may move it to another listener.
+  ///
+  /// @throws ToolFailure if the node does not answer
+  NodeFacts facts(ClusterFacts cluster, int id) {
+    String advice = "";
+    if (!cluster.brokers().containsKey(id)) {
+      if (forControllers != null) {
+        try {
+          return NodeFacts.of(forControllers, cluster, id);
+        } catch (ToolFailure e) {
+          advice = "; with " + CONFIG + ": " + e.getMessage();
+        }
+      } else if (cluster.state(id) == ClusterFacts.State.UP) {
+        advice = "; if its controller listener needs other properties, give " + CONFIG + " FILE";
+      }
+    }
+    try {
+      return NodeFacts.of(admin, cluster, id);
+    } catch (ToolFailure e) {
+      String reason = "node " + id + " can't be asked: " + e.getMessage();
+      // No properties help while nobody listens, as in each restart.
+      throw new ToolFailure(reason.contains("connection refused") ? reason : reason + advice);
+    }
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+    if (forControllers != null) {
+      forControllers.close();
+    }
+  }
+
+  /// How brokers and controllers are reached.
+  static final class Options {
+    @Mixin Connecting connecting = new Connecting();
+
+    @Option(
+        names = CONFIG,
+        paramLabel = "FILE",
+        description =
+            "Client properties for nodes that are only controllers, if their listener needs others.")
+    @Nullable String config;
+  }
+}

@@ -1,0 +1,67 @@
+package barnabas.tools.cluster;
+
+import barnabas.host.config.LauncherName;
+import barnabas.metadata.image.Features;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.NodeFacts;
+import barnabas.tools.facts.QuorumFacts;
+import barnabas.tools.output.ToolFailure;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The releases that the nodes of a cluster run.
+///
+/// @param nodes those that answer
+/// @param troubles why the others don't, a line for each
+record Releases(List<NodeFacts> nodes, List<String> troubles) {
+
+  static Releases of(NodeAccess access) {
+    Administering admin = access.admin();
+    ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.of(admin));
+    var releases = new Releases(new ArrayList<>(), new ArrayList<>());
+    for (int id : cluster.nodeIds()) {
+      try {
+        releases.nodes.add(access.facts(cluster, id));
+      } catch (ToolFailure e) {
+        releases.troubles.add(String.valueOf(e.getMessage()));
+      }
+    }
+    return releases;
+  }
+
+  /// The cluster's level of `barnabas.version`.
+  int level() {
+    return nodes.stream().mapToInt(NodeFacts::level).max().orElse(0);
+  }
+
+  /// The highest level that any node knows.
+  int levelMax() {
+    return nodes.stream().mapToInt(NodeFacts::levelMax).max().orElse(0);
+  }
+
+  /// Why the cluster can't be brought to [#levelMax]; null if it can, or is there.
+  @Nullable String obstacle() {
+    if (!troubles.isEmpty()) {
+      return String.join("; ", troubles);
+    }
+    List<Integer> older =
+        nodes.stream().filter(one -> one.levelMax() < levelMax()).map(NodeFacts::id).toList();
+    return older.isEmpty()
+        ? null
+        : "level %d needs a newer release on the nodes %s: ./barnabas cluster upgrade"
+            .formatted(levelMax(), older);
+  }
+
+  /// The level, and what is left to do.
+  String summary() {
+    String next = obstacle();
+    if (next == null && level() < levelMax()) {
+      next = "to begin level " + levelMax() + ": ./barnabas cluster finalize";
+    }
+    return LauncherName.in(
+        "%s is at level %d%s"
+            .formatted(Features.BARNABAS_VERSION, level(), next == null ? "" : "; " + next));
+  }
+}

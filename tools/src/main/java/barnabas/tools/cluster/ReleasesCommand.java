@@ -1,0 +1,55 @@
+package barnabas.tools.cluster;
+
+import barnabas.tools.facts.NodeFacts;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Shows how far an upgrade has come.
+@Command(
+    name = "releases",
+    description = "Shows the release of each node, and the levels that it knows.",
+    footer = {"", "Examples:", "  ./barnabas cluster releases"},
+    mixinStandardHelpOptions = true)
+public final class ReleasesCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin NodeAccess.Options access = new NodeAccess.Options();
+
+  @Option(names = "--json", description = "As a JSON list.")
+  boolean json;
+
+  public ReleasesCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    try (var nodes = new NodeAccess(access)) {
+      Releases releases = Releases.of(nodes);
+      var table = new Table("NODE", "ADDRESS", "RELEASE", "LEVEL", "HIGHEST", "STARTED AT");
+      for (NodeFacts node : releases.nodes()) {
+        Object started = json ? (Object) node.startedMs() : Instant.ofEpochMilli(node.startedMs());
+        table.add(
+            node.id(),
+            node.address().toString(),
+            node.release().isEmpty() ? null : node.release(),
+            node.level(),
+            node.levelMax(),
+            node.tellsOfItself() ? started : null);
+      }
+      table.print(terminal.out(), json);
+      if (!releases.troubles().isEmpty()) {
+        terminal.out().flush();
+        throw new ToolFailure(String.join("; ", releases.troubles()));
+      }
+      if (!json) {
+        terminal.out().printf("%n%s%n", releases.summary());
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package barnabas.tools.cluster;
+
+import barnabas.client.TopicPartition;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.ClusterFacts.Partition;
+import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.facts.QuorumFacts;
+import barnabas.wire.DescribeQuorumResponse.ReplicaState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// When a node of this cluster may be stopped, and which one first.
+record RestartRules(ClusterFacts cluster) {
+
+  /// A voter that works has all that is committed much more often than this.
+  private static final long BEHIND_MS_MAX = 2_000;
+
+  /// The controller comes last, so that it changes only once.
+  List<Integer> order(Collection<Integer> nodeIds) {
+    int controller = cluster.quorum().log().leaderId();
+    return nodeIds.stream()
+        .sorted(
+            Comparator.<Integer, Boolean>comparing(id -> id == controller).thenComparing(id -> id))
+        .toList();
+  }
+
+  /// What is not well, so that no node may be stopped now; null if all is.
+  @Nullable String trouble() {
+    if (!cluster.quorum().hasLeader()) {
+      return "there is no quorum";
+    }
+    for (int id : cluster.nodeIds()) {
+      if (cluster.state(id) != State.UP) {
+        return "node " + id + (cluster.state(id) == State.DOWN ? " is down" : " does not answer");
+      }
+      if (isBehind(cluster.quorum().voter(id))) {
+        return "voter " + id + " is behind in the metadata log";
+      }
+    }
+    List<Partition> offline = cluster.partitions(Partition::isOffline);
+    if (!offline.isEmpty()) {
+      return "there is no leader for " + named(offline);
+    }
+    List<Partition> lagging = cluster.partitions(one -> !one.inSync().containsAll(one.replicas()));
+    return lagging.isEmpty() ? null : "a replica is not in sync in " + named(lagging);
+  }
+
+  /// What the stop of a node costs even when all is well; null if nothing.
+  @Nullable String downtime(int nodeId) {
+    List<String> costs = new ArrayList<>();
+    QuorumFacts quorum = cluster.quorum();
+    if (quorum.voter(nodeId) != null && quorum.voterIds().size() <= quorum.majority()) {
+      costs.add("the quorum");
+    }
+    List<Partition> needy =
+        cluster.partitions(
+            one -> one.replicas().contains(nodeId) && one.replicas().size() <= one.inSyncMin());
+    if (!needy.isEmpty()) {
+      costs.add("writes to " + named(needy));
+    }
+    return costs.isEmpty() ? null : String.join(" and ", costs);
+  }
+
+  private boolean isBehind(@Nullable ReplicaState voter) {
+    ReplicaState leader = cluster.quorum().voter(cluster.quorum().log().leaderId());
+    return voter != null
+        && leader != null
+        && leader.lastFetchTimestamp() - voter.lastCaughtUpTimestamp() >= BEHIND_MS_MAX;
+  }
+
+  private static String named(List<Partition> partitions) {
+    TopicPartition first = partitions.getFirst().name();
+    return partitions.size() == 1
+        ? first.toString()
+        : "%d partitions, such as %s".formatted(partitions.size(), first);
+  }
+}

@@ -1,0 +1,99 @@
+package barnabas.tools.cluster;
+
+import barnabas.client.NodeAdmin;
+import barnabas.host.Release;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.facts.NodeFacts;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.RestartNodeResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// The means by which a node is stopped and started again. What can't be done is a [ToolFailure].
+sealed interface Restarter {
+
+  /// The release that an upgrade is to bring a node to. Changes nothing.
+  String target(NodeFacts node);
+
+  /// Returns once the node is sure to stop, or has done so.
+  void restart(NodeFacts node);
+
+  /// The node does it, and starts the release that is installed on its host.
+  record Itself() implements Restarter {
+    @Override
+    public String target(NodeFacts node) {
+      return ask(node, true).release();
+    }
+
+    @Override
+    public void restart(NodeFacts node) {
+      ask(node, false);
+    }
+
+    private RestartNodeResponse ask(NodeFacts node, boolean validateOnly) {
+      String refusal = "node " + node.id() + " can't restart itself: ";
+      if (!node.tellsOfItself()) {
+        throw new ToolFailure(refusal + "its release is too old for that; use --run COMMAND");
+      }
+      // A node that stops may take its answer with it. The time of its start will tell.
+      List<ErrorCode> harmless = validateOnly ? List.of() : List.of(ErrorCode.NETWORK_EXCEPTION);
+      try {
+        return node.admin()
+            .probe(
+                Administering.unless(
+                    harmless,
+                    RestartNodeResponse.DEFAULT,
+                    (one, reply) ->
+                        new NodeAdmin(one, node.id(), node.address())
+                            .restart(node.startedMs(), validateOnly, reply)));
+      } catch (ToolFailure e) {
+        throw new ToolFailure(refusal + e.getMessage());
+      }
+    }
+  }
+
+  /// The operator's command does it. What that installs can't be known, and is taken to be the
+  /// release of this tool.
+  record ByCommand(String command, long timeoutMs) implements Restarter {
+    @Override
+    public String target(NodeFacts node) {
+      return Release.RUNNING.name();
+    }
+
+    @Override
+    public void restart(NodeFacts node) {
+      String subject = "the command for node " + node.id();
+      var shell = new ProcessBuilder("sh", "-c", command).inheritIO();
+      shell.environment().put("NODE_ID", Integer.toString(node.id()));
+      shell.environment().put("NODE_HOST", host(node));
+      try {
+        Process process = shell.start();
+        if (!process.waitFor(timeoutMs, TimeUnit.MILLISECONDS)) {
+          // Killing it could leave a release half installed.
+          throw new ToolFailure(
+              subject + " has not ended, and is left running as process " + process.pid());
+        }
+        if (process.exitValue() != 0) {
+          throw new ToolFailure(subject + " failed with exit code " + process.exitValue());
+        }
+      } catch (IOException e) {
+        throw new ToolFailure(subject + " can't be run: " + e.getMessage());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ToolFailure("interrupted");
+      }
+    }
+
+    /// It comes from the network, and must not become an option or a second word of the command.
+    private static String host(NodeFacts node) {
+      String host = node.address().host();
+      if (!host.matches("[\\w:][\\w.:%-]*")) {
+        throw new ToolFailure(
+            "node %d advertises '%s', which is no host".formatted(node.id(), host));
+      }
+      return host;
+    }
+  }
+}

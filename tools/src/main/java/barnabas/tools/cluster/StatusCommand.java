@@ -1,0 +1,188 @@
+package barnabas.tools.cluster;
+
+import barnabas.host.config.LauncherName;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.ClusterFacts.Partition;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.HiddenTopics;
+import barnabas.tools.facts.QuorumFacts;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.reassignment.MoveThrottle;
+import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
+import barnabas.wire.DescribeQuorumResponse.Listener;
+import barnabas.wire.DescribeQuorumResponse.ReplicaState;
+import barnabas.world.Network;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Shows on one screen how a cluster is, and what to do.
+@Command(
+    name = "status",
+    description = {
+      "Shows nodes and partitions, and what to do. The same as 'cluster' alone.",
+      "Exit code 1 without a quorum, if brokers can't connect to each other, or if a partition is offline or below its min ISR."
+    },
+    footer = {"", "Examples:", "  ./barnabas cluster", "  ./barnabas cluster status --json"},
+    mixinStandardHelpOptions = true)
+public final class StatusCommand implements Callable<Integer> {
+  private static final int PARTITIONS_SHOWN = 5;
+
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+
+  @Option(
+      names = "--all",
+      description = "Every partition that lacks a replica, not just the worst.")
+  boolean all;
+
+  @Option(names = "--json", description = "As a JSON object.")
+  boolean json;
+
+  public StatusCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    try (var admin = new Administering(connecting)) {
+      ClusterFacts cluster = ClusterFacts.of(admin, QuorumFacts.of(admin));
+      if (cluster.quorum().hasLeader() && HiddenTopics.arePossible(admin)) {
+        terminal.err().println("cluster: " + HiddenTopics.WORDS);
+      }
+      List<String> ofPeers = PeerAdvice.on(admin, cluster);
+      DiskFacts disks = DiskFacts.remeasured(admin, cluster);
+      var advice = new ArrayList<>(ofPeers);
+      advice.addAll(disks.advice());
+      ClusterAdvice.on(cluster).stream().map(LauncherName::in).forEach(advice::add);
+      List<String> hints =
+          LayoutAdvice.on(cluster, disks, MoveThrottle.throttledTopics(admin, cluster)).stream()
+              .map(LauncherName::in)
+              .toList();
+      if (json) {
+        printJson(cluster, disks, advice, hints);
+      } else {
+        print(cluster, advice);
+        hints.forEach(terminal.out()::println);
+      }
+      return cluster.isAvailable() && ofPeers.isEmpty() ? 0 : ToolFailure.REFUSED;
+    }
+  }
+
+  private void print(ClusterFacts cluster, List<String> advice) {
+    PrintStream out = terminal.out();
+    QuorumFacts quorum = cluster.quorum();
+    out.printf(
+        "cluster %s, %s%n%n",
+        cluster.id(),
+        quorum.hasLeader() ? "controller " + quorum.log().leaderId() : "no controller");
+    nodes(cluster).print(out);
+    out.println();
+    counts(cluster).print(out);
+    List<Partition> troubled = troubled(cluster);
+    int shown = all ? troubled.size() : Math.min(troubled.size(), PARTITIONS_SHOWN);
+    if (shown > 0) {
+      out.println();
+      table(troubled.subList(0, shown)).print(out);
+    }
+    if (shown < troubled.size()) {
+      out.printf("and %d more, which --all shows%n", troubled.size() - shown);
+    }
+    out.println();
+    (advice.isEmpty() ? List.of("All is well.") : advice).forEach(out::println);
+  }
+
+  private void printJson(
+      ClusterFacts cluster, DiskFacts disks, List<String> advice, List<String> hints) {
+    var object = new LinkedHashMap<String, @Nullable Object>();
+    object.put("cluster", cluster.id());
+    object.put("controller", cluster.quorum().log().leaderId());
+    object.put("nodes", nodes(cluster).objects());
+    object.putAll(counts(cluster).objects().getFirst());
+    object.put("troubled", table(troubled(cluster)).objects());
+    object.put("moving", cluster.partitions(one -> one.move() != null).size());
+    object.put("cordoned", cluster.nodeIds().stream().filter(disks::isCordoned).toList());
+    object.put("advice", advice);
+    object.put("hints", hints);
+    terminal.out().println(Json.of(object));
+  }
+
+  private static Table nodes(ClusterFacts cluster) {
+    var table =
+        new Table("NODE", "ADDRESS", "STATE", "QUORUM", "BEHIND", "LEADS", "REPLICAS", "IN SYNC");
+    QuorumFacts quorum = cluster.quorum();
+    for (int id : cluster.nodeIds()) {
+      ReplicaState voter = quorum.voter(id);
+      String role = voter == null ? "observer" : "voter";
+      table.add(
+          id,
+          address(cluster, id),
+          cluster.state(id).name().toLowerCase(Locale.ROOT),
+          id == quorum.log().leaderId() ? "leader" : role,
+          quorum.behind(voter == null ? quorum.observer(id) : voter),
+          cluster.partitions(one -> one.leader() == id).size(),
+          cluster.partitions(one -> one.replicas().contains(id)).size(),
+          cluster.partitions(one -> one.inSync().contains(id)).size());
+    }
+    return table;
+  }
+
+  private static Network.@Nullable Address address(ClusterFacts cluster, int nodeId) {
+    DescribeClusterBroker broker = cluster.brokers().get(nodeId);
+    if (broker != null) {
+      return new Network.Address(broker.host(), broker.port());
+    }
+    Listener listener = cluster.quorum().listener(nodeId);
+    return listener == null ? null : new Network.Address(listener.host(), listener.port());
+  }
+
+  private static Table counts(ClusterFacts cluster) {
+    var table =
+        new Table("PARTITIONS", "UNDER REPLICATED", "AT MIN ISR", "UNDER MIN ISR", "OFFLINE");
+    table.add(
+        cluster.partitions().size(),
+        cluster.partitions(Partition::isUnderReplicated).size(),
+        cluster.partitions(Partition::isAtMin).size(),
+        cluster.partitions(Partition::isUnderMin).size(),
+        cluster.partitions(Partition::isOffline).size());
+    return table;
+  }
+
+  /// The worst first, and among equals the users' own topics.
+  private static List<Partition> troubled(ClusterFacts cluster) {
+    return cluster.partitions(one -> one.isOffline() || one.isUnderReplicated()).stream()
+        .sorted(
+            Comparator.comparing((Partition one) -> !one.isOffline())
+                .thenComparingInt(one -> one.inSync().size() - one.inSyncMin())
+                .thenComparing(one -> one.name().topic().startsWith("__")))
+        .toList();
+  }
+
+  private static Table table(List<Partition> partitions) {
+    var table = new Table("TOPIC", "PARTITION", "LEADER", "REPLICAS", "IN SYNC", "MIN ISR");
+    for (Partition one : partitions) {
+      table.add(
+          one.name().topic(),
+          one.name().partition(),
+          one.isOffline() ? null : one.leader(),
+          one.replicas(),
+          one.inSync(),
+          one.inSyncMin());
+    }
+    return table;
+  }
+}

@@ -1,0 +1,77 @@
+package barnabas.tools.cluster;
+
+import barnabas.tools.connection.Administering;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.UpdateFeaturesResponse;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Restarts the nodes that don't run the new release yet, or changes the level of a feature.
+@Command(
+    name = "upgrade",
+    description = "Brings the nodes to a new release one at a time, or a feature to a level.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster upgrade",
+      "  ./barnabas cluster upgrade --node 3 --execute",
+      "  ./barnabas cluster upgrade --run 'ssh $NODE_HOST sudo apt-get install /tmp/barnabas.deb' --execute",
+      "  ./barnabas cluster upgrade group.version 1",
+      "  ./barnabas cluster upgrade group.version 0 --downgrade"
+    },
+    mixinStandardHelpOptions = true)
+public final class UpgradeCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin NodeAccess.Options access = new NodeAccess.Options();
+  @Mixin RestartOptions options = new RestartOptions();
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FEATURE",
+      description = "As 'cluster features' names it. It is changed at once.")
+  @Nullable String feature;
+
+  @Parameters(index = "1", arity = "0..1", paramLabel = "LEVEL")
+  @Nullable Short level;
+
+  @Option(names = "--downgrade", description = "The feature to a lower level.")
+  boolean lower;
+
+  public UpgradeCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    if (level == null && (feature != null || lower)) {
+      throw ToolFailure.usage(
+          "give FEATURE and LEVEL to change a feature, or --node to choose nodes");
+    }
+    if (level != null && (options.command != null || !options.nodes.isEmpty())) {
+      throw ToolFailure.usage("--node and --run don't go with a FEATURE");
+    }
+    try (var nodes = new NodeAccess(access)) {
+      if (feature != null && level != null) {
+        terminal.out().println(changeLevel(nodes.admin(), feature, level, lower));
+      } else {
+        new RollingRestart(nodes, terminal, options, RollingRestart.Aim.UPGRADE).run();
+        if (options.execute) {
+          terminal.out().println(Releases.of(nodes).summary());
+        }
+      }
+    }
+  }
+
+  /// @return a line that says what holds now
+  static String changeLevel(Administering admin, String feature, short level, boolean lower) {
+    admin.<UpdateFeaturesResponse>change(
+        (one, reply) -> one.brokers().updateFeature(feature, level, lower, reply));
+    return feature + " is at level " + level;
+  }
+}

@@ -1,0 +1,140 @@
+package barnabas.tools.connect;
+
+import barnabas.connect.Plugin;
+import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Goes from Maven coordinates to a running connector.
+@Command(
+    name = "add",
+    description = "Installs a plugin, checks the settings of its connector, and starts that.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas connect add io.debezium:debezium-connector-postgres:3.7.1.Final --file shop.properties",
+      "  ./barnabas connect add org.apache.kafka:connect-file:4.3.1 --class FileStreamSource \\",
+      "      --name lines --set file=/tmp/lines.txt --set topic=lines"
+    },
+    mixinStandardHelpOptions = true)
+public final class ConnectAddCommand implements Runnable {
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "GROUP:ARTIFACT:VERSION",
+      description = "The plugin's Maven coordinates. May be left out if it is installed.")
+  @Nullable String coordinates;
+
+  @Option(names = "--name", description = "Of the connector (default: after its class).")
+  @Nullable String name;
+
+  @Option(
+      names = "--class",
+      paramLabel = "CLASS",
+      description = "The connector's class, if the plugin has several.")
+  @Nullable String className;
+
+  @Mixin SettingOptions options = new SettingOptions();
+  @Mixin PluginOptions libraries = new PluginOptions();
+  @Mixin Connecting here = new Connecting();
+
+  private final Terminal terminal;
+
+  public ConnectAddCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    SortedMap<String, String> settings = options.given(terminal);
+    String asked =
+        className != null ? className : settings.getOrDefault(ConnectorSettings.CLASS, "");
+    Plugin plugin = coordinates == null ? null : libraries.plugin(coordinates);
+    if (plugin == null && (asked.isEmpty() || libraries.areGiven())) {
+      throw ToolFailure.usage("give the Maven coordinates of a plugin");
+    }
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      if (plugin != null) {
+        new ConnectPlugins(workers, terminal).install(plugin);
+      }
+      ConnectRest rest = workers.any();
+      ConnectorClass chosen = choose(ConnectPlugins.classes(rest), plugin, asked, settings);
+      String connector = name != null ? name : settings.getOrDefault("name", nameAfter(chosen));
+      ConnectorSettings.requireReachable(connector);
+      requireNew(rest, connector);
+      settings.put(ConnectorSettings.NAME, connector);
+      ConnectorSettings.bind(settings, chosen);
+      if (chosen.type().equals("sink")) {
+        ConnectorSettings.addDeadLetters(settings, connector);
+      } else if (chosen.name().startsWith("io.debezium.")) {
+        // With Debezium's 500 ms, a change may take over a second to its topic.
+        settings.putIfAbsent("poll.interval.ms", "50");
+      }
+      if (options.check(rest, settings, terminal)) {
+        DeadLetterTopic.create(workers.admin(), settings);
+        rest.send("POST", "/connectors", Map.of("name", connector, "config", settings));
+        ConnectorStart.await(workers, connector.strip(), "added", terminal);
+      }
+    }
+  }
+
+  private static ConnectorClass choose(
+      List<ConnectorClass> all,
+      @Nullable Plugin plugin,
+      String asked,
+      Map<String, String> settings) {
+    List<ConnectorClass> offered =
+        all.stream().filter(one -> plugin == null || one.isOf(plugin.main())).toList();
+    String version = plugin == null ? settings.get(ConnectorSettings.VERSION) : null;
+    List<ConnectorClass> fitting =
+        offered.stream()
+            .filter(one -> asked.isEmpty() || one.isCalled(asked))
+            .filter(one -> version == null || version.equals(one.version()))
+            .toList();
+    if (fitting.size() == 1) {
+      return fitting.getFirst();
+    }
+    if (offered.isEmpty() && plugin != null) {
+      throw new ToolFailure(
+          plugin.main()
+              + " has no connector that can be loaded; worker.log may say why, and"
+              + " './barnabas connect plugins remove' takes it out");
+    }
+    String names =
+        (fitting.isEmpty() ? offered : fitting)
+            .stream()
+                .map(one -> one.simpleName() + (plugin == null ? " " + one.version() : ""))
+                .collect(Collectors.joining(", "));
+    throw ToolFailure.usage(
+        fitting.isEmpty()
+            ? "there is no class " + asked + "; there are: " + names
+            : "choose by " + (asked.isEmpty() ? "--class" : "coordinates") + ": " + names);
+  }
+
+  /// `PostgresConnector` gives `postgres`, `JdbcSinkConnector` gives `jdbc-sink`.
+  private static String nameAfter(ConnectorClass chosen) {
+    return chosen
+        .simpleName()
+        .replaceFirst("(?<=.)Connector$", "")
+        .replaceFirst("(?<=.)(Sink|Source)$", "-$1")
+        .toLowerCase(Locale.ROOT);
+  }
+
+  private static void requireNew(ConnectRest rest, String connector) {
+    if (rest.get("/connectors").elements().stream().anyMatch(one -> one.text().equals(connector))) {
+      throw new ToolFailure(
+          connector + " is there already; give another --name, or use './barnabas connect set'");
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package barnabas.tools.connect;
+
+import barnabas.tools.connect.ConnectWorkers.Worker;
+import barnabas.tools.connect.ConnectorFacts.Part;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows and steers connectors.
+@Command(
+    name = "connect",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Moves data between topics and other systems, with Kafka Connect.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas connect add io.debezium:debezium-connector-postgres:3.7.1.Final --file shop.properties",
+      "  ./barnabas connect list"
+    },
+    mixinStandardHelpOptions = true)
+public final class ConnectCommand {
+  private static final long CHANGE_MS_MAX = 60_000;
+
+  private final Terminal terminal;
+
+  public ConnectCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Command(
+      description = "Shows the connectors: state, records a second, lag, and why one has failed.",
+      footer = {"", "Examples:", "  ./barnabas connect list --json"},
+      mixinStandardHelpOptions = true)
+  void list(
+      @Mixin Connecting here,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      table(ConnectorFacts.all(workers.running()))
+          .print(terminal.out(), json, "there are no connectors");
+    }
+  }
+
+  @Command(
+      description = "Shows a connector with its tasks and its settings, without secrets.",
+      footer = {"", "Examples:", "  ./barnabas connect describe postgres"},
+      mixinStandardHelpOptions = true)
+  void describe(
+      @Mixin Connecting here,
+      @Option(names = "--json", description = "As a JSON object.") boolean json,
+      @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      Map<String, String> settings = workers.any().get(ConnectRest.path(name) + "/config").texts();
+      List<ConnectRest> rests = workers.running();
+      ConnectorFacts facts =
+          workers.await(
+              name + " is looked up", CHANGE_MS_MAX, () -> ConnectorFacts.of(rests, name));
+      Table summary = table(List.of(facts));
+      Table parts = parts(facts);
+      if (json) {
+        Map<String, @Nullable Object> all = new LinkedHashMap<>(summary.objects().getFirst());
+        all.put("parts", parts.objects());
+        all.put("settings", ConnectorSettings.shown(settings));
+        terminal.out().println(Json.of(all));
+      } else {
+        summary.print(terminal.out());
+        terminal.out().println();
+        parts.print(terminal.out());
+        terminal.out().println();
+        ConnectorSettings.print(settings, terminal);
+      }
+    }
+  }
+
+  @Command(
+      description = "Pauses a connector.",
+      footer = {"", "Examples:", "  ./barnabas connect pause postgres"},
+      mixinStandardHelpOptions = true)
+  void pause(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
+    steer(here, "PUT", name, "/pause", "paused", "RUNNING", "STOPPED");
+  }
+
+  @Command(
+      description = "Lets a connector go on that is paused or stopped.",
+      footer = {"", "Examples:", "  ./barnabas connect resume postgres"},
+      mixinStandardHelpOptions = true)
+  void resume(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
+    steer(here, "PUT", name, "/resume", "resumed", "PAUSED", "STOPPED");
+  }
+
+  @Command(
+      description = "Restarts a connector and its tasks now. They read their secrets anew.",
+      footer = {"", "Examples:", "  ./barnabas connect restart postgres"},
+      mixinStandardHelpOptions = true)
+  void restart(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
+    steer(here, "POST", name, "/restart?includeTasks=true", "restarted");
+  }
+
+  @Command(
+      description = "Removes a connector. A new one of that name goes on at its offsets.",
+      footer = {"", "Examples:", "  ./barnabas connect remove postgres --reset-offsets"},
+      mixinStandardHelpOptions = true)
+  void remove(
+      @Mixin Connecting here,
+      @Option(names = "--reset-offsets", description = "Deletes its offsets too.") boolean reset,
+      @Parameters(paramLabel = "NAME", description = "The connector.") String name) {
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      ConnectRest rest = workers.any();
+      String path = ConnectRest.path(name);
+      List<String> leftovers = ConnectorLeftovers.of(rest.get(path + "/config").texts());
+      if (reset) {
+        rest.send("PUT", path + "/stop", null);
+        ConnectorStart.settled(workers, name, "RUNNING", "PAUSED");
+        rest.send("DELETE", path + "/offsets", null);
+      }
+      rest.send("DELETE", path, null);
+      terminal.out().println("removed " + name + (reset ? " and its offsets" : ""));
+      terminal.out().flush();
+      leftovers.forEach(line -> terminal.err().println("connect: " + line));
+      if (rest.get("/connectors").elements().isEmpty()) {
+        terminal
+            .err()
+            .println("connect: the workers end with the last './barnabas connect plugins remove'");
+      }
+    }
+  }
+
+  @Command(
+      description = "Shows the worker of each broker, and the address of its REST API.",
+      footer = {"", "Examples:", "  ./barnabas connect workers"},
+      mixinStandardHelpOptions = true)
+  void workers(
+      @Mixin Connecting here,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      var table = new Table("NODE", "STATE", "URL", "PID", "REASON");
+      for (Worker one : workers.all()) {
+        table.add(
+            one.node(),
+            one.told().state(),
+            Table.orNull(one.told().url()),
+            one.told().pid() < 0 ? null : one.told().pid(),
+            Table.orNull(one.told().reason()));
+      }
+      table.print(terminal.out(), json);
+    }
+  }
+
+  /// @param left states that the action ends
+  private void steer(
+      Connecting here, String method, String name, String action, String done, String... left) {
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      workers.any().send(method, ConnectRest.path(name) + action, null);
+      ConnectorStart.await(workers, name, done, terminal, left);
+    }
+  }
+
+  private static Table table(List<ConnectorFacts> connectors) {
+    var table =
+        new Table(
+            "NAME",
+            "TYPE",
+            "VERSION",
+            "STATE",
+            "TASKS",
+            "RECORDS",
+            "RATE",
+            "LAG",
+            "LAG MS",
+            "DEAD LETTERS",
+            "RESTARTS",
+            "REASON");
+    for (ConnectorFacts one : connectors) {
+      table.add(
+          one.name(),
+          one.text("type"),
+          Table.orNull(one.text("version")),
+          one.state(),
+          one.tasks().size(),
+          Math.round(one.sum(Part::records)),
+          rounded(one.sum(Part::rate)),
+          one.number("lag"),
+          one.number("lagMs"),
+          one.number("deadLetters"),
+          Math.round(one.sum(Part::restarts)),
+          Table.orNull(one.reason()));
+    }
+    return table;
+  }
+
+  private static Table parts(ConnectorFacts facts) {
+    var table = new Table("TASK", "STATE", "WORKER", "RECORDS", "RATE", "RESTARTS", "REASON");
+    for (Part part : facts.parts()) {
+      table.add(
+          part.task() < 0 ? null : part.task(),
+          part.state(),
+          Table.orNull(part.worker()),
+          part.records(),
+          rounded(part.rate()),
+          part.restarts(),
+          Table.orNull(part.reason()));
+    }
+    return table;
+  }
+
+  private static double rounded(double rate) {
+    return Math.round(rate * 10) / 10.0;
+  }
+}

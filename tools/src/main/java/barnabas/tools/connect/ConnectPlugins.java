@@ -1,0 +1,167 @@
+package barnabas.tools.connect;
+
+import barnabas.client.ConfigAdmin.Resource;
+import barnabas.connect.Coordinates;
+import barnabas.connect.Plugin;
+import barnabas.connect.WorkerState;
+import barnabas.tools.connect.ConnectWorkers.Worker;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Changes the cluster's `connect.plugins`, and waits for the brokers to follow.
+final class ConnectPlugins {
+  private static final String KEY = "connect.plugins";
+  private static final long INSTALL_MS_MAX = 30 * 60_000;
+
+  private final ConnectWorkers workers;
+  private final Terminal terminal;
+
+  /// A connector's class that the workers have.
+  ///
+  /// @param type `source` or `sink`
+  /// @param version as the class tells it
+  /// @param plugin empty if it is from the operator's `plugin.path`
+  record ConnectorClass(String name, String type, String version, String plugin) {
+    String simpleName() {
+      return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    /// Connect takes the simple name too, also without `Connector`.
+    boolean isCalled(String text) {
+      return Stream.of(name, simpleName(), simpleName().replaceFirst("Connector$", ""))
+          .anyMatch(text::equalsIgnoreCase);
+    }
+
+    /// Kafka's own connectors tell the version of Connect, which changes with Barnabas.
+    boolean tellsItsVersion() {
+      return !name.startsWith("org.apache.kafka.")
+          && !plugin.isEmpty()
+          && Plugin.parse(plugin).main().version().equals(version);
+    }
+
+    boolean isOf(Coordinates main) {
+      return names(plugin, main);
+    }
+  }
+
+  ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
+    this.workers = workers;
+    this.terminal = terminal;
+  }
+
+  static List<ConnectorClass> classes(ConnectRest rest) {
+    return rest.get("/barnabas/classes").elements().stream()
+        .map(
+            one ->
+                new ConnectorClass(
+                    one.at("name").text(),
+                    one.at("type").text(),
+                    one.at("version").text(),
+                    one.at("plugin").text()))
+        .toList();
+  }
+
+  /// Returns once all workers run with it. If it can't be installed, all stays as it was.
+  ///
+  /// @param wanted without libraries of its own, it is satisfied by any that has its coordinates
+  void install(Plugin wanted) {
+    List<String> others =
+        workers.enabled().stream()
+            .flatMap(worker -> worker.told().plugins().stream())
+            .filter(one -> !one.checksum().isEmpty() && names(one.plugin(), wanted.main()))
+            .map(ConnectPlugin::plugin)
+            .distinct()
+            .toList();
+    boolean bare = wanted.with().isEmpty() && wanted.without().isEmpty();
+    String plugin = bare && !others.isEmpty() ? others.getLast() : wanted.toString();
+    boolean isNew = !others.contains(plugin);
+    if (isNew) {
+      terminal.err().println("connect: installing " + plugin);
+      alter(plugin, true);
+    }
+    List<Worker> all =
+        workers.awaitAll(
+            "the brokers fetch it", INSTALL_MS_MAX, one -> of(one, plugin).isPresent());
+    String fault = fault(all, plugin);
+    if (!fault.isEmpty()) {
+      if (isNew) {
+        alter(plugin, false);
+      }
+      throw new ToolFailure(plugin + " can't be installed; " + fault);
+    }
+    // Also those that failed: they would be tried for ever.
+    listed(wanted.main()).stream()
+        .filter(one -> !one.equals(plugin))
+        .forEach(one -> alter(one, false));
+    workers.awaitRunning();
+  }
+
+  /// Returns once no worker has it.
+  void uninstall(Coordinates main) {
+    List<String> listed = listed(main);
+    if (listed.isEmpty()) {
+      throw new ToolFailure(
+          main
+              + " is not in the cluster's "
+              + KEY
+              + "; './barnabas connect plugins list' names those");
+    }
+    listed.forEach(plugin -> alter(plugin, false));
+    workers.awaitAll(
+        "the workers drop it",
+        INSTALL_MS_MAX,
+        one ->
+            !one.is(WorkerState.STARTING)
+                && listed.stream().allMatch(plugin -> of(one, plugin).isEmpty()));
+  }
+
+  private static String fault(List<Worker> all, String plugin) {
+    String checksum = of(all.getFirst(), plugin).orElseThrow().checksum();
+    for (Worker worker : all) {
+      ConnectPlugin outcome = of(worker, plugin).orElseThrow();
+      if (outcome.checksum().isEmpty()) {
+        return "node " + worker.node() + ": " + outcome.reason();
+      }
+      if (!outcome.checksum().equals(checksum)) {
+        return "nodes %d and %d have other jars for it; compare their plugins.lock"
+            .formatted(all.getFirst().node(), worker.node());
+      }
+    }
+    return "";
+  }
+
+  private static Optional<ConnectPlugin> of(Worker worker, String plugin) {
+    return worker.told().plugins().stream().filter(one -> one.plugin().equals(plugin)).findFirst();
+  }
+
+  /// The list may have been set by hand, to any text.
+  private static boolean names(String plugin, Coordinates main) {
+    return plugin.split("\\s", 2)[0].equals(main.toString());
+  }
+
+  private List<String> listed(Coordinates main) {
+    DescribeConfigsResult configs =
+        workers.admin().ask((one, reply) -> one.configs().describe(Resource.allBrokers(), reply));
+    return configs.configs().stream()
+        .filter(config -> config.name().equals(KEY))
+        .flatMap(config -> Stream.of(Objects.toString(config.value(), "").split(",", -1)))
+        .map(String::strip)
+        .filter(plugin -> names(plugin, main))
+        .toList();
+  }
+
+  private void alter(String plugin, boolean add) {
+    workers
+        .admin()
+        .<AlterConfigsResourceResponse>change(
+            (one, reply) ->
+                one.configs().alterList(Resource.allBrokers(), KEY, plugin, add, reply));
+  }
+}

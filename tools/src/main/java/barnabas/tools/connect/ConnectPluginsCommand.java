@@ -1,0 +1,122 @@
+package barnabas.tools.connect;
+
+import barnabas.connect.Coordinates;
+import barnabas.connect.Plugin;
+import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
+import barnabas.tools.connect.ConnectWorkers.Worker;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.JsonValue;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows and changes which plugins the workers have.
+@Command(
+    name = "plugins",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Shows, installs and removes plugins. A change restarts the workers.",
+    footer = {"", "Examples:", "  ./barnabas connect plugins list"},
+    mixinStandardHelpOptions = true)
+public final class ConnectPluginsCommand {
+  private static final String COORDINATES = "GROUP:ARTIFACT:VERSION";
+
+  private final Terminal terminal;
+
+  public ConnectPluginsCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Command(
+      description = "Shows the plugins of each broker, and why one is not installed.",
+      footer = {"", "Examples:", "  ./barnabas connect plugins list --json"},
+      mixinStandardHelpOptions = true)
+  void list(
+      @Mixin Connecting here,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      var table = new Table("NODE", "PLUGIN", "CHECKSUM", "REASON");
+      for (Worker worker : workers.enabled()) {
+        for (ConnectPlugin one : worker.told().plugins()) {
+          table.add(
+              worker.node(),
+              one.plugin(),
+              Table.orNull(one.checksum()),
+              Table.orNull(one.reason()));
+        }
+      }
+      table.print(terminal.out(), json, "there are no plugins");
+    }
+  }
+
+  @Command(
+      description = "Installs a plugin without a connector, and names its classes.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas connect plugins add org.apache.kafka:connect-mirror:4.3.1"
+      },
+      mixinStandardHelpOptions = true)
+  void add(
+      @Mixin Connecting here,
+      @Mixin PluginOptions libraries,
+      @Parameters(paramLabel = COORDINATES, description = "The plugin.") String coordinates) {
+    Plugin plugin = libraries.plugin(coordinates);
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      new ConnectPlugins(workers, terminal).install(plugin);
+      terminal.out().println("installed " + plugin.main());
+      ConnectPlugins.classes(workers.any()).stream()
+          .filter(one -> one.isOf(plugin.main()))
+          .forEach(one -> terminal.out().println("  " + one.type() + " " + one.name()));
+    }
+  }
+
+  @Command(
+      description = "Removes a plugin that no connector uses. With the last, the workers end.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas connect plugins remove org.apache.kafka:connect-mirror:4.3.1"
+      },
+      mixinStandardHelpOptions = true)
+  void remove(
+      @Mixin Connecting here,
+      @Option(names = "--force", description = "Without asking the workers whether it is used.")
+          boolean force,
+      @Parameters(paramLabel = COORDINATES, description = "The plugin.") String coordinates) {
+    Coordinates main = PluginOptions.coordinates(coordinates);
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      if (!force) {
+        requireUnused(workers, main);
+      }
+      new ConnectPlugins(workers, terminal).uninstall(main);
+      terminal.out().println("removed " + main);
+    }
+  }
+
+  private static void requireUnused(ConnectWorkers workers, Coordinates main) {
+    List<ConnectRest> running;
+    try {
+      running = workers.running();
+    } catch (ToolFailure failure) {
+      throw new ToolFailure(failure.getMessage() + "; --force removes the plugin nevertheless");
+    }
+    if (running.isEmpty()) {
+      return;
+    }
+    ConnectRest rest = running.getFirst();
+    List<ConnectorClass> classes = ConnectPlugins.classes(rest);
+    for (JsonValue name : rest.get("/connectors").elements()) {
+      Map<String, String> settings = rest.get(ConnectRest.path(name.text()) + "/config").texts();
+      if (ConnectorSettings.classOf(settings, classes).filter(one -> one.isOf(main)).isPresent()) {
+        throw new ToolFailure("the connector " + name.text() + " uses it; remove or upgrade that");
+      }
+    }
+  }
+}

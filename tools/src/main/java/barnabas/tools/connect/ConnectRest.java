@@ -1,0 +1,155 @@
+package barnabas.tools.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import barnabas.auth.PlainClient;
+import barnabas.security.ClientSecurity;
+import barnabas.security.tls.TlsContext;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.JsonValue;
+import barnabas.tools.output.ToolFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.util.Base64;
+import java.util.Map;
+import java.util.TreeMap;
+import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
+
+/// Connect's REST API at one broker, with the trust and the password of the client's properties.
+final class ConnectRest {
+  private static final int CONNECT_MS_MAX = 5_000;
+  private static final int ANSWER_MS_MAX = 110_000;
+  private static final int ATTEMPTS_MAX = 120;
+  private static final long PAUSE_MS = 250;
+  private static final String BAD_SETTING = "org.apache.kafka.common.config.ConfigException: ";
+
+  private final String url;
+  private final Administering admin;
+  private final @Nullable TlsContext tls;
+
+  private record Answer(int status, JsonValue body) {
+    String message() {
+      return body.at("message").text();
+    }
+
+    /// Nothing was changed, and the cause passes.
+    boolean isTooEarly(String method) {
+      return status == HttpURLConnection.HTTP_UNAVAILABLE
+          || (status == HttpURLConnection.HTTP_BAD_GATEWAY && method.equals("GET"))
+          || (status == HttpURLConnection.HTTP_CONFLICT && !message().contains("already exists"));
+    }
+  }
+
+  ConnectRest(String url, Administering admin, Map<String, String> client) {
+    this.url = url;
+    this.admin = admin;
+    if (url.startsWith("https:")) {
+      var secure = new TreeMap<>(client);
+      secure.put("security.protocol", "SSL");
+      this.tls = ClientSecurity.of(secure).tls();
+    } else {
+      this.tls = null;
+      if (client.getOrDefault("security.protocol", "").matches("(?i).*SSL")
+          && !url.matches("http://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+")) {
+        throw new ToolFailure(url + " lacks the TLS that the client's properties ask for");
+      }
+    }
+  }
+
+  /// The path of a connector.
+  static String path(String connector) {
+    return "/connectors/" + URLEncoder.encode(connector, UTF_8).replace("+", "%20");
+  }
+
+  JsonValue get(String path) {
+    return send("GET", path, null);
+  }
+
+  /// Rides out a rebalance or a restart of the worker.
+  ///
+  /// @throws ToolFailure with Connect's words
+  JsonValue send(String method, String path, @Nullable Map<String, ?> body) {
+    Answer answer = once(method, path, body);
+    for (int attempt = 1; answer.isTooEarly(method) && attempt < ATTEMPTS_MAX; attempt++) {
+      admin.pause(PAUSE_MS);
+      answer = once(method, path, body);
+    }
+    if (answer.status() < HttpURLConnection.HTTP_MULT_CHOICE) {
+      return answer.body();
+    }
+    throw new ToolFailure(
+        switch (answer.status()) {
+          case HttpURLConnection.HTTP_UNAUTHORIZED ->
+              url + " needs a user with a password (SCRAM) in " + Connecting.CONFIG;
+          case HttpURLConnection.HTTP_NOT_FOUND ->
+              answer.message() + "; './barnabas connect list' names the connectors";
+          default -> words(answer.status(), answer.message());
+        });
+  }
+
+  /// A reference that leads nowhere is the user's slip, though Connect answers it with 500.
+  static String words(int status, String message) {
+    return message.startsWith(BAD_SETTING)
+        ? message.substring(BAD_SETTING.length())
+        : message + " (HTTP " + status + ")" + advice(message);
+  }
+
+  private static String advice(String message) {
+    return message.matches("(?s).*(NoClassDefFound|NoSuchMethod|NoSuchField)Error.*")
+        ? "; the plugin lacks a library, which --with adds, or it was built for another Kafka Connect"
+        : "";
+  }
+
+  private Answer once(String method, String path, @Nullable Map<String, ?> body) {
+    try {
+      HttpURLConnection http = open(path);
+      http.setRequestMethod(method);
+      if (!method.equals("GET") && !method.equals("DELETE")) {
+        http.setRequestProperty("Content-Type", "application/json");
+        http.setDoOutput(true);
+        try (OutputStream out = http.getOutputStream()) {
+          out.write((body == null ? "" : Json.of(body)).getBytes(UTF_8));
+        }
+      }
+      int status = http.getResponseCode();
+      try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
+        String text = in == null ? "" : new String(in.readAllBytes(), UTF_8);
+        boolean json = String.valueOf(http.getContentType()).contains("json");
+        return new Answer(
+            status, json ? JsonValue.of(text) : new JsonValue(Map.of("message", text)));
+      }
+    } catch (ConnectException e) {
+      throw new ToolFailure(
+          "%s can't be reached (%s); the broker's connect.listener says where it listens"
+              .formatted(url, e.getMessage()));
+    } catch (IOException e) {
+      throw new ToolFailure(url + " did not answer: " + e);
+    }
+  }
+
+  private HttpURLConnection open(String path) throws IOException {
+    var http = (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
+    if (tls != null && http instanceof HttpsURLConnection https) {
+      https.setSSLSocketFactory(tls.sslContext().getSocketFactory());
+    }
+    http.setConnectTimeout(CONNECT_MS_MAX);
+    http.setReadTimeout(ANSWER_MS_MAX);
+    http.setInstanceFollowRedirects(false);
+    http.setRequestProperty("Accept", "application/json");
+    PlainClient login = admin.passwordLogin();
+    if (login != null) {
+      byte[] pair = (login.user() + ":" + login.password().reveal()).getBytes(UTF_8);
+      http.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
+    return http;
+  }
+}

@@ -1,0 +1,61 @@
+package barnabas.tools.connect;
+
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Changes some settings of a connector.
+@Command(
+    name = "set",
+    description = "Changes settings of a connector, once they are checked. The others stay.",
+    footer = {"", "Examples:", "  ./barnabas connect set jdbc-sink tasks.max=3 --unset batch.size"},
+    mixinStandardHelpOptions = true)
+public final class ConnectSetCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The connector.")
+  String name = "";
+
+  @Parameters(index = "1..*", paramLabel = "KEY=VALUE", description = "New values.")
+  Map<String, String> pairs = new LinkedHashMap<>();
+
+  @Option(names = "--unset", paramLabel = "KEY", description = "A setting to take back.")
+  List<String> unset = new ArrayList<>();
+
+  @Mixin SettingOptions options = new SettingOptions();
+  @Mixin Connecting here = new Connecting();
+
+  private final Terminal terminal;
+
+  public ConnectSetCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    options.pairs.putAll(pairs);
+    SortedMap<String, String> changes = options.given(terminal);
+    if (changes.isEmpty() && unset.isEmpty()) {
+      throw ToolFailure.usage("give KEY=VALUE, --file or --unset");
+    }
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      Map<String, String> all = workers.any().get(ConnectRest.path(name) + "/config").texts();
+      for (String key : unset) {
+        if (all.remove(key) == null) {
+          throw new ToolFailure(name + " has no setting " + key);
+        }
+      }
+      all.putAll(changes);
+      all.put(ConnectorSettings.NAME, name);
+      options.replace(workers, name, all, "changed", terminal);
+    }
+  }
+}

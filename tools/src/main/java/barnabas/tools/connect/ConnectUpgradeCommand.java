@@ -1,0 +1,81 @@
+package barnabas.tools.connect;
+
+import barnabas.connect.Plugin;
+import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// Moves one connector to another version of its plugin (KIP-891).
+@Command(
+    name = "upgrade",
+    description =
+        "Moves a connector to another version of its plugin, with its offsets. Other connectors"
+            + " keep their versions.",
+    footer = {"", "Examples:", "  ./barnabas connect upgrade postgres 3.7.1.Final"},
+    mixinStandardHelpOptions = true)
+public final class ConnectUpgradeCommand implements Runnable {
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The connector.")
+  String name = "";
+
+  @Parameters(index = "1", paramLabel = "VERSION", description = "A version, or whole coordinates.")
+  String version = "";
+
+  @Mixin SettingOptions options = new SettingOptions();
+  @Mixin PluginOptions libraries = new PluginOptions();
+  @Mixin Connecting here = new Connecting();
+
+  private final Terminal terminal;
+
+  public ConnectUpgradeCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    Map<String, String> changes = options.given(terminal);
+    try (var workers = new ConnectWorkers(here, terminal)) {
+      Map<String, String> all = workers.any().get(ConnectRest.path(name) + "/config").texts();
+      String className = all.getOrDefault(ConnectorSettings.CLASS, "");
+      Plugin next = next(ConnectPlugins.classes(workers.any()), all);
+      new ConnectPlugins(workers, terminal).install(next);
+      ConnectorClass chosen =
+          ConnectPlugins.classes(workers.any()).stream()
+              .filter(one -> one.isOf(next.main()) && one.isCalled(className))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new ToolFailure(
+                          "%s has no %s, or one that tells the same version as another plugin's"
+                              .formatted(next.main(), className)));
+      all.putAll(changes);
+      ConnectorSettings.bind(all, chosen);
+      options.replace(workers, name, all, "upgraded", terminal);
+    }
+  }
+
+  /// It keeps the libraries of the present one, unless others are named.
+  private Plugin next(List<ConnectorClass> classes, Map<String, String> settings) {
+    Optional<Plugin> present =
+        ConnectorSettings.classOf(settings, classes)
+            .map(ConnectorClass::plugin)
+            .filter(plugin -> !plugin.isEmpty())
+            .map(Plugin::parse);
+    if (present.isEmpty() && !version.contains(":")) {
+      throw ToolFailure.usage("the plugin of " + name + " is not known; give whole coordinates");
+    }
+    Plugin named =
+        libraries.plugin(
+            version.contains(":") ? version : present.orElseThrow().main().name() + ":" + version);
+    return libraries.areGiven()
+        ? named
+        : present.map(old -> new Plugin(named.main(), old.with(), old.without())).orElse(named);
+  }
+}

@@ -1,0 +1,177 @@
+package barnabas.tools.connect;
+
+import barnabas.client.NodeAdmin;
+import barnabas.client.Topology;
+import barnabas.connect.WorkerState;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Durations;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeNodeResponse;
+import barnabas.wire.DescribeNodeResponse.ConnectWorker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The Connect workers of a cluster, as their brokers tell of them.
+final class ConnectWorkers implements AutoCloseable {
+  private static final long LOOK_MS = 100;
+
+  /// Enough for a worker that can't reach its brokers to say so.
+  private static final long START_MS_MAX = 200_000;
+
+  private final Connecting connecting;
+  private final Terminal terminal;
+  private final Administering admin;
+
+  /// The worker of one broker.
+  record Worker(int node, ConnectWorker told) {
+    boolean is(WorkerState state) {
+      return told.state().equals(state.word());
+    }
+
+    String reason() {
+      return "node " + node + ": " + told.reason();
+    }
+  }
+
+  ConnectWorkers(Connecting connecting, Terminal terminal) {
+    this.connecting = connecting;
+    this.terminal = terminal;
+    this.admin = new Administering(connecting);
+  }
+
+  Administering admin() {
+    return admin;
+  }
+
+  /// Of each broker that is up.
+  List<Worker> all() {
+    Topology cluster = admin.ask((one, reply) -> one.describe(List.of(), reply));
+    return cluster.brokers().values().stream().map(this::ask).toList();
+  }
+
+  /// Those that may run.
+  ///
+  /// @throws ToolFailure if there is none
+  List<Worker> enabled() {
+    List<Worker> all = all();
+    List<Worker> enabled = all.stream().filter(one -> !one.is(WorkerState.DISABLED)).toList();
+    if (enabled.isEmpty()) {
+      throw new ToolFailure(
+          "no broker runs Kafka Connect" + (all.isEmpty() ? "" : "; " + all.getFirst().reason()));
+    }
+    return enabled;
+  }
+
+  /// The REST APIs of the workers that run; none if no plugin is installed. Waits while there is
+  /// none and one is starting.
+  List<ConnectRest> running() {
+    return await(
+        "a worker starts",
+        START_MS_MAX,
+        () -> {
+          List<Worker> workers = enabled();
+          List<ConnectRest> running = new ArrayList<>();
+          workers.stream().filter(this::answers).forEach(one -> running.add(rest(one)));
+          if (running.isEmpty()) {
+            requireNoFailure(workers);
+          }
+          boolean idle = workers.stream().allMatch(one -> one.is(WorkerState.IDLE));
+          return running.isEmpty() && !idle ? null : running;
+        });
+  }
+
+  /// The REST API of one worker.
+  ConnectRest any() {
+    List<ConnectRest> running = running();
+    if (running.isEmpty()) {
+      throw new ToolFailure("there are no connectors; './barnabas connect add' makes one");
+    }
+    return running.getFirst();
+  }
+
+  /// Waits until all workers that may run are as wanted.
+  List<Worker> awaitAll(String what, long msMax, Predicate<Worker> wanted) {
+    return await(
+        what,
+        msMax,
+        () -> {
+          List<Worker> workers = enabled();
+          return workers.stream().allMatch(wanted) ? workers : null;
+        });
+  }
+
+  /// Waits until all run, with the plugins that they have installed.
+  void awaitRunning() {
+    Predicate<Worker> settled = one -> one.is(WorkerState.RUNNING) || one.is(WorkerState.FAILED);
+    requireNoFailure(awaitAll("the workers start", START_MS_MAX, settled));
+  }
+
+  /// Looks until there is a result.
+  ///
+  /// @param what goes on meanwhile
+  <T> T await(String what, long msMax, Supplier<@Nullable T> look) {
+    long begunNanos = System.nanoTime();
+    try (Progress progress = terminal.progress()) {
+      while (true) {
+        T result = look.get();
+        double seconds = (System.nanoTime() - begunNanos) / 1e9;
+        if (result != null) {
+          return result;
+        }
+        if (seconds * 1_000 > msMax) {
+          throw new ToolFailure(
+              "gave up after %s, while %s; that goes on, see the broker's log"
+                  .formatted(Durations.words(seconds), what));
+        }
+        if (progress.due()) {
+          progress.show(what + ", " + Durations.words(seconds));
+        }
+        admin.pause(LOOK_MS);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+  }
+
+  private boolean answers(Worker worker) {
+    return worker.is(WorkerState.RUNNING)
+        || (worker.is(WorkerState.INSTALLING) && worker.told().pid() >= 0);
+  }
+
+  private ConnectRest rest(Worker worker) {
+    return new ConnectRest(worker.told().url(), admin, connecting.given());
+  }
+
+  private static void requireNoFailure(List<Worker> workers) {
+    for (Worker worker : workers) {
+      if (worker.is(WorkerState.FAILED)) {
+        throw new ToolFailure("the worker does not start; " + worker.reason());
+      }
+    }
+  }
+
+  private Worker ask(Topology.Broker broker) {
+    DescribeNodeResponse node =
+        admin.probe(
+            (one, reply) -> new NodeAdmin(one, broker.id(), broker.address()).describe(reply));
+    ConnectWorker told = node.connectWorker();
+    return new Worker(
+        broker.id(),
+        told != null
+            ? told
+            : ConnectWorker.DEFAULT
+                .withState(WorkerState.DISABLED.word())
+                .withReason(
+                    "it is of an earlier release or inside a test, or this user lacks"
+                        + " DESCRIBE_CONFIGS on the cluster"));
+  }
+}

@@ -1,0 +1,76 @@
+package barnabas.tools.connect;
+
+import barnabas.tools.connect.ConnectorFacts.Part;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Waits until a connector has started, and says how that went.
+final class ConnectorStart {
+  private static final long START_MS_MAX = 120_000;
+
+  /// A state counts once it has lasted so long. Just after a change it is still that of the old
+  /// tasks, and a task that can't reach its database runs for a moment.
+  private static final long SETTLE_NANOS = 1_000_000_000L;
+
+  /// For states that may be outdated for longer: no tasks yet, a failure from before a change, or
+  /// one that the connector was told to leave.
+  private static final long DOUBT_NANOS = 10_000_000_000L;
+
+  private final List<String> left;
+  private List<String> seen = List.of();
+  private long sinceNanos;
+  private boolean failedThroughout = true;
+
+  /// @param left states that the connector and its tasks were told to leave
+  ConnectorStart(String... left) {
+    this.left = List.of(left);
+  }
+
+  /// @param done what was done to it, such as `added`
+  /// @throws ToolFailure if it has failed
+  static void await(
+      ConnectWorkers workers, String name, String done, Terminal terminal, String... left) {
+    ConnectorFacts facts = settled(workers, name, left);
+    if (facts.state().equals(ConnectorFacts.FAILED)) {
+      throw new ToolFailure(
+          "%s %s, but it has failed: %s; it is restarted with growing pauses, and"
+                  .formatted(done, name, facts.reason())
+              + " './barnabas connect set' changes its settings");
+    }
+    int tasks = facts.tasks().size();
+    terminal
+        .out()
+        .println(
+            "%s %s: %s, %d task%s"
+                .formatted(done, name, facts.state(), tasks, tasks == 1 ? "" : "s"));
+  }
+
+  /// Waits until its state lasts.
+  static ConnectorFacts settled(ConnectWorkers workers, String name, String... left) {
+    List<ConnectRest> rests = workers.running();
+    var start = new ConnectorStart(left);
+    return workers.await(
+        name + " changes its state",
+        START_MS_MAX,
+        () -> start.lasting(ConnectorFacts.of(rests, name), System.nanoTime()));
+  }
+
+  /// The same facts if they count; else null.
+  @Nullable ConnectorFacts lasting(@Nullable ConnectorFacts facts, long nowNanos) {
+    List<String> states =
+        facts == null ? List.of() : facts.parts().stream().map(Part::state).toList();
+    if (!states.equals(seen)) {
+      seen = states;
+      sinceNanos = nowNanos;
+    }
+    failedThroughout &= facts != null && facts.state().equals(ConnectorFacts.FAILED);
+    if (facts == null || List.of("UNASSIGNED", "RESTARTING").contains(facts.state())) {
+      return null;
+    }
+    boolean lacksTasks = facts.state().equals(ConnectorFacts.RUNNING) && facts.tasks().isEmpty();
+    boolean doubtful = lacksTasks || failedThroughout || states.stream().anyMatch(left::contains);
+    return nowNanos - sinceNanos >= (doubtful ? DOUBT_NANOS : SETTLE_NANOS) ? facts : null;
+  }
+}

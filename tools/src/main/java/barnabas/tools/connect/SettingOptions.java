@@ -1,0 +1,69 @@
+package barnabas.tools.connect;
+
+import barnabas.tools.output.Terminal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that give a connector its settings.
+final class SettingOptions {
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "A setting of the connector. May be repeated.")
+  Map<String, String> pairs = new LinkedHashMap<>();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Settings as properties, or as the JSON of Connect's REST API.")
+  @Nullable Path file;
+
+  @Option(names = "--dry-run", description = "Only checks the settings, and prints them.")
+  boolean dryRun;
+
+  SortedMap<String, String> given(Terminal terminal) {
+    List<String> warnings = new ArrayList<>();
+    SortedMap<String, String> given =
+        file == null ? new TreeMap<>() : ConnectorSettings.read(file, warnings);
+    warnings.forEach(line -> terminal.err().println("connect: " + line));
+    pairs.forEach((key, value) -> given.put(key.strip(), value));
+    ConnectorSettings.refuseSecrets(given);
+    return given;
+  }
+
+  /// Checks the settings of a connector that is there, and brings them into force.
+  ///
+  /// @param done what that is called afterwards
+  void replace(
+      ConnectWorkers workers,
+      String name,
+      Map<String, String> all,
+      String done,
+      Terminal terminal) {
+    ConnectRest rest = workers.any();
+    if (check(rest, all, terminal)) {
+      rest.send("PUT", ConnectRest.path(name) + "/config", all);
+      // Connect restarts a task only if its own settings have changed.
+      rest.send(
+          "POST", ConnectRest.path(name) + "/restart?includeTasks=true&onlyFailed=true", null);
+      ConnectorStart.await(workers, name, done, terminal);
+    }
+  }
+
+  /// @return whether they are to be stored
+  boolean check(ConnectRest rest, Map<String, String> all, Terminal terminal) {
+    ConnectorSettings.check(rest, all, terminal);
+    if (dryRun) {
+      ConnectorSettings.print(all, terminal);
+    }
+    return !dryRun;
+  }
+}

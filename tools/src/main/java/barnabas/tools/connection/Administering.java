@@ -1,0 +1,216 @@
+package barnabas.tools.connection;
+
+import barnabas.auth.PlainClient;
+import barnabas.auth.Scram;
+import barnabas.auth.ScramClient;
+import barnabas.client.Admin;
+import barnabas.client.ClientSettings;
+import barnabas.client.Connector;
+import barnabas.client.Reply;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// An admin client that the main thread can wait for.
+public final class Administering implements AutoCloseable {
+
+  private static final long LOOK_MS = 100;
+  private static final long TROUBLE_NANOS = 1_000_000_000L;
+  private static final Map<String, String> PATIENCE = Map.of("default.api.timeout.ms", "120000");
+
+  private final ToolLoop loop;
+  private final Admin admin;
+  private final boolean patient;
+
+  /// Finds its broker, or fails soon.
+  public Administering(Connecting connecting) {
+    this(connecting, false, connecting::reach);
+  }
+
+  /// For long work: once it has found a broker, it rides out nodes that fail.
+  public static Administering patient(Connecting connecting) {
+    return new Administering(connecting, true, connecting::reach);
+  }
+
+  /// Only to [#probe] nodes by their addresses: it looks for no broker.
+  public static Administering forSingleNodes(Connecting connecting) {
+    return new Administering(connecting, false, _ -> {});
+  }
+
+  private Administering(Connecting connecting, boolean patient, Consumer<ToolLoop> reach) {
+    this.patient = patient;
+    ClientSettings settings =
+        connecting.settings(
+            patient ? PATIENCE : Map.of(), ClientSettings::of, ClientSettings::unknownKeys);
+    loop = connecting.loop();
+    try {
+      reach.accept(loop);
+      admin =
+          loop.await(
+              promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
+    } catch (ToolFailure unreachable) {
+      loop.close();
+      throw unreachable;
+    }
+  }
+
+  public boolean isPatient() {
+    return patient;
+  }
+
+  /// Whether it logs in with this user's password.
+  public boolean logsInAs(String user) {
+    PlainClient own = passwordLogin();
+    return own != null && own.user().equals(user);
+  }
+
+  /// Its name and password; null if it logs in by other means, or not at all.
+  public @Nullable PlainClient passwordLogin() {
+    Connector.Credentials own = loop.connector().credentials();
+    if (own != null && own.mechanism() instanceof ScramClient scram) {
+      return scram.asPlain();
+    }
+    return own != null && own.mechanism() instanceof PlainClient plain ? plain : null;
+  }
+
+  /// The mechanism that it logs in with, if that is SCRAM.
+  public @Nullable Scram scram() {
+    Connector.Credentials own = loop.connector().credentials();
+    return own == null ? null : Scram.named(own.mechanism().name());
+  }
+
+  /// Asks and waits.
+  ///
+  /// @throws ToolFailure with the broker's words if it refuses, or soon if it can't be reached
+  public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
+    return await(question, "");
+  }
+
+  /// Has something changed, and waits.
+  ///
+  /// @throws ToolFailure as [#ask]; it says so where the change may have been made nevertheless
+  public <R> R change(BiConsumer<Admin, Reply<R>> request) {
+    return await(request, "; it may have been done nevertheless: look before trying again");
+  }
+
+  /// Asks brokers that may well be out of reach, with a time limit of the question's own.
+  public <R> R probe(BiConsumer<Admin, Reply<R>> question) {
+    return loop.await(promise -> question.accept(admin, keeping(promise, "")));
+  }
+
+  /// @param doubt what is left open if no answer comes
+  private <R> R await(BiConsumer<Admin, Reply<R>> question, String doubt) {
+    return loop.await(
+        promise -> {
+          question.accept(admin, keeping(promise, doubt));
+          if (!patient) {
+            watch(promise, loop.loop().nanos(), doubt);
+          }
+        });
+  }
+
+  private static <R> Reply<R> keeping(CompletableFuture<R> promise, String doubt) {
+    return Reply.of(
+        promise::complete,
+        (code, words) -> {
+          boolean lost = code == ErrorCode.REQUEST_TIMED_OUT || code == ErrorCode.NETWORK_EXCEPTION;
+          promise.completeExceptionally(new ToolFailure(line(code, words) + (lost ? doubt : "")));
+        });
+  }
+
+  /// Gives up early if the broker that has to answer can't be reached: a person waits.
+  private void watch(CompletableFuture<?> answer, long wellNanos, String doubt) {
+    if (answer.isDone()) {
+      return;
+    }
+    String trouble = admin.cluster().trouble();
+    long now = loop.loop().nanos();
+    long well = trouble == null ? now : wellNanos;
+    if (now - well > TROUBLE_NANOS) {
+      boolean sent = !admin.cluster().misled();
+      answer.completeExceptionally(new ToolFailure(trouble + (sent ? doubt : "")));
+    } else {
+      loop.loop().after(LOOK_MS, () -> watch(answer, well, doubt));
+    }
+  }
+
+  /// Asks and waits; a refusal with one of these codes is `instead`.
+  public <R> R askUnless(List<ErrorCode> codes, R instead, BiConsumer<Admin, Reply<R>> question) {
+    return ask(unless(codes, instead, question));
+  }
+
+  /// The same question, to which a refusal with one of these codes is `instead`.
+  public static <R> BiConsumer<Admin, Reply<R>> unless(
+      List<ErrorCode> codes, R instead, BiConsumer<Admin, Reply<R>> question) {
+    return (one, reply) ->
+        question.accept(
+            one,
+            Reply.of(
+                reply::answered,
+                (code, words) -> {
+                  if (codes.contains(code)) {
+                    reply.answered(instead);
+                  } else {
+                    reply.failed(code, words);
+                  }
+                }));
+  }
+
+  /// The topics to suggest for a mistyped name; none if the broker refuses or is slow.
+  public List<String> topicsToSuggest() {
+    return TopicNames.candidates(loop, admin);
+  }
+
+  /// Waits, with the connections open.
+  public void pause(long ms) {
+    loop.<Boolean>await(promise -> loop.loop().after(ms, () -> promise.complete(true)));
+  }
+
+  /// What a refusal means to a person, and what to do about it.
+  public static String line(ErrorCode code, String words) {
+    String said = words.contains(code.name()) ? words : words + " (" + code + ")";
+    return switch (code) {
+      case UNKNOWN_TOPIC_OR_PARTITION ->
+          "there is no such topic or partition; './barnabas topics list' names the topics";
+      case GROUP_ID_NOT_FOUND ->
+          "there is no such group; './barnabas groups list' names the groups";
+      case NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID ->
+          "the group has members; stop them first, './barnabas groups describe' names them";
+      case GROUP_SUBSCRIBED_TO_TOPIC ->
+          "a member of the group reads that topic; './barnabas groups describe' names it";
+      case POLICY_VIOLATION ->
+          // DeleteRecords alone has no room for the broker's own reason.
+          words.contains(code.name())
+              ? words + "; a topic with cleanup.policy=compact alone can't be trimmed"
+              : said;
+      case UNSUPPORTED_VERSION -> words + "; './barnabas cluster apis' shows what is served";
+      case BROKER_NOT_AVAILABLE -> words;
+      case TOPIC_AUTHORIZATION_FAILED,
+          GROUP_AUTHORIZATION_FAILED,
+          TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+          CLUSTER_AUTHORIZATION_FAILED ->
+          said
+              + "; this user lacks a right, which the broker's audit log names; './barnabas acls add' grants it";
+      case SECURITY_DISABLED -> said + "; ACLs need authorizer.class.name in the broker's settings";
+      case LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, NOT_CONTROLLER, COORDINATOR_NOT_AVAILABLE ->
+          said + "; './barnabas cluster' says what to do";
+      case REQUEST_TIMED_OUT -> said + "; './barnabas cluster' shows whether there is a quorum";
+      default -> said;
+    };
+  }
+
+  @Override
+  public void close() {
+    loop.<Boolean>await(
+        promise -> {
+          admin.close();
+          promise.complete(true);
+        });
+    loop.close();
+  }
+}

@@ -1,0 +1,62 @@
+package barnabas.tools.connection;
+
+import barnabas.application.ClientThread;
+import barnabas.client.Connector;
+import barnabas.tools.output.ToolFailure;
+import barnabas.world.Loop;
+import barnabas.world.Randomness;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/// The loop that a command's clients live on, and the way for the main thread to wait for them.
+public final class ToolLoop implements AutoCloseable {
+
+  private final ClientThread thread = new ClientThread();
+  private final Connector connector;
+
+  /// @throws IllegalArgumentException that names the setting and what is wrong
+  public ToolLoop(Map<String, String> settings) {
+    try {
+      connector = thread.connector(settings);
+    } catch (IllegalArgumentException wrong) {
+      thread.close();
+      throw wrong;
+    }
+  }
+
+  public Loop loop() {
+    return thread.loop();
+  }
+
+  public Connector connector() {
+    return connector;
+  }
+
+  public Randomness randomness() {
+    return thread.randomness();
+  }
+
+  /// Runs `task` on the loop and waits until it has completed the promise that it is given.
+  ///
+  /// @throws ToolFailure that the promise was failed with
+  public <T> T await(Consumer<CompletableFuture<T>> task) {
+    try {
+      return thread.ask(task).get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof ToolFailure failure) {
+        throw failure;
+      }
+      throw new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ToolFailure("interrupted");
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

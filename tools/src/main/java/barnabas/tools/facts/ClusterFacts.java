@@ -1,0 +1,172 @@
+package barnabas.tools.facts;
+
+import barnabas.client.ClusterAdmin;
+import barnabas.client.ReassignmentAdmin;
+import barnabas.client.ReassignmentAdmin.Assignments;
+import barnabas.client.ReassignmentAdmin.Reassignment;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.tools.connection.Administering;
+import barnabas.wire.DescribeClusterResponse;
+import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes and partitions of a cluster, the internal ones too.
+///
+/// @param brokers all that are registered, by their ids
+/// @param silent brokers that are not fenced, but don't answer this client
+public record ClusterFacts(
+    String id,
+    QuorumFacts quorum,
+    SortedMap<Integer, DescribeClusterBroker> brokers,
+    SortedSet<Integer> silent,
+    List<Partition> partitions) {
+
+  private static final long ANSWER_MS_MAX = 2_000;
+
+  /// As far as some broker knows, also without a quorum.
+  public static ClusterFacts of(Administering admin, QuorumFacts quorum) {
+    return of(admin, quorum, false);
+  }
+
+  /// With all changes of partitions that the controller has made.
+  public static ClusterFacts current(Administering admin) {
+    return of(admin, QuorumFacts.withLeader(admin), true);
+  }
+
+  private static ClusterFacts of(Administering admin, QuorumFacts quorum, boolean current) {
+    DescribeClusterResponse cluster =
+        admin.ask((one, reply) -> new ClusterAdmin(one).brokers(reply));
+    var brokers = new TreeMap<Integer, DescribeClusterBroker>();
+    cluster.brokers().forEach(broker -> brokers.put(broker.brokerId(), broker));
+    Assignments assignments =
+        admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(current, reply));
+    Topology topology = assignments.topology();
+    SortedMap<String, Integer> minimums =
+        admin.ask(
+            (one, reply) ->
+                new ClusterAdmin(one).inSyncReplicasMin(topology.topics().keySet(), reply));
+    List<Partition> partitions = new ArrayList<>();
+    for (Topology.Topic topic : topology.topics().values()) {
+      for (Topology.Partition one : topic.partitions()) {
+        var name = new TopicPartition(topic.name(), one.index());
+        Reassignment move = assignments.moves().get(name);
+        int settled = move == null ? one.replicas().size() : move.origin().size();
+        partitions.add(
+            new Partition(
+                name,
+                one.leaderId(),
+                one.replicas(),
+                one.inSyncReplicas(),
+                Math.min(minimums.getOrDefault(topic.name(), 1), settled),
+                move));
+      }
+    }
+    SortedSet<Integer> silent =
+        admin.probe(
+            (one, reply) ->
+                new ClusterAdmin(one).silent(topology.brokers().keySet(), ANSWER_MS_MAX, reply));
+    return new ClusterFacts(cluster.clusterId(), quorum, brokers, silent, partitions);
+  }
+
+  /// Brokers, voters, observers that run, and whoever else should have a replica.
+  public SortedSet<Integer> nodeIds() {
+    SortedSet<Integer> ids = new TreeSet<>(brokers.keySet());
+    ids.addAll(quorum.voterIds());
+    quorum.log().observers().stream()
+        .filter(quorum::isHeard)
+        .forEach(one -> ids.add(one.replicaId()));
+    partitions.forEach(one -> ids.addAll(one.replicas()));
+    return ids;
+  }
+
+  public State state(int nodeId) {
+    DescribeClusterBroker broker = brokers.get(nodeId);
+    if (broker != null && !broker.isFenced()) {
+      return silent.contains(nodeId) ? State.UNREACHABLE : State.UP;
+    }
+    if (broker != null) {
+      return State.DOWN;
+    }
+    if (!quorum.hasLeader()) {
+      return State.UNKNOWN;
+    }
+    return quorum.isHeard(quorum.voter(nodeId)) || quorum.isHeard(quorum.observer(nodeId))
+        ? State.UP
+        : State.DOWN;
+  }
+
+  public List<Partition> partitions(Predicate<Partition> which) {
+    return partitions.stream().filter(which).toList();
+  }
+
+  /// Whether there is a quorum and every partition takes writes with acks=all.
+  public boolean isAvailable() {
+    return quorum.hasLeader() && partitions(one -> one.isOffline() || one.isUnderMin()).isEmpty();
+  }
+
+  /// How a node is.
+  public enum State {
+    UP,
+    /// Fenced by the controller or, if it is no broker, not heard by it.
+    DOWN,
+    /// Not fenced, but it does not answer this client.
+    UNREACHABLE,
+    /// No broker, and there is no controller that would know.
+    UNKNOWN
+  }
+
+  /// @param inSyncMin `min.insync.replicas`, but no more than it has replicas
+  public record Partition(
+      TopicPartition name,
+      int leader,
+      List<Integer> replicas,
+      List<Integer> inSync,
+      int inSyncMin,
+      @Nullable Reassignment move) {
+
+    /// Its replicas once it does not move any more.
+    public List<Integer> target() {
+      return move == null ? replicas : move.target();
+    }
+
+    /// Whether a replica should be in sync and is not. One that a move adds needs its time.
+    public boolean misses(int brokerId) {
+      return replicas.contains(brokerId)
+          && !inSync.contains(brokerId)
+          && (move == null || !move.adding().contains(brokerId));
+    }
+
+    public boolean isOffline() {
+      return leader == Topology.NO_LEADER;
+    }
+
+    public boolean isUnderReplicated() {
+      return !isOffline() && replicas.stream().anyMatch(this::misses);
+    }
+
+    /// One that has all its replicas does not count: nothing about it can be mended.
+    public boolean isAtMin() {
+      return isUnderReplicated() && inSync.size() == inSyncMin;
+    }
+
+    public boolean isUnderMin() {
+      return !isOffline() && inSync.size() < inSyncMin;
+    }
+
+    /// Whether its first replica could lead it, but does not.
+    public boolean canPreferredLead() {
+      return !isOffline()
+          && move == null
+          && leader != replicas.getFirst()
+          && inSync.contains(replicas.getFirst());
+    }
+  }
+}

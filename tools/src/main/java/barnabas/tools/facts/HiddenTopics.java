@@ -1,0 +1,54 @@
+package barnabas.tools.facts;
+
+import barnabas.client.AclAdmin;
+import barnabas.client.Topology;
+import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.acl.ResourceType;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.CreateAclsRequest.AclCreation;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Brokers leave out, without a word, the topics that a user may not describe. A command that
+/// drains or stops a node would take them not to exist.
+public final class HiddenTopics {
+
+  public static final String WORDS =
+      "ACLs may hide topics from this user; it needs describe and describe-configs on all topics";
+
+  /// @throws ToolFailure if there may be any
+  public static void requireNone(Administering admin) {
+    if (arePossible(admin)) {
+      throw new ToolFailure(WORDS);
+    }
+  }
+
+  /// Asks for each name that an ACL has, and for `*`, which stands for all others.
+  public static boolean arePossible(Administering admin) {
+    SortedSet<String> names =
+        admin.<SortedSet<String>>askUnless(
+            List.of(ErrorCode.SECURITY_DISABLED, ErrorCode.UNSUPPORTED_VERSION),
+            new TreeSet<>(),
+            (one, reply) ->
+                new AclAdmin(one).list(reply.after(acls -> reply.answered(names(acls)))));
+    if (names.isEmpty()) {
+      return false;
+    }
+    Topology told = admin.ask((one, reply) -> one.describe(List.copyOf(names), reply));
+    return told.topics().values().stream()
+        .anyMatch(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  }
+
+  private static SortedSet<String> names(List<AclCreation> acls) {
+    var names = new TreeSet<>(List.of(ResourcePattern.WILDCARD));
+    acls.stream()
+        .filter(acl -> acl.resourceType() == ResourceType.TOPIC.code())
+        .forEach(acl -> names.add(acl.resourceName()));
+    return names;
+  }
+
+  private HiddenTopics() {}
+}

@@ -1,0 +1,119 @@
+package barnabas.tools.facts;
+
+import barnabas.client.Admin;
+import barnabas.client.ClusterAdmin;
+import barnabas.client.Reply;
+import barnabas.tools.admin.TopicsCommand;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.AddRaftVoterResponse;
+import barnabas.wire.DescribeQuorumResponse.Listener;
+import barnabas.wire.DescribeQuorumResponse.ReplicaState;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.RemoveRaftVoterResponse;
+import barnabas.wire.UnregisterBrokerResponse;
+import barnabas.world.Network;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/// Changes who belongs to a cluster, by nothing but a node's id: the quorum knows its directory and
+/// its address. Each change gives a line that says what holds afterwards. Owned by one command.
+public final class NodeChanges {
+  private final Administering admin;
+  private final QuorumFacts quorum;
+
+  public NodeChanges(Administering admin) {
+    this.admin = admin;
+    this.quorum = QuorumFacts.withLeader(admin);
+  }
+
+  public String addVoter(int nodeId) {
+    if (quorum.voter(nodeId) != null) {
+      throw new ToolFailure("node " + nodeId + " is a voter already");
+    }
+    ReplicaState observer = quorum.observer(nodeId);
+    Listener listener = quorum.listener(nodeId);
+    if (observer == null || listener == null || !quorum.isHeard(observer)) {
+      throw new ToolFailure(
+          "node "
+              + nodeId
+              + " is no running controller; start it with controller in process.roles"
+              + " and with controller.quorum.bootstrap.servers");
+    }
+    var address = new Network.Address(listener.host(), listener.port());
+    change(
+        ErrorCode.DUPLICATE_VOTER,
+        AddRaftVoterResponse.DEFAULT,
+        (one, reply) ->
+            new ClusterAdmin(one)
+                .addVoter(nodeId, observer.replicaDirectoryId(), listener.name(), address, reply));
+    return "node " + nodeId + " votes; " + tolerance(quorum.voterIds().size() + 1);
+  }
+
+  public String removeVoter(int nodeId) {
+    ReplicaState voter = quorum.voter(nodeId);
+    if (voter == null) {
+      throw new ToolFailure("node " + nodeId + " is none of the voters " + quorum.voterIds());
+    }
+    ClusterFacts cluster = ClusterFacts.of(admin, quorum);
+    List<Integer> others = quorum.voterIds().stream().filter(id -> id != nodeId).toList();
+    if (!areQuorum(cluster, others)) {
+      throw new ToolFailure("without node " + nodeId + ", too few voters run for a quorum");
+    }
+    change(
+        ErrorCode.VOTER_NOT_FOUND,
+        RemoveRaftVoterResponse.DEFAULT,
+        (one, reply) ->
+            new ClusterAdmin(one).removeVoter(nodeId, voter.replicaDirectoryId(), reply));
+    return "node " + nodeId + " votes no more; " + tolerance(others.size());
+  }
+
+  public String unregister(int brokerId) {
+    ClusterFacts cluster = ClusterFacts.of(admin, quorum);
+    if (!cluster.brokers().containsKey(brokerId)) {
+      throw new ToolFailure(
+          "there is no broker " + brokerId + ", but " + cluster.brokers().keySet());
+    }
+    if (cluster.state(brokerId) != State.DOWN) {
+      throw new ToolFailure("broker " + brokerId + " is running; stop it first");
+    }
+    if (!cluster
+        .partitions(one -> one.isOffline() && one.replicas().contains(brokerId))
+        .isEmpty()) {
+      throw new ToolFailure(
+          "broker "
+              + brokerId
+              + " may have the last copy of an offline partition; './barnabas cluster' says what to do");
+    }
+    int replicas = cluster.partitions(one -> one.replicas().contains(brokerId)).size();
+    String left =
+        "; %s will lack a replica until a broker starts with this node.id"
+            .formatted(TopicsCommand.counted(replicas));
+    return forget(brokerId) + (replicas == 0 ? "" : left);
+  }
+
+  /// Unregisters a broker whether or not it runs.
+  public String forget(int brokerId) {
+    change(
+        ErrorCode.BROKER_ID_NOT_REGISTERED,
+        UnregisterBrokerResponse.DEFAULT,
+        (one, reply) -> new ClusterAdmin(one).unregister(brokerId, reply));
+    return "broker " + brokerId + " is unregistered";
+  }
+
+  /// @param done what a repeated request hears if only the answer to the first was lost
+  private <R> void change(ErrorCode done, R instead, BiConsumer<Admin, Reply<R>> request) {
+    admin.change(Administering.unless(List.of(done), instead, request));
+  }
+
+  /// Whether most of these voters run.
+  public static boolean areQuorum(ClusterFacts cluster, List<Integer> voters) {
+    return voters.stream().filter(id -> cluster.state(id) != State.DOWN).count()
+        > voters.size() / 2;
+  }
+
+  public static String tolerance(int voters) {
+    return "%d of %d voters may fail".formatted((voters - 1) / 2, voters);
+  }
+}

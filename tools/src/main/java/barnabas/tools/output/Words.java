@@ -1,0 +1,35 @@
+package barnabas.tools.output;
+
+import barnabas.host.config.LauncherName;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+
+/// Where words to the user go: commands in them are called as the user calls them.
+public final class Words {
+
+  /// A stream for messages.
+  static final class Messages extends EscapingStream {
+    Messages(PrintStream stream) {
+      super(stream, true);
+    }
+
+    @Override
+    public void println(String text) {
+      super.println(LauncherName.in(text));
+    }
+  }
+
+  /// Over a stream for the help of commands.
+  public static PrintWriter help(OutputStream stream) {
+    return new PrintWriter(stream, true, StandardCharsets.UTF_8) {
+      @Override
+      public void write(String text) {
+        super.write(LauncherName.in(text));
+      }
+    };
+  }
+
+  private Words() {}
+}

@@ -1,0 +1,66 @@
+package barnabas.tools.placement;
+
+import barnabas.client.TopicPartition;
+import barnabas.metadata.config.TopicNames;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.Move;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Where the replicas of a cluster are: all that the [Planner] knows.
+///
+/// @param brokers all that are registered or have a replica
+public record Layout(List<Broker> brokers, List<Partition> partitions) {
+
+  /// @param uncordoned brokers whose cordon is about to be lifted
+  public static Layout of(ClusterFacts cluster, DiskFacts disks, Set<Integer> uncordoned) {
+    SortedSet<Integer> ids = new TreeSet<>(cluster.brokers().keySet());
+    List<Partition> partitions = new ArrayList<>();
+    for (ClusterFacts.Partition one : cluster.partitions()) {
+      ids.addAll(one.target());
+      List<Integer> inSync = one.isOffline() ? List.of() : one.inSync();
+      partitions.add(
+          new Partition(
+              one.name(), one.target(), inSync, disks.bytes(one.name()), one.move() != null));
+    }
+    List<Move> underWay = Move.underWay(cluster, disks);
+    List<Broker> brokers = new ArrayList<>();
+    for (int id : ids) {
+      var registered = cluster.brokers().get(id);
+      boolean open = disks.isOnline(id) && (uncordoned.contains(id) || !disks.isCordoned(id));
+      long comingBytes = underWay.stream().mapToLong(move -> disks.lackingBytes(id, move)).sum();
+      long roomBytes = Math.max(0, disks.roomBytes(id) - comingBytes);
+      brokers.add(new Broker(id, registered == null ? null : registered.rack(), open, roomBytes));
+    }
+    return new Layout(brokers, partitions);
+  }
+
+  /// @param open whether it takes new replicas: it runs and is not cordoned
+  /// @param roomBytes how much may be copied to it
+  record Broker(int id, @Nullable String rack, boolean open, long roomBytes) {}
+
+  /// @param replicas the preferred leader first; of a partition that is moving, those it will have
+  /// @param inSync none if it has no leader
+  /// @param bytes the size of one replica
+  public record Partition(
+      TopicPartition name,
+      List<Integer> replicas,
+      List<Integer> inSync,
+      long bytes,
+      boolean moving) {
+
+    /// The brokers give those their replicas by themselves.
+    public boolean isInternal() {
+      return TopicNames.internal(name.topic());
+    }
+
+    boolean isOffline() {
+      return inSync.isEmpty();
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package barnabas.tools.placement;
+
+import barnabas.client.TopicPartition;
+import barnabas.tools.facts.Move;
+import java.util.List;
+
+/// The moves that lead from one [Layout] to another.
+///
+/// @param offline partitions that should move too, but have no leader to copy from
+/// @param onMoreRacks how many partitions will have fewer replicas that share a rack
+/// @param onFewerRacks how many will have as many replicas, of which more share a rack
+public record Plan(
+    List<Move> moves,
+    List<Change> brokers,
+    List<TopicPartition> offline,
+    int onMoreRacks,
+    int onFewerRacks) {
+
+  /// What has to be copied.
+  public long bytes() {
+    return moves.stream().mapToLong(Move::bytes).sum();
+  }
+
+  /// What the moves mean for a broker.
+  public record Change(int brokerId, Share before, Share after) {}
+
+  /// What a broker has of some partitions.
+  ///
+  /// @param leaders of how many it is the preferred leader
+  public record Share(int replicas, int leaders, long bytes) {
+    static final Share NONE = new Share(0, 0, 0);
+
+    Share plus(Share other) {
+      return new Share(replicas + other.replicas, leaders + other.leaders, bytes + other.bytes);
+    }
+  }
+}

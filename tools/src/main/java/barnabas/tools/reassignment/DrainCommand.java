@@ -1,0 +1,59 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.placement.Layout;
+import barnabas.tools.placement.Plan;
+import barnabas.tools.placement.Planner;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Moves all replicas off brokers, and keeps new ones away.
+@Command(
+    name = "drain",
+    description = "Moves all replicas off brokers, and keeps new ones away.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster drain 4",
+      "  ./barnabas cluster drain 4 5 --throttle 50M --execute"
+    },
+    mixinStandardHelpOptions = true)
+public final class DrainCommand extends MovingCommand {
+
+  @Parameters(paramLabel = "NODE", arity = "1..*", split = ",")
+  SortedSet<Integer> nodeIds = new TreeSet<>();
+
+  public DrainCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  void check(ClusterFacts cluster) {
+    for (int id : nodeIds) {
+      if (!cluster.nodeIds().contains(id)) {
+        throw new ToolFailure("there is no node " + id + ", but " + cluster.nodeIds());
+      }
+    }
+    if (nodeIds.containsAll(cluster.brokers().keySet())) {
+      throw new ToolFailure("no broker would be left");
+    }
+  }
+
+  @Override
+  Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
+    Plan plan = Planner.drain(Layout.of(cluster, disks, Set.of()), nodeIds, false);
+    return new Agenda(Step.cordon(cluster, disks, nodeIds), plan, List.of());
+  }
+
+  @Override
+  String reason() {
+    return "drain " + spaced(nodeIds);
+  }
+}

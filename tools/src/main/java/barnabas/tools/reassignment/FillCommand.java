@@ -1,0 +1,60 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.placement.Layout;
+import barnabas.tools.placement.Plan;
+import barnabas.tools.placement.Planner;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Gives new or drained brokers their share of replicas, or evens out all.
+@Command(
+    name = "fill",
+    description = "Gives new or drained brokers their share of replicas, or evens out all.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster fill",
+      "  ./barnabas cluster fill 4 --execute"
+    },
+    mixinStandardHelpOptions = true)
+public final class FillCommand extends MovingCommand {
+
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..*",
+      split = ",",
+      description = "Copy only to these, and uncordon them.")
+  SortedSet<Integer> nodeIds = new TreeSet<>();
+
+  public FillCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  void check(ClusterFacts cluster) {
+    nodeIds.forEach(id -> requireRunningBroker(cluster, id));
+  }
+
+  @Override
+  Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
+    Plan plan = Planner.fill(Layout.of(cluster, disks, nodeIds), nodeIds);
+    return new Agenda(Step.uncordon(disks, nodeIds), plan, List.of());
+  }
+
+  /// While producers write, there may always be something to even out.
+  @Override
+  boolean mustMoveAll() {
+    return false;
+  }
+
+  @Override
+  String reason() {
+    return "fill " + spaced(nodeIds);
+  }
+}

@@ -1,0 +1,153 @@
+package barnabas.tools.reassignment;
+
+import barnabas.client.TopicPartition;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Sizes;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.reassignment.BrokerDirectories.Stored;
+import barnabas.tools.reassignment.BrokerDirectories.Transfer;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Moves replicas between the log directories of a broker, shows such moves, or cancels them.
+@Command(
+    name = "move-dir",
+    description = "Moves replicas between the log directories of a broker.",
+    footer = {
+      "",
+      "Without --from and --to, it shows the moves that are under way.",
+      "",
+      "Examples:",
+      "  ./barnabas cluster move-dir 1 --from /disk2 --throttle 50M --execute",
+      "  ./barnabas cluster move-dir 1 --topic flights --to /disk3 --execute",
+      "  ./barnabas cluster move-dir 1 --cancel --execute"
+    },
+    mixinStandardHelpOptions = true)
+public final class MoveDirCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+
+  @Parameters(paramLabel = "NODE", description = "The broker's id.")
+  int brokerId;
+
+  @Option(names = "--from", paramLabel = "DIR", description = "Only replicas in this directory.")
+  @Nullable String from;
+
+  @Option(
+      names = "--to",
+      paramLabel = "DIR",
+      description = "Where they go; else where most space is free.")
+  @Nullable String to;
+
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only replicas of this topic.")
+  @Nullable String topic;
+
+  @Option(names = "--partition", paramLabel = "N", description = "Only this partition of it.")
+  @Nullable Integer partition;
+
+  @Option(
+      names = "--throttle",
+      paramLabel = "RATE",
+      description = "Bytes per second that the broker may copy, such as 50M.")
+  @Nullable String throttle;
+
+  @Option(names = "--cancel", description = "Cancel their moves.")
+  boolean cancel;
+
+  @Option(names = "--execute", description = "Do it and wait for the end; else it is only shown.")
+  boolean execute;
+
+  @Option(names = "--json", description = "As a JSON list.")
+  boolean json;
+
+  public MoveDirCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    checkUsage();
+    Long rate = throttle == null ? null : Sizes.rate(throttle);
+    boolean plans = !cancel && (from != null || to != null);
+    try (var admin = execute ? Administering.patient(connecting) : new Administering(connecting)) {
+      var mover = new DirectoryMover(admin, terminal, brokerId);
+      BrokerDirectories directories = mover.look();
+      List<Stored> chosen = chosen(directories);
+      List<Transfer> moves =
+          plans
+              ? directories.plan(chosen, to == null ? null : directories.path(to))
+              : directories.underWay(chosen);
+      print(moves);
+      PrintStream words = json ? terminal.err() : terminal.out();
+      if (rate != null) {
+        words.println(Sizes.throttle(rate));
+        words.flush();
+      }
+      if (execute) {
+        SortedMap<TopicPartition, String> paths = new TreeMap<>();
+        moves.forEach(
+            one -> paths.put(one.replica().partition(), cancel ? one.replica().path() : one.to()));
+        mover.carryOut(paths, rate);
+      }
+      if (moves.isEmpty()) {
+        words.println(plans ? "there is nothing to do" : "no replica is moving");
+      } else if (execute || plans || cancel) {
+        words.println(execute ? "done" : "nothing was changed; add --execute to do it");
+      }
+    }
+  }
+
+  private void checkUsage() {
+    if (partition != null && topic == null) {
+      throw ToolFailure.usage("--partition needs --topic");
+    }
+    if (cancel && (to != null || throttle != null)) {
+      throw ToolFailure.usage("--cancel takes neither --to nor --throttle");
+    }
+  }
+
+  private List<Stored> chosen(BrokerDirectories directories) {
+    List<Stored> named =
+        directories.replicas().stream()
+            .filter(one -> topic == null || topic.equals(one.partition().topic()))
+            .filter(one -> partition == null || partition == one.partition().partition())
+            .toList();
+    if (topic != null && named.isEmpty()) {
+      throw new ToolFailure(
+          "broker %d has no replica of %s%s"
+              .formatted(brokerId, topic, partition == null ? "" : "-" + partition));
+    }
+    String path = from == null ? null : directories.path(from);
+    return named.stream().filter(one -> path == null || path.equals(one.path())).toList();
+  }
+
+  private void print(List<Transfer> moves) {
+    if (moves.isEmpty() && !json) {
+      return;
+    }
+    var table = new Table("TOPIC", "PARTITION", "FROM", "TO", "BYTES", "LEFT");
+    for (Transfer one : moves) {
+      Stored replica = one.replica();
+      table.add(
+          replica.partition().topic(),
+          replica.partition().partition(),
+          replica.path(),
+          one.to(),
+          Sizes.cell(replica.bytes(), json),
+          Sizes.cell(one.leftBytes(), json));
+    }
+    table.print(terminal.out(), json);
+    terminal.out().flush();
+  }
+}

@@ -1,0 +1,63 @@
+package barnabas.tools.reassignment;
+
+import barnabas.client.TopicPartition;
+import barnabas.tools.facts.Move;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The planned moves that have not begun, and when they may. Owned by one command.
+///
+/// Few at a time end one after the other: their old replicas free their space early, and little is
+/// lost if they are cancelled.
+final class MoveQueue {
+  static final int MOVES_MAX = 200;
+  static final int LARGE_PER_BROKER_MAX = 4;
+  static final long LARGE_BYTES = 16 << 20;
+
+  private List<Move> waiting;
+
+  MoveQueue(List<Move> moves) {
+    this.waiting = moves;
+  }
+
+  List<Move> waiting() {
+    return waiting;
+  }
+
+  /// Takes out those that may begin beside the moves under way. A new target for one of these may
+  /// always: its old target may be a broker that is gone.
+  List<Move> take(List<Move> underWay) {
+    Set<TopicPartition> moving = underWay.stream().map(Move::partition).collect(Collectors.toSet());
+    Map<Integer, Integer> large = new HashMap<>();
+    underWay.forEach(move -> count(move, large));
+    List<Move> taken = new ArrayList<>();
+    List<Move> left = new ArrayList<>();
+    for (Move move : waiting) {
+      if (moving.contains(move.partition())
+          || (underWay.size() + taken.size() < MOVES_MAX && fits(move, large))) {
+        taken.add(move);
+        count(move, large);
+      } else {
+        left.add(move);
+      }
+    }
+    waiting = left;
+    return taken;
+  }
+
+  private static boolean fits(Move move, Map<Integer, Integer> large) {
+    return burdened(move).stream().allMatch(id -> large.getOrDefault(id, 0) < LARGE_PER_BROKER_MAX);
+  }
+
+  private static void count(Move move, Map<Integer, Integer> large) {
+    burdened(move).forEach(id -> large.merge(id, 1, Integer::sum));
+  }
+
+  private static List<Integer> burdened(Move move) {
+    return move.replicaBytes() < LARGE_BYTES ? List.of() : move.adding();
+  }
+}

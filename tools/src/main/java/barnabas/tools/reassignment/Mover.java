@@ -1,0 +1,223 @@
+package barnabas.tools.reassignment;
+
+import barnabas.client.ReassignmentAdmin;
+import barnabas.client.ReassignmentAdmin.Assignments;
+import barnabas.client.ReassignmentAdmin.Refusal;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.Move;
+import barnabas.tools.output.Farewell;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Carries out moves, and waits until nothing moves in the cluster. Owned by one command; Ctrl-C
+/// only asks it to stop.
+final class Mover {
+  private static final long PAUSE_MS_MIN = 20;
+  private static final long PAUSE_MS_MAX = 500;
+  private static final long MEASURE_NANOS = 1_000_000_000L;
+  private static final long STOP_SECONDS_MAX = 10;
+
+  private final Administering admin;
+  private final Terminal terminal;
+  private final MoveThrottle throttle;
+  private final String reason;
+
+  /// Those that this command has begun, until they end.
+  private final SortedMap<TopicPartition, Move> begun = new TreeMap<>();
+
+  private volatile boolean interrupted;
+
+  /// @param reason for the controller's log
+  Mover(Administering admin, Terminal terminal, MoveThrottle throttle, String reason) {
+    this.admin = admin;
+    this.terminal = terminal;
+    this.throttle = throttle;
+    this.reason = reason;
+  }
+
+  /// Leaves out partitions that somebody else has changed since they were planned.
+  void carryOut(List<Move> moves) {
+    var ended = new CountDownLatch(1);
+    try (var _ = new Farewell(() -> interrupt(ended))) {
+      try (var progress = new MoveProgress(terminal, System::nanoTime)) {
+        follow(new MoveQueue(moves), progress);
+        throttle.remove();
+      } catch (ToolFailure failure) {
+        String line = failure.getMessage() + abandon();
+        if (interrupted) {
+          terminal.err().println(line);
+        }
+        throw new ToolFailure(line);
+      } finally {
+        ended.countDown();
+      }
+    }
+  }
+
+  /// Cancels those of these moves that have not ended.
+  static void cancel(Administering admin, Collection<TopicPartition> partitions, String reason) {
+    if (!partitions.isEmpty()) {
+      requireAccepted(
+          admin.change(
+              (one, reply) -> new ReassignmentAdmin(one).cancel(partitions, reason, reply)));
+    }
+  }
+
+  private void follow(MoveQueue queue, MoveProgress progress) {
+    DiskFacts disks = null;
+    Topology before = null;
+    long measuredNanos = System.nanoTime();
+    long pauseMs = PAUSE_MS_MIN;
+    while (!interrupted) {
+      Assignments now = look();
+      if (before != null) {
+        forgetRecreated(before, now.topology());
+      }
+      before = now.topology();
+      requireUndisturbed(now);
+      begun.keySet().retainAll(now.moves().keySet());
+      if (now.moves().isEmpty() && queue.waiting().isEmpty()) {
+        return;
+      }
+      if (disks == null || System.nanoTime() - measuredNanos >= MEASURE_NANOS) {
+        disks = DiskFacts.of(admin, now.topology().brokers().keySet());
+        measuredNanos = System.nanoTime();
+      }
+      List<Move> underWay = underWay(now, disks);
+      List<Move> left = joined(underWay, queue.waiting());
+      progress.tell(left.size(), left.stream().mapToLong(disks::lackingBytes).sum(), awaited(now));
+      List<Move> next =
+          queue.take(underWay).stream().filter(move -> isAsPlanned(move, now)).toList();
+      throttle.cover(joined(underWay, next));
+      begin(next);
+      pauseMs = next.isEmpty() ? Math.min(pauseMs * 2, PAUSE_MS_MAX) : PAUSE_MS_MIN;
+      admin.pause(pauseMs);
+    }
+    throw new ToolFailure("interrupted");
+  }
+
+  private Assignments look() {
+    return admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(true, reply));
+  }
+
+  /// Moves end with their topic. Another of the same name is left to the next plan.
+  private void forgetRecreated(Topology before, Topology now) {
+    begun
+        .keySet()
+        .removeIf(
+            name -> {
+              Topology.Topic was = before.topic(name.topic());
+              Topology.Topic is = now.topic(name.topic());
+              return was != null && is != null && !was.id().equals(is.id());
+            });
+  }
+
+  /// Whoever cancels moves does not want the next ones to begin.
+  private void requireUndisturbed(Assignments now) {
+    for (Move move : begun.values()) {
+      List<Integer> target = now.target(move.partition());
+      if (!target.isEmpty() && !move.leadsTo(target)) {
+        throw new ToolFailure(
+            "somebody else has cancelled or changed the move of " + move.partition());
+      }
+    }
+  }
+
+  private static boolean isAsPlanned(Move move, Assignments now) {
+    return now.target(move.partition()).equals(move.from());
+  }
+
+  private void begin(List<Move> moves) {
+    if (moves.isEmpty()) {
+      return;
+    }
+    moves.forEach(move -> begun.put(move.partition(), move));
+    Map<TopicPartition, List<Integer>> targets =
+        moves.stream().collect(Collectors.toMap(Move::partition, Move::to));
+    requireAccepted(
+        admin.change((one, reply) -> new ReassignmentAdmin(one).reassign(targets, reason, reply)));
+  }
+
+  /// Nobody would remove the throttle later, and without it the moves would be faster than the
+  /// operator allows. So they are cancelled.
+  ///
+  /// @return what the operator has to know of it
+  private String abandon() {
+    if (!throttle.isWanted()) {
+      return "; moves that have begun go on, and the same command does the rest";
+    }
+    try {
+      Assignments now = look();
+      begun.values().removeIf(move -> !move.leadsTo(now.target(move.partition())));
+      cancel(admin, begun.keySet(), reason + " has stopped");
+      if (!begun.keySet().containsAll(now.moves().keySet())) {
+        return "; the throttle stays for the moves of other commands: see './barnabas cluster moves'";
+      }
+      throttle.remove();
+      return "; unfinished moves are cancelled, and the same command does the rest";
+    } catch (ToolFailure failure) {
+      return "; the throttle stays until the command is run again (" + failure.getMessage() + ")";
+    }
+  }
+
+  private void interrupt(CountDownLatch ended) {
+    interrupted = true;
+    try {
+      if (!ended.await(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+        terminal.err().println("the cluster does not answer; run the same command again later");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// A topic may be deleted, and a move may end, at any time.
+  private static void requireAccepted(List<Refusal> refusals) {
+    for (Refusal one : refusals) {
+      if (one.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+          && one.code() != ErrorCode.NO_REASSIGNMENT_IN_PROGRESS) {
+        throw new ToolFailure(one.partition() + ": " + Administering.line(one.code(), one.words()));
+      }
+    }
+  }
+
+  private static List<Move> underWay(Assignments now, DiskFacts disks) {
+    List<Move> moves = new ArrayList<>();
+    now.moves().forEach((name, one) -> moves.add(Move.of(name, one, disks.bytes(name))));
+    return moves;
+  }
+
+  /// The brokers that are down, and that moves copy to or would have to copy from.
+  private static Set<Integer> awaited(Assignments now) {
+    Set<Integer> needed = new TreeSet<>();
+    now.moves()
+        .forEach(
+            (name, one) ->
+                needed.addAll(
+                    now.topology().leader(name) == Topology.NO_LEADER
+                        ? one.replicas()
+                        : one.target()));
+    needed.removeAll(now.topology().brokers().keySet());
+    return needed;
+  }
+
+  private static List<Move> joined(List<Move> some, List<Move> others) {
+    return Stream.concat(some.stream(), others.stream()).toList();
+  }
+}

@@ -1,0 +1,91 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.Move;
+import barnabas.tools.output.Sizes;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Shows the moves between brokers that are under way, or cancels them.
+@Command(
+    name = "moves",
+    description = "Shows the moves between brokers that are under way, or cancels them.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster moves",
+      "  ./barnabas cluster moves --cancel --execute"
+    },
+    mixinStandardHelpOptions = true)
+public final class MovesCommand implements Runnable {
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+
+  @Option(names = "--cancel", description = "Cancel them all, and remove their throttle.")
+  boolean cancel;
+
+  @Option(names = "--execute", description = "Do cancel; else it is only shown.")
+  boolean execute;
+
+  @Option(names = "--json", description = "As a JSON list.")
+  boolean json;
+
+  public MovesCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void run() {
+    if (execute && !cancel) {
+      throw ToolFailure.usage("--execute needs --cancel");
+    }
+    try (var admin = new Administering(connecting)) {
+      ClusterFacts cluster = ClusterFacts.current(admin);
+      DiskFacts disks = DiskFacts.of(admin, cluster);
+      List<Move> moves = Move.underWay(cluster, disks);
+      print(moves, cluster, disks);
+      PrintStream words = json ? terminal.err() : terminal.out();
+      if (execute) {
+        Mover.cancel(
+            admin, moves.stream().map(Move::partition).toList(), "barnabas cluster moves --cancel");
+        new MoveThrottle(admin, cluster, null).remove();
+        words.println("done");
+      } else if (cancel) {
+        words.println("nothing was changed; add --execute to do it");
+      }
+    }
+  }
+
+  private void print(List<Move> moves, ClusterFacts cluster, DiskFacts disks) {
+    if (moves.isEmpty() && !json) {
+      terminal.out().println("no partition is moving");
+      return;
+    }
+    var table = new Table("TOPIC", "PARTITION", "FROM", "TO", "BYTES", "LEFT", "DOWN");
+    for (Move one : moves) {
+      table.add(
+          one.partition().topic(),
+          one.partition().partition(),
+          one.from(),
+          one.to(),
+          Sizes.cell(one.bytes(), json),
+          Sizes.cell(disks.lackingBytes(one), json),
+          Stream.concat(one.from().stream(), one.adding().stream())
+              .filter(id -> cluster.state(id) == State.DOWN)
+              .toList());
+    }
+    table.print(terminal.out(), json);
+  }
+}

@@ -1,0 +1,154 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.HiddenTopics;
+import barnabas.tools.facts.Move;
+import barnabas.tools.output.Sizes;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.PrintStream;
+import java.util.Collection;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// A command that moves replicas: it shows its [Agenda], and carries it out if told so.
+///
+/// It stores nothing. The agenda follows from how the cluster is, so a command that was interrupted
+/// goes on when it is run again.
+abstract sealed class MovingCommand implements Runnable
+    permits DrainCommand, FillCommand, RemoveCommand, ReplaceCommand, ReplicateCommand {
+
+  /// Topics come and change while others move, so a command plans again when its moves have ended.
+  private static final int ROUNDS_MAX = 3;
+
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+
+  @Option(names = "--execute", description = "Do it and wait for the end; else it is only shown.")
+  boolean execute;
+
+  @Option(
+      names = "--throttle",
+      paramLabel = "RATE",
+      description = "Bytes per second that each broker may copy, such as 50M.")
+  @Nullable String throttle;
+
+  @Option(names = "--all", description = "Show every move, not just the largest.")
+  boolean all;
+
+  @Option(names = "--json", description = "As a JSON object.")
+  boolean json;
+
+  MovingCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  /// What is left to do; changes nothing.
+  ///
+  /// @throws ToolFailure if it can't be done
+  abstract Agenda agenda(ClusterFacts cluster, DiskFacts disks);
+
+  /// The command with its arguments, for the controller's log.
+  abstract String reason();
+
+  /// Refuses arguments that don't fit the cluster as it is at the beginning.
+  abstract void check(ClusterFacts cluster);
+
+  /// Whether the command has failed as long as it finds something to move.
+  boolean mustMoveAll() {
+    return true;
+  }
+
+  @Override
+  public final void run() {
+    Long rate = throttle == null ? null : Sizes.rate(throttle);
+    try (var admin = execute ? Administering.patient(connecting) : new Administering(connecting)) {
+      ClusterFacts cluster = ClusterFacts.current(admin);
+      HiddenTopics.requireNone(admin);
+      check(cluster);
+      DiskFacts disks = DiskFacts.of(admin, cluster);
+      Agenda agenda = agenda(cluster, disks);
+      int underWay = Move.underWay(cluster, disks).size();
+      if (!json) {
+        agenda.print(terminal.out(), all, underWay);
+        terminal.out().flush();
+      }
+      if (rate != null) {
+        say(Sizes.throttle(rate));
+      }
+      if (execute) {
+        carryOut(admin, agenda, new MoveThrottle(admin, cluster, rate));
+      }
+      if (json) {
+        terminal.out().println(agenda.json(underWay, execute));
+      } else if (agenda.isEmpty() && underWay == 0) {
+        say("there is nothing to do");
+      } else {
+        say(execute ? "done" : "nothing was changed; add --execute to do it");
+      }
+    }
+  }
+
+  private void carryOut(Administering admin, Agenda shown, MoveThrottle throttled) {
+    shown.before().forEach(step -> say(step.deed().apply(admin)));
+    var mover = new Mover(admin, terminal, throttled, "barnabas cluster " + reason().strip());
+    Agenda left = shown;
+    int rounds = 0;
+    do {
+      mover.carryOut(left.plan().moves());
+      ClusterFacts cluster = ClusterFacts.current(admin);
+      left = agenda(cluster, DiskFacts.of(admin, cluster));
+    } while (!left.plan().moves().isEmpty() && ++rounds < ROUNDS_MAX);
+    requireAllMoved(left);
+    shown.after().forEach(step -> say(step.deed().apply(admin)));
+  }
+
+  private void requireAllMoved(Agenda left) {
+    if (!left.plan().offline().isEmpty()) {
+      throw new ToolFailure(
+          left.offline() + "; './barnabas cluster' says what to do, then run this again");
+    }
+    if (mustMoveAll() && !left.plan().moves().isEmpty()) {
+      throw new ToolFailure(
+          "partitions keep changing, such as %s; run this again"
+              .formatted(left.plan().moves().getFirst().partition()));
+    }
+  }
+
+  /// Says something at once, but not in the midst of JSON.
+  final void say(String line) {
+    PrintStream stream = json ? terminal.err() : terminal.out();
+    stream.println(line);
+    stream.flush();
+  }
+
+  /// That is no refusal: the command that removed it may have been interrupted at its very end.
+  final void noteIfGone(ClusterFacts cluster, int nodeId) {
+    if (!cluster.nodeIds().contains(nodeId)) {
+      say("node %d is not in the cluster, which has %s".formatted(nodeId, cluster.nodeIds()));
+    }
+  }
+
+  static void requireRunningBroker(ClusterFacts cluster, int nodeId) {
+    if (!cluster.brokers().containsKey(nodeId)) {
+      throw new ToolFailure(
+          "there is no broker %d, but %s; start it first"
+              .formatted(nodeId, cluster.brokers().keySet()));
+    }
+    if (cluster.state(nodeId) != State.UP) {
+      throw new ToolFailure(
+          "broker " + nodeId + " does not answer; './barnabas cluster' says what to do");
+    }
+  }
+
+  static String spaced(Collection<Integer> nodeIds) {
+    return nodeIds.stream().map(String::valueOf).collect(Collectors.joining(" "));
+  }
+}

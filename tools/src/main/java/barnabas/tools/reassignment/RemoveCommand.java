@@ -1,0 +1,62 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.placement.Layout;
+import barnabas.tools.placement.Plan;
+import barnabas.tools.placement.Planner;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Drains nodes, takes their votes and unregisters them.
+@Command(
+    name = "remove",
+    description = "Drains nodes, takes their votes and unregisters them.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster remove 4",
+      "  ./barnabas cluster remove 2 3 --lower-replication-factor --execute"
+    },
+    mixinStandardHelpOptions = true)
+public final class RemoveCommand extends MovingCommand {
+
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "1..*",
+      split = ",",
+      description = "Running, or gone for good.")
+  SortedSet<Integer> nodeIds = new TreeSet<>();
+
+  @Option(
+      names = "--lower-replication-factor",
+      description = "Drop the replicas for which too few brokers are left.")
+  boolean lower;
+
+  public RemoveCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  void check(ClusterFacts cluster) {
+    nodeIds.forEach(id -> noteIfGone(cluster, id));
+  }
+
+  @Override
+  Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
+    List<Step> dismissal = Step.dismiss(cluster, nodeIds, List.of());
+    Plan plan = Planner.drain(Layout.of(cluster, disks, Set.of()), nodeIds, lower);
+    return new Agenda(Step.cordon(cluster, disks, nodeIds), plan, dismissal);
+  }
+
+  @Override
+  String reason() {
+    return "remove " + spaced(nodeIds);
+  }
+}

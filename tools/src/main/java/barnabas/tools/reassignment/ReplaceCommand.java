@@ -1,0 +1,78 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.QuorumFacts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.placement.Layout;
+import barnabas.tools.placement.Planner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Gives a node's replicas and vote to another, and removes it.
+@Command(
+    name = "replace",
+    description = "Gives a node's replicas and vote to another, and removes it.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster replace 3 4",
+      "  ./barnabas cluster replace 3 4 --execute"
+    },
+    mixinStandardHelpOptions = true)
+public final class ReplaceCommand extends MovingCommand {
+
+  @Parameters(index = "0", paramLabel = "OLD", description = "Running, or gone for good.")
+  int oldId;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NEW",
+      description = "Running; a controller if it is to vote.")
+  int newId;
+
+  public ReplaceCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  @Override
+  void check(ClusterFacts cluster) {
+    if (oldId == newId) {
+      throw ToolFailure.usage(
+          "OLD and NEW are the same; a node with a new disk only has to be started");
+    }
+    noteIfGone(cluster, oldId);
+    QuorumFacts quorum = cluster.quorum();
+    boolean controls = quorum.couldVote(newId) || quorum.voter(newId) != null;
+    if (cluster.brokers().containsKey(oldId) || !controls) {
+      requireRunningBroker(cluster, newId);
+    }
+    if (quorum.voter(oldId) != null && !controls) {
+      say(
+          "node %d is no controller, and can't take over the vote of node %d"
+              .formatted(newId, oldId));
+    }
+  }
+
+  @Override
+  Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
+    QuorumFacts quorum = cluster.quorum();
+    boolean passesVote =
+        quorum.voter(oldId) != null && quorum.voter(newId) == null && quorum.couldVote(newId);
+    List<Step> before = new ArrayList<>(Step.uncordon(disks, List.of(newId)));
+    before.addAll(Step.cordon(cluster, disks, List.of(oldId)));
+    return new Agenda(
+        before,
+        Planner.replace(Layout.of(cluster, disks, Set.of(newId)), oldId, newId),
+        Step.dismiss(cluster, Set.of(oldId), passesVote ? List.of(newId) : List.of()));
+  }
+
+  @Override
+  String reason() {
+    return "replace " + oldId + " " + newId;
+  }
+}

@@ -1,0 +1,93 @@
+package barnabas.tools.reassignment;
+
+import barnabas.tools.connection.TopicNames;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.placement.Layout;
+import barnabas.tools.placement.Plan;
+import barnabas.tools.placement.Planner;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Gives topics three replicas, or another number.
+@Command(
+    name = "replicate",
+    description = "Gives topics three replicas, or another number.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas cluster replicate --execute",
+      "  ./barnabas cluster replicate --topic flights --replication-factor 2"
+    },
+    mixinStandardHelpOptions = true)
+public final class ReplicateCommand extends MovingCommand {
+  private static final int USUAL_FACTOR = 3;
+
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description =
+          "Exactly so many (default: at least 3, or one on each broker if there are fewer).")
+  @Nullable Integer factor;
+
+  @Option(
+      names = "--topic",
+      paramLabel = "TOPIC",
+      description = "Only this one; repeatable (default: all but the internal ones).")
+  SortedSet<String> topics = new TreeSet<>();
+
+  public ReplicateCommand(Terminal terminal) {
+    super(terminal);
+  }
+
+  /// What a topic should have at least, if nobody says otherwise.
+  public static int usualFactor(ClusterFacts cluster, DiskFacts disks) {
+    long brokers = cluster.brokers().keySet().stream().filter(id -> !disks.isCordoned(id)).count();
+    return Math.clamp(brokers, 1, USUAL_FACTOR);
+  }
+
+  @Override
+  void check(ClusterFacts cluster) {
+    if (factor != null && factor < 1) {
+      throw ToolFailure.usage("--replication-factor: " + factor + " is less than 1");
+    }
+    if (factor != null && factor > cluster.brokers().size()) {
+      throw new ToolFailure(
+          "%d replicas need as many brokers, and there are only %s"
+              .formatted(factor, cluster.brokers().keySet()));
+    }
+    for (String topic : topics) {
+      if (cluster.partitions(one -> one.name().topic().equals(topic)).isEmpty()) {
+        throw TopicNames.missing(
+            cluster.partitions().stream().map(one -> one.name().topic()).distinct().toList(),
+            topic);
+      }
+    }
+  }
+
+  @Override
+  Agenda agenda(ClusterFacts cluster, DiskFacts disks) {
+    int usual = usualFactor(cluster, disks);
+    Plan plan = Planner.replicate(Layout.of(cluster, disks, Set.of()), one -> wanted(one, usual));
+    return new Agenda(List.of(), plan, List.of());
+  }
+
+  private int wanted(Layout.Partition one, int usual) {
+    if (topics.isEmpty() ? one.isInternal() : !topics.contains(one.name().topic())) {
+      return one.replicas().size();
+    }
+    return factor == null ? Math.max(usual, one.replicas().size()) : factor;
+  }
+
+  @Override
+  String reason() {
+    return factor == null ? "replicate" : "replicate --replication-factor " + factor;
+  }
+}

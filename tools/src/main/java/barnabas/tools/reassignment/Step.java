@@ -1,0 +1,112 @@
+package barnabas.tools.reassignment;
+
+import barnabas.client.ConfigAdmin.Resource;
+import barnabas.metadata.image.Cordons;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.facts.ClusterFacts;
+import barnabas.tools.facts.ClusterFacts.State;
+import barnabas.tools.facts.DiskFacts;
+import barnabas.tools.facts.NodeChanges;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A change of a node that comes before or after moves.
+///
+/// @param intent what a dry run says of it
+/// @param deed does it, and says what holds then
+record Step(String intent, Function<Administering, String> deed) {
+
+  /// Keeps new replicas off those of these nodes that are brokers (KIP-1066).
+  static List<Step> cordon(ClusterFacts cluster, DiskFacts disks, Collection<Integer> nodeIds) {
+    return nodeIds.stream()
+        .filter(id -> cluster.brokers().containsKey(id) && !disks.isCordoned(id))
+        .map(id -> new Step("cordon node " + id, admin -> cordon(admin, id, disks.isOnline(id))))
+        .toList();
+  }
+
+  static List<Step> uncordon(DiskFacts disks, Collection<Integer> brokerIds) {
+    return brokerIds.stream()
+        .filter(disks::isCordoned)
+        .map(id -> new Step("uncordon node " + id, admin -> uncordon(admin, id)))
+        .toList();
+  }
+
+  /// Takes nodes without replicas out of the quorum and the cluster.
+  ///
+  /// @param joining controllers that get a vote first
+  /// @throws ToolFailure if no broker or no quorum would be left
+  static List<Step> dismiss(ClusterFacts cluster, Set<Integer> leaving, List<Integer> joining) {
+    if (leaving.containsAll(cluster.brokers().keySet())) {
+      throw new ToolFailure("no broker would be left");
+    }
+    List<Step> steps = new ArrayList<>();
+    List<Integer> voters = new ArrayList<>(cluster.quorum().voterIds());
+    for (int id : joining) {
+      voters.add(id);
+      steps.add(
+          new Step("give node " + id + " a vote", admin -> new NodeChanges(admin).addVoter(id)));
+    }
+    for (int id : inOrder(cluster, leaving)) {
+      if (voters.removeIf(voter -> voter == id)) {
+        if (!NodeChanges.areQuorum(cluster, voters)) {
+          throw new ToolFailure("without node " + id + ", too few voters run for a quorum");
+        }
+        String intent =
+            "take the vote of node %d; %s".formatted(id, NodeChanges.tolerance(voters.size()));
+        steps.add(new Step(intent, admin -> new NodeChanges(admin).removeVoter(id)));
+      }
+    }
+    for (int id : leaving) {
+      if (cluster.brokers().containsKey(id)) {
+        String stops = cluster.state(id) == State.DOWN ? "" : ", which stops it";
+        steps.add(
+            new Step(
+                "unregister broker " + id + stops, admin -> new NodeChanges(admin).forget(id)));
+      }
+    }
+    return steps;
+  }
+
+  /// Those that are down first, which keeps the majority, and the leader last, which saves
+  /// elections.
+  private static List<Integer> inOrder(ClusterFacts cluster, Set<Integer> nodeIds) {
+    return nodeIds.stream()
+        .sorted(
+            Comparator.<Integer, Boolean>comparing(id -> cluster.state(id) != State.DOWN)
+                .thenComparing(id -> id == cluster.quorum().log().leaderId()))
+        .toList();
+  }
+
+  private static String cordon(Administering admin, int brokerId, boolean online) {
+    setCordon(admin, brokerId, online, "*");
+    return "node " + brokerId + " is cordoned";
+  }
+
+  private static String uncordon(Administering admin, int brokerId) {
+    setCordon(admin, brokerId, true, null);
+    if (DiskFacts.of(admin, List.of(brokerId)).isCordoned(brokerId)) {
+      // By its static configuration.
+      setCordon(admin, brokerId, true, "");
+    }
+    return "node " + brokerId + " takes replicas again";
+  }
+
+  private static void setCordon(
+      Administering admin, int brokerId, boolean online, @Nullable String directories) {
+    var change = new TreeMap<String, @Nullable String>();
+    change.put(Cordons.KEY, directories);
+    Resource broker = Resource.broker(brokerId);
+    admin.<AlterConfigsResourceResponse>change(
+        online
+            ? (one, reply) -> one.configs().alter(broker, change, reply)
+            : (one, reply) -> one.configs().alterAnywhere(broker, change, reply));
+  }
+}

@@ -1,0 +1,103 @@
+package barnabas.tools.records;
+
+import barnabas.tools.output.ToolFailure;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// A stream in lines, byte for byte. Each ends with a newline, the last one perhaps without, or
+/// with a carriage return and a newline, as Windows writes it. A line with a NUL byte is no text,
+/// so that a carriage return at its end is its own.
+final class ByteLines implements AutoCloseable {
+
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private final InputStream in;
+  private final long lineBytesMax;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private int from;
+  private int to;
+  private boolean open;
+
+  /// @param lineBytesMax how long a line may be
+  ByteLines(InputStream in, long lineBytesMax) {
+    this.in = in;
+    this.lineBytesMax = lineBytesMax;
+  }
+
+  /// Whether there is something to read without waiting for it. The beginning of a line that nobody
+  /// has ended yet is nothing.
+  boolean ready() throws IOException {
+    for (int at = from; at < to; at++) {
+      if (buffer[at] == '\n') {
+        return true;
+      }
+    }
+    return in.available() > 0;
+  }
+
+  /// Whether the last line had no newline.
+  boolean open() {
+    return open;
+  }
+
+  /// The next line without its end, or null when there is none.
+  ///
+  /// @throws ToolFailure if it is too long
+  byte @Nullable [] next() throws IOException {
+    var line = new ByteArrayOutputStream();
+    boolean begun = false;
+    while (from < to || fill()) {
+      begun = true;
+      int end = from;
+      while (end < to && buffer[end] != '\n') {
+        end++;
+      }
+      line.write(buffer, from, end - from);
+      from = end;
+      check(line.size());
+      if (end < to) {
+        from++;
+        open = false;
+        return withoutReturn(line.toByteArray());
+      }
+    }
+    open = begun;
+    return begun ? line.toByteArray() : null;
+  }
+
+  /// @throws ToolFailure if nothing so long can be a record
+  void check(long bytes) {
+    if (bytes > lineBytesMax) {
+      throw new ToolFailure(
+          "is longer than %d bytes, more than a record may have (-X max.request.size)"
+              .formatted(lineBytesMax));
+    }
+  }
+
+  private static byte[] withoutReturn(byte[] line) {
+    int last = line.length - 1;
+    if (last < 0 || line[last] != '\r') {
+      return line;
+    }
+    for (byte one : line) {
+      if (one == 0) {
+        return line;
+      }
+    }
+    return Arrays.copyOf(line, last);
+  }
+
+  private boolean fill() throws IOException {
+    from = 0;
+    to = Math.max(0, in.read(buffer));
+    return to > 0;
+  }
+
+  @Override
+  public void close() throws IOException {
+    in.close();
+  }
+}

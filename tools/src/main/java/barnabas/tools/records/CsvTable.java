@@ -1,0 +1,130 @@
+package barnabas.tools.records;
+
+import barnabas.client.ProducerRecord;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Utf8;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the rows of a table into JSON objects with a field for each column. A cell becomes a
+/// number only if it is written as one in JSON, and keeps its digits, so `007` stays a string.
+final class CsvTable implements LineReader {
+
+  /// An exponent needs a fraction or a sign: `12E3` is more often a code than a number.
+  static final Pattern NUMBER =
+      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+([eE][+-]?\\d{1,3})?|[eE][+-]\\d{1,3})?");
+
+  private static final Pattern BOOLEAN = Pattern.compile("(?i)true|false");
+
+  private final List<String> header;
+  private final List<String> columns = new ArrayList<>();
+  private final ByteBuffer separator;
+  private final @Nullable String absent;
+  private final EventOptions options;
+  private final NumberNotes numberNotes;
+
+  /// Whether the header has blanks around its names, which then are no part of any cell.
+  private final boolean padded;
+
+  /// @param absent a cell with this text is null
+  CsvTable(
+      List<String> header, ByteBuffer separator, @Nullable String absent, EventOptions options) {
+    this.header = stripped(header);
+    this.padded = header.size() > 1 && header.get(1).startsWith(" ");
+    this.separator = separator;
+    this.absent = absent;
+    this.options = options;
+    this.numberNotes = new NumberNotes(options.decimalComma);
+    for (String name : this.header) {
+      String column = name.isEmpty() ? "column_" + (columns.size() + 1) : name;
+      if (columns.contains(column)) {
+        throw new ToolFailure("names the column " + column + " twice");
+      }
+      columns.add(column);
+    }
+    options.requireColumns(columns);
+  }
+
+  List<String> columns() {
+    return columns;
+  }
+
+  /// The cells of a row.
+  ///
+  /// @throws ToolFailure if the row is not UTF-8
+  static List<String> cells(byte[] row, ByteBuffer separator) {
+    return QuotedFields.of(withoutMark(row), separator).stream().map(Utf8::forJson).toList();
+  }
+
+  /// Without blanks around the cells, and without the empty cells behind the last column.
+  static List<String> stripped(List<String> cells) {
+    var stripped = new ArrayList<>(cells.stream().map(String::strip).toList());
+    while (!stripped.isEmpty() && stripped.getLast().isEmpty()) {
+      stripped.removeLast();
+    }
+    return stripped;
+  }
+
+  @Override
+  public @Nullable ProducerRecord record(ProducerRecord usual, byte[] line, long nowMs) {
+    List<String> cells = cells(line, separator);
+    List<String> filled = stripped(cells);
+    if (filled.isEmpty() || filled.equals(header)) {
+      return null;
+    }
+    if (cells.size() < columns.size() || filled.size() > columns.size()) {
+      throw new ToolFailure(
+          "has %d field%s, but there are %d columns: %s"
+              .formatted(
+                  cells.size(),
+                  cells.size() == 1 ? "" : "s",
+                  columns.size(),
+                  String.join(", ", columns)));
+    }
+    var fields = new LinkedHashMap<String, @Nullable String>();
+    var json = new StringJoiner(",", "{", "}");
+    for (int i = 0; i < columns.size(); i++) {
+      String cell = padded ? cells.get(i).strip() : cells.get(i);
+      boolean empty = cell.isEmpty() || cell.equals(absent);
+      fields.put(columns.get(i), empty ? null : cell);
+      json.add(Json.of(columns.get(i)) + ":" + (empty ? "null" : json(columns.get(i), cell)));
+    }
+    return options.record(usual, fields, json.toString(), nowMs);
+  }
+
+  @Override
+  public List<String> notes() {
+    return numberNotes.lines();
+  }
+
+  private String json(String column, String cell) {
+    if (options.textColumns.contains(column)) {
+      return Json.of(cell);
+    }
+    String bare = cell.strip();
+    String number = options.decimalComma ? bare.replace(',', '.') : bare;
+    if (NUMBER.matcher(number).matches() && !(options.decimalComma && bare.contains("."))) {
+      numberNotes.addNumber(column, bare);
+      return number;
+    }
+    if (BOOLEAN.matcher(bare).matches()) {
+      return String.valueOf(Boolean.parseBoolean(bare));
+    }
+    numberNotes.addString(column, bare);
+    return Json.of(cell);
+  }
+
+  /// A file that was appended to another one brings its byte-order mark along.
+  private static byte[] withoutMark(byte[] row) {
+    boolean marked =
+        row.length >= 3 && row[0] == (byte) 0xef && row[1] == (byte) 0xbb && row[2] == (byte) 0xbf;
+    return marked ? Arrays.copyOfRange(row, 3, row.length) : row;
+  }
+}

@@ -1,0 +1,156 @@
+package barnabas.tools.records;
+
+import barnabas.client.ProducerRecord;
+import barnabas.host.text.Utf8Input;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Utf8;
+import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The lines of a file or of standard input, as records.
+final class InputLines implements AutoCloseable {
+
+  private static final int CHUNK_LINES = 1000;
+
+  private final ByteLines lines;
+  private final @Nullable FileChannel file;
+  private long taken;
+  private @Nullable String doubt;
+  private @Nullable ToolFailure trouble;
+
+  private InputLines(InputStream in, boolean text, long lineBytesMax, @Nullable FileChannel file) {
+    this.lines = new ByteLines(new Utf8Input(in, text), lineBytesMax);
+    this.file = file;
+  }
+
+  /// @param path null for standard input
+  /// @param text whether values are text and not any bytes
+  /// @param lineBytesMax how long a line may be
+  static InputLines of(Terminal terminal, @Nullable Path path, boolean text, long lineBytesMax) {
+    if (path == null) {
+      return new InputLines(terminal.in(), text, lineBytesMax, null);
+    }
+    if (Files.isDirectory(path)) {
+      throw new ToolFailure("--file: " + path + " is a folder");
+    }
+    try {
+      if (Files.exists(path) && !Files.isRegularFile(path)) {
+        // A pipe, such as a shell's <(zcat …), has neither a position nor a size.
+        return new InputLines(new FileInputStream(path.toFile()), text, lineBytesMax, null);
+      }
+      FileChannel file = FileChannel.open(path);
+      return new InputLines(Channels.newInputStream(file), text, lineBytesMax, file);
+    } catch (NoSuchFileException e) {
+      throw new ToolFailure("--file: there is no " + path);
+    } catch (IOException e) {
+      throw new ToolFailure("--file: " + path + " can't be read: " + e.getMessage());
+    }
+  }
+
+  /// Whether the input is known to be a regular file, whose end no dying writer can cause.
+  boolean isFile() {
+    return file != null;
+  }
+
+  /// How many lines were read.
+  long taken() {
+    return taken;
+  }
+
+  /// What was written as it is, and seems to be something else; null if nothing does.
+  @Nullable String doubt() {
+    return doubt;
+  }
+
+  /// How much of the input was read, from 0 to 1; less than 0 if nobody knows.
+  double part() throws IOException {
+    return file == null ? -1 : (double) file.position() / Math.max(1, file.size());
+  }
+
+  /// The next records, none at the end.
+  ///
+  /// @param usual what they have where their lines say nothing
+  /// @throws ToolFailure that names the line that can't be read, once all before it were given out
+  List<ProducerRecord> next(LineReader reader, ProducerRecord usual) {
+    var records = new ArrayList<ProducerRecord>();
+    long number = taken;
+    try {
+      // A person types slowly, and each line is to leave when it is typed.
+      while (trouble == null
+          && records.size() < CHUNK_LINES
+          && (records.isEmpty() || lines.ready())) {
+        number = taken + 1;
+        byte[] line = next(reader);
+        if (line == null) {
+          records.addAll(reader.released(usual, true));
+          break;
+        }
+        if (taken == 1 && lines.open()) {
+          doubt = reader.checkOnly(line);
+        }
+        ProducerRecord record = reader.record(usual, line, System.currentTimeMillis());
+        records.addAll(reader.released(usual, false));
+        if (record != null) {
+          records.add(record);
+        }
+        if (doubt == null && Utf8.isOtherText(line)) {
+          doubt =
+              "line %d is not in UTF-8; it was written as it is (iconv changes encodings)"
+                  .formatted(number);
+        }
+      }
+    } catch (ToolFailure wrong) {
+      trouble = new ToolFailure("line %d: %s".formatted(number, wrong.getMessage()));
+      if (reader.invalidatesEarlierLines()) {
+        records.clear();
+      }
+    } catch (IOException e) {
+      trouble =
+          new ToolFailure(
+              "the input can't be read behind line %d: %s".formatted(taken, e.getMessage()));
+    }
+    if (records.isEmpty() && trouble != null) {
+      throw trouble;
+    }
+    return records;
+  }
+
+  /// The next line, with those behind it that belong to the same record.
+  private byte @Nullable [] next(LineReader reader) throws IOException {
+    byte[] line = lines.next();
+    if (line == null) {
+      return null;
+    }
+    taken++;
+    int open = reader.open(line, 0);
+    if (open <= 0) {
+      return line;
+    }
+    var record = new ByteArrayOutputStream();
+    record.writeBytes(line);
+    while (open > 0 && (line = lines.next()) != null) {
+      taken++;
+      record.write('\n');
+      record.writeBytes(line);
+      open = reader.open(line, open);
+      lines.check(record.size());
+    }
+    return record.toByteArray();
+  }
+
+  @Override
+  public void close() throws IOException {
+    lines.close();
+  }
+}

@@ -1,0 +1,203 @@
+package barnabas.tools.records;
+
+import barnabas.client.ProducerRecord;
+import barnabas.record.Header;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.JsonText;
+import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Utf8;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Records as JSON objects, one a line, as `consume --json` prints them: what a topic holds can be
+/// written to another one as it is. Topic and offset are passed over. A key or value that is text
+/// is that text; `{"base64": "…"}` is bytes; anything else but null is its own JSON.
+///
+/// If the first object has any other field, the input consists of events: each object is a value.
+final class JsonLines implements LineReader {
+
+  private static final String BASE64 = "base64";
+  private static final Set<String> IGNORED = Set.of("topic", "offset");
+
+  private final EventOptions options;
+  private final List<String> notes = new ArrayList<>();
+  private boolean first = true;
+  private boolean events;
+
+  JsonLines(EventOptions options) {
+    this.options = options;
+    this.events = options.areGiven();
+  }
+
+  @Override
+  public @Nullable ProducerRecord record(ProducerRecord usual, byte[] line, long nowMs) {
+    String text = Utf8.forJson(ByteBuffer.wrap(line));
+    if (text.isBlank()) {
+      return null;
+    }
+    if (!(JsonText.read(text) instanceof Map<?, ?> object)) {
+      throw new ToolFailure(
+          "is no JSON object"
+              + (text.strip().startsWith("[") ? "; 'jq -c .[]' makes lines of a list" : ""));
+    }
+    if (first && !events) {
+      detectEvents(object);
+    }
+    first = false;
+    if (events) {
+      // No string spans lines, so the blanks at the ends of lines are outside of strings.
+      String oneLine = text.lines().map(String::strip).collect(Collectors.joining());
+      return options.record(usual, object, oneLine, nowMs);
+    }
+    return fromParts(usual, object, nowMs);
+  }
+
+  @Override
+  public List<String> notes() {
+    return notes;
+  }
+
+  private void detectEvents(Map<?, ?> object) {
+    for (Object name : object.keySet()) {
+      String small = String.valueOf(name).toLowerCase(Locale.ROOT);
+      if (!LineFormat.Field.NAMES.contains(small) && !IGNORED.contains(small)) {
+        events = true;
+        notes.add(
+            "each object became a value as it is, since the first has the field %s; --key-field NAME"
+                    .formatted(name)
+                + " chooses a key");
+        return;
+      }
+    }
+  }
+
+  private static ProducerRecord fromParts(ProducerRecord usual, Map<?, ?> object, long nowMs) {
+    // Only what was read from a topic has an offset, and its time is in milliseconds for certain.
+    boolean copied = object.containsKey("offset");
+    int partition = usual.partition();
+    long timestampMs = usual.timestampMs();
+    ByteBuffer key = usual.key();
+    ByteBuffer value = null;
+    List<Header> headers = usual.headers();
+    for (Map.Entry<?, ?> entry : object.entrySet()) {
+      @Nullable Object given = entry.getValue();
+      switch (String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT)) {
+        case "partition" -> partition = usual.partition() < 0 ? partition(given) : partition;
+        case "timestamp" -> timestampMs = timestamp(usual, given, copied, nowMs);
+        case "key" -> key = usual.key() == null ? bytes(given) : key;
+        case "value" -> value = bytes(given);
+        case "headers" -> headers = headers(usual.headers(), given);
+        case "topic", "offset" -> {}
+        default ->
+            throw new ToolFailure(
+                "'%s' is none of partition, timestamp, headers, key and value; --as-value writes"
+                        .formatted(entry.getKey())
+                    + " each object as the value");
+      }
+    }
+    return new ProducerRecord(usual.topic(), partition, timestampMs, key, value, headers);
+  }
+
+  /// An object may go on over several lines, as `jq` prints it, but no string does.
+  @Override
+  public int open(byte[] line, int before) {
+    int open = before;
+    boolean quoted = false;
+    for (int at = 0; at < line.length; at++) {
+      switch (line[at]) {
+        case '"' -> quoted = !quoted;
+        case '\\' -> at++;
+        case '{', '[' -> open += quoted ? 0 : 1;
+        case '}', ']' -> open -= quoted ? 0 : 1;
+        default -> {}
+      }
+    }
+    return quoted ? 0 : open;
+  }
+
+  /// What is valid UTF-8 as text, else as an object that [#bytes] reads.
+  static @Nullable Object shown(@Nullable ByteBuffer bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    String text = Utf8.text(bytes);
+    if (text != null) {
+      return text;
+    }
+    byte[] copy = new byte[bytes.remaining()];
+    bytes.duplicate().get(copy);
+    return Map.of(BASE64, Base64.getEncoder().encodeToString(copy));
+  }
+
+  private static @Nullable ByteBuffer bytes(@Nullable Object given) {
+    if (given == null) {
+      return null;
+    }
+    if (given instanceof String text) {
+      return Utf8.bytes(text);
+    }
+    if (given instanceof Map<?, ?> map
+        && map.size() == 1
+        && map.get(BASE64) instanceof String text) {
+      try {
+        return ByteBuffer.wrap(Base64.getDecoder().decode(text));
+      } catch (IllegalArgumentException e) {
+        throw new ToolFailure("'" + text + "' is no base64");
+      }
+    }
+    return Utf8.bytes(Json.of(given));
+  }
+
+  private static int partition(@Nullable Object given) {
+    return switch (given) {
+      case null -> ProducerRecord.ANY;
+      case BigDecimal number -> LineFormat.partition(number.toPlainString());
+      case String text -> LineFormat.partition(text);
+      default -> throw new ToolFailure("partition: " + Json.of(given) + " is none");
+    };
+  }
+
+  /// @param copied whether it was read from a topic, where -1 is for a record without a time
+  private static long timestamp(
+      ProducerRecord usual, @Nullable Object given, boolean copied, long nowMs) {
+    if (usual.timestampMs() >= 0 || given == null) {
+      return usual.timestampMs();
+    }
+    if (!(given instanceof BigDecimal number)) {
+      return Times.milliseconds("timestamp: ", given.toString(), nowMs);
+    }
+    return copied && number.stripTrailingZeros().scale() <= 0
+        ? number.longValue()
+        : Times.milliseconds("timestamp: ", number.toPlainString(), nowMs);
+  }
+
+  private static List<Header> headers(List<Header> usual, @Nullable Object given) {
+    var headers = new ArrayList<>(usual);
+    if (given == null) {
+      return usual;
+    }
+    if (given instanceof Map<?, ?> map) {
+      map.forEach((name, value) -> headers.add(new Header(String.valueOf(name), bytes(value))));
+      return List.copyOf(headers);
+    }
+    if (!(given instanceof List<?> list)) {
+      throw new ToolFailure("headers: give {\"a\":\"1\"} or [{\"name\":\"a\",\"value\":\"1\"}]");
+    }
+    for (Object one : list) {
+      if (!(one instanceof Map<?, ?> map && map.get("name") instanceof String name)) {
+        throw new ToolFailure("headers: " + Json.of(one) + " has no name");
+      }
+      headers.add(new Header(name, bytes(map.get("value"))));
+    }
+    return List.copyOf(headers);
+  }
+}

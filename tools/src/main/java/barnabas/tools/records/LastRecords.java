@@ -1,0 +1,137 @@
+package barnabas.tools.records;
+
+import barnabas.client.Consumer;
+import barnabas.client.ConsumerListener;
+import barnabas.client.ConsumerSettings;
+import barnabas.client.Reply;
+import barnabas.client.TopicPartition;
+import barnabas.record.Record;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Finds where the last so many records of partitions begin. Offsets don't tell, since markers,
+/// aborted records and compaction leave gaps: it counts backwards, in growing steps. Owned by the
+/// tool's loop.
+final class LastRecords implements ConsumerListener {
+
+  private static final long LOOK_MS = 5;
+
+  /// So many offsets more than records are read at first, which mostly spares a second step.
+  private static final long SPARE_OFFSETS = 64;
+
+  private final ToolLoop loop;
+  private final Consumer consumer;
+  private final long wanted;
+  private final Reply<SortedMap<TopicPartition, Start>> outcome;
+  private final SortedMap<TopicPartition, Search> searches = new TreeMap<>();
+  private final SortedMap<TopicPartition, Start> found = new TreeMap<>();
+  private boolean closed;
+
+  LastRecords(
+      ToolLoop loop,
+      ConsumerSettings settings,
+      long wanted,
+      Reply<SortedMap<TopicPartition, Start>> outcome) {
+    this.loop = loop;
+    this.wanted = wanted;
+    this.outcome = outcome;
+    this.consumer = new Consumer(loop.loop(), loop.connector(), loop.randomness(), settings, this);
+  }
+
+  void find(SortedMap<TopicPartition, Long> firsts, SortedMap<TopicPartition, Long> ends) {
+    ends.forEach(
+        (partition, end) -> {
+          long first = firsts.getOrDefault(partition, 0L);
+          if (end - first <= wanted) {
+            found.put(partition, new Start(first, 0));
+          } else {
+            searches.put(partition, new Search(first, end));
+          }
+        });
+    consumer.assign(searches.keySet());
+    searches.forEach((partition, search) -> stepBack(partition, search, wanted + SPARE_OFFSETS));
+    look();
+  }
+
+  Consumer consumer() {
+    return consumer;
+  }
+
+  void close() {
+    closed = true;
+    consumer.abandon();
+  }
+
+  @Override
+  public void records(TopicPartition partition, List<Record> records) {
+    Search search = searches.get(partition);
+    if (search != null) {
+      search.count += records.stream().filter(record -> record.offset() < search.to).count();
+    }
+    if (search == null || consumer.position(partition) >= search.to) {
+      consumer.pause(partition);
+    }
+  }
+
+  @Override
+  public int recordBytesMax() {
+    return Reading.RECORD_BYTES_MAX;
+  }
+
+  @Override
+  public void failed(ErrorCode code, String words) {
+    close();
+    outcome.failed(code, words);
+  }
+
+  private void look() {
+    if (closed) {
+      return;
+    }
+    new TreeMap<>(searches).forEach(this::goOn);
+    if (searches.isEmpty()) {
+      close();
+      outcome.answered(found);
+    } else {
+      loop.loop().after(LOOK_MS, this::look);
+    }
+  }
+
+  private void goOn(TopicPartition partition, Search search) {
+    if (consumer.position(partition) < search.to) {
+      return;
+    }
+    if (search.count >= wanted || search.from == search.first) {
+      searches.remove(partition);
+      found.put(partition, new Start(search.from, Math.max(0, search.count - wanted)));
+    } else {
+      stepBack(partition, search, 4 * (search.to - search.from));
+    }
+  }
+
+  private void stepBack(TopicPartition partition, Search search, long offsets) {
+    search.to = search.from;
+    search.from = Math.max(search.first, search.to - offsets);
+    consumer.seek(partition, search.from);
+    consumer.resume(partition);
+  }
+
+  /// Where to read from, and how many records there come before the wanted ones.
+  record Start(long offset, long surplus) {}
+
+  /// The offsets that are being counted, and how many records were found in and behind them.
+  private static final class Search {
+    final long first;
+    long from;
+    long to;
+    long count;
+
+    Search(long first, long end) {
+      this.first = first;
+      this.from = end;
+    }
+  }
+}

@@ -1,0 +1,283 @@
+package barnabas.tools.records;
+
+import barnabas.client.ProducerRecord;
+import barnabas.client.ProducerSettings;
+import barnabas.record.Compression;
+import barnabas.record.Header;
+import barnabas.tools.admin.TransactionsCommand;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.connection.TopicNames;
+import barnabas.tools.output.Farewell;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.Times;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Utf8;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Writes lines to a topic, a record each.
+@Command(
+    name = "produce",
+    description = {
+      "Writes lines to a topic, a record each, and waits until all are acknowledged.",
+      "Stops at the first record that is refused, or line that can't be read."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  echo 'hello' | ./barnabas produce greetings",
+      "  echo 'SFO:delayed' | ./barnabas produce flights -K :",
+      "  ./barnabas produce flights --fields key,value --file flights.tsv",
+      "  ./barnabas produce flights --fields timestamp,key,value --compression zstd < f.tsv",
+      "  ./barnabas produce orders --csv --key-field order_id --file orders.csv",
+      "  ./barnabas produce clicks --json --key-field user.id --timestamp-field at < clicks.jsonl",
+      "  echo '{}' | ./barnabas produce jobs -k 17 -H source=hand -H try=1 --timestamp 2h",
+      "  echo '{\"key\":\"17\",\"value\":{\"state\":\"done\"}}' | ./barnabas produce jobs --json",
+      "  ./barnabas produce invoices --file invoices.txt --transactional-id import",
+      "  ./barnabas consume jobs --json | ./barnabas produce jobs-copy --json"
+    },
+    mixinStandardHelpOptions = true)
+public final class ProduceCommand implements Callable<Integer> {
+
+  @Option(
+      names = "--transactional-id",
+      paramLabel = TransactionsCommand.ID,
+      description =
+          "Write all lines in one transaction, or none. Fences other producers of this id.")
+  @Nullable String transactionalId;
+
+  /// An escaped record in JSON takes up to six times its bytes.
+  private static final long LINE_PER_REQUEST = 8;
+
+  /// Ctrl-C also ends the writer of a pipe, and the JVM sees the input's end before the signal. A
+  /// commit waits this long, or it would take a part of the input for all of it.
+  private static final long SIGNAL_DELAY_MS = 500;
+
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+
+  @Parameters(paramLabel = "TOPIC", description = "The topic.")
+  String topic = "";
+
+  @Option(
+      names = "--fields",
+      paramLabel = "NAMES",
+      description =
+          "What a line holds, in order: timestamp, partition, headers, key, value (default: value)."
+              + " Headers are written a=1,b=2.")
+  @Nullable String fields;
+
+  @Option(
+      names = "--separator",
+      paramLabel = "TEXT",
+      description = "What separates fields (default: a tab, with --csv a comma).")
+  @Nullable String separator;
+
+  @Option(
+      names = "--csv",
+      description =
+          "The input is CSV. Without --fields, each row of a table with a header becomes a JSON"
+              + " object.")
+  boolean csv;
+
+  @Option(
+      names = {"-K", "--key-separator"},
+      paramLabel = "TEXT",
+      description = "Short for --fields key,value --separator TEXT.")
+  @Nullable String keySeparator;
+
+  @Option(
+      names = "--json",
+      description =
+          "Lines are JSON objects: events, or records as 'consume --json' prints them, with only"
+              + " key, value, headers, partition and timestamp.")
+  boolean json;
+
+  @Mixin EventOptions events = new EventOptions();
+
+  @Option(names = "--file", paramLabel = "FILE", description = "Read this, not standard input.")
+  @Nullable Path file;
+
+  @Option(
+      names = {"-k", "--key"},
+      paramLabel = "TEXT",
+      description = "The key of every record.")
+  @Nullable String key;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME=VALUE",
+      description = "A header of every record. May be repeated.")
+  List<String> headers = new ArrayList<>();
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "The partition of every record (default: as the key says, else in turn).")
+  int partition = ProducerRecord.ANY;
+
+  @Option(
+      names = "--timestamp",
+      paramLabel = "TIME",
+      description = "The time of every record: ISO 8601, 10m ago as 10m, or milliseconds.")
+  @Nullable String timestamp;
+
+  @Option(
+      names = "--null",
+      paramLabel = "TEXT",
+      description = "A key or value of this text is null, so that compaction forgets the key.")
+  @Nullable String absent;
+
+  @Option(
+      names = {"-z", "--compression"},
+      paramLabel = "CODEC",
+      completionCandidates = Codecs.class,
+      description = "none, gzip, snappy, lz4 or zstd (default: none).")
+  @Nullable String compression;
+
+  /// What a shell offers behind `--compression`.
+  static final class Codecs implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.of(Compression.values()).map(Compression::key).iterator();
+    }
+  }
+
+  public ProduceCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    LineReader format = format();
+    ProducerRecord usual = usual();
+    // Batches of Kafka's usual size, each synced before it is acknowledged, make a file's way long.
+    var own = new TreeMap<>(Map.of("max.block.ms", "15000", "batch.size", "262144"));
+    if (compression != null) {
+      own.put("compression.type", compression);
+    }
+    if (transactionalId != null) {
+      own.put("transactional.id", transactionalId);
+    }
+    ProducerSettings settings =
+        connecting.settings(own, ProducerSettings::of, ProducerSettings::unknownKeys);
+    long lineBytesMax = LINE_PER_REQUEST * settings.requestBytesMax();
+    long acknowledged;
+    try (InputLines lines = InputLines.of(terminal, file, json || csv, lineBytesMax);
+        ToolLoop loop = connecting.loop()) {
+      boolean isNew = TopicNames.isAbsent(connecting.reach(loop, List.of(topic)), topic);
+      String suggestion =
+          isNew ? TopicNames.suggestion(TopicNames.candidates(loop, connecting), topic) : "";
+      if (file == null && terminal.screens().in()) {
+        terminal.err().println("produce: each line is a record; Ctrl-D ends");
+      }
+      var writing = new Writing(loop, settings, terminal);
+      if (isNew) {
+        writing.expectNewTopic(topic, suggestion);
+      }
+      try (var _ = new Farewell(writing::interrupt)) {
+        acknowledged = write(lines, format, usual, writing);
+      }
+      format.notes().forEach(note -> terminal.err().println("produce: " + note));
+      if (lines.doubt() != null) {
+        terminal.err().println("produce: " + lines.doubt());
+      }
+    }
+    String committed = settings.transactional() == null ? "" : " and committed";
+    terminal.err().println(Writing.acknowledged(acknowledged) + committed);
+    return 0;
+  }
+
+  private long write(InputLines lines, LineReader format, ProducerRecord usual, Writing writing)
+      throws IOException {
+    String trouble = null;
+    try (Progress progress = terminal.progress()) {
+      List<ProducerRecord> chunk = lines.next(format, usual);
+      while (!chunk.isEmpty() && writing.send(chunk)) {
+        progress.tell(lines.taken(), "records", lines.part());
+        chunk = lines.next(format, usual);
+      }
+    } catch (ToolFailure unreadable) {
+      trouble = unreadable.getMessage();
+    }
+    return writing.finish(trouble, lines.isFile() ? 0 : SIGNAL_DELAY_MS);
+  }
+
+  private void checkEventOptions() {
+    if (events.needCsv() && !csv) {
+      throw ToolFailure.usage("--columns, --text-columns and --decimal-comma need --csv");
+    }
+    if (events.areGiven() && !csv && !json) {
+      throw ToolFailure.usage("--as-value, --key-field and --timestamp-field need --csv or --json");
+    }
+    if (events.areGiven() && (fields != null || keySeparator != null)) {
+      throw ToolFailure.usage("each row or object is the value: leave out --fields and -K");
+    }
+    if (events.keyField != null && key != null) {
+      throw ToolFailure.usage("--key, --key-field: give one of them");
+    }
+    if (events.timestampField != null && timestamp != null) {
+      throw ToolFailure.usage("--timestamp, --timestamp-field: give one of them");
+    }
+  }
+
+  private LineReader format() {
+    checkEventOptions();
+    if (json) {
+      if (fields != null || keySeparator != null || absent != null || csv) {
+        throw ToolFailure.usage("--json says it all: leave out --fields, -K, --csv and --null");
+      }
+      return new JsonLines(events);
+    }
+    if (csv && fields == null && keySeparator == null) {
+      return new CsvInput(separator, absent, events);
+    }
+    if (keySeparator != null && fields != null) {
+      throw ToolFailure.usage("-K stands for --fields key,value: give one of them");
+    }
+    String between = keySeparator == null ? separator : keySeparator;
+    if (between == null) {
+      between = csv ? "," : "\\t";
+    }
+    String names = keySeparator == null ? "value" : "key,value";
+    LineFormat format = LineFormat.of(fields == null ? names : fields, between, absent);
+    return csv ? format.asQuoted() : format;
+  }
+
+  private ProducerRecord usual() {
+    if (partition < ProducerRecord.ANY) {
+      throw ToolFailure.usage("-p: " + partition + " is no partition");
+    }
+    long timestampMs =
+        timestamp == null
+            ? ProducerRecord.NOW
+            : Times.milliseconds("--timestamp: ", timestamp, System.currentTimeMillis());
+    List<Header> all = List.of();
+    for (String header : headers) {
+      int equals = header.indexOf('=');
+      if (equals < 1) {
+        throw ToolFailure.usage("-H: '" + header + "' is no header: give name=value");
+      }
+      var more = new ArrayList<>(all);
+      more.add(new Header(header.substring(0, equals), Utf8.bytes(header.substring(equals + 1))));
+      all = List.copyOf(more);
+    }
+    return new ProducerRecord(
+        topic, partition, timestampMs, key == null ? null : Utf8.bytes(key), null, all);
+  }
+}

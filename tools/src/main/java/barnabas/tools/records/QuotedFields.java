@@ -1,0 +1,87 @@
+package barnabas.tools.records;
+
+import barnabas.tools.output.ToolFailure;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Rows as spreadsheets save them (RFC 4180): a field may stand in quotes, and holds separators,
+/// line ends and doubled quotes then.
+final class QuotedFields {
+
+  private static final byte QUOTE = '"';
+
+  /// The fields of a row.
+  ///
+  /// @throws ToolFailure if a quote is where none can be
+  static List<ByteBuffer> of(byte[] row, ByteBuffer separator) {
+    var fields = new ArrayList<ByteBuffer>();
+    int at = 0;
+    while (true) {
+      var field = new ByteArrayOutputStream();
+      if (at < row.length && row[at] == QUOTE) {
+        at = quoted(row, at + 1, field);
+      } else {
+        while (at < row.length && !isAt(row, at, separator)) {
+          field.write(row[at++]);
+        }
+      }
+      fields.add(ByteBuffer.wrap(field.toByteArray()));
+      if (at == row.length) {
+        return fields;
+      }
+      if (!isAt(row, at, separator)) {
+        throw new ToolFailure(
+            "field %d goes on behind its quotes; a quote within is written twice"
+                .formatted(fields.size()));
+      }
+      at += separator.remaining();
+    }
+  }
+
+  /// Whether a quoted field is open behind a line. In a field that does not begin with a quote, a
+  /// quote is a letter like any other.
+  ///
+  /// @param open whether one was before it
+  static boolean isOpen(byte[] line, ByteBuffer separator, boolean open) {
+    boolean now = open;
+    boolean plain = false;
+    int at = 0;
+    while (at < line.length) {
+      if (!now && isAt(line, at, separator)) {
+        plain = false;
+        at += separator.remaining();
+      } else if (line[at++] == QUOTE && !plain) {
+        now = !now;
+      } else {
+        plain = !now;
+      }
+    }
+    return now;
+  }
+
+  /// Takes a field up to its closing quote, and gives the place behind that.
+  private static int quoted(byte[] row, int from, ByteArrayOutputStream field) {
+    for (int at = from; at < row.length; at++) {
+      if (row[at] != QUOTE) {
+        field.write(row[at]);
+      } else if (at + 1 < row.length && row[at + 1] == QUOTE) {
+        field.write(QUOTE);
+        at++;
+      } else {
+        return at + 1;
+      }
+    }
+    throw new ToolFailure("a quoted field does not end");
+  }
+
+  private static boolean isAt(byte[] row, int at, ByteBuffer separator) {
+    int length = separator.remaining();
+    return at + length <= row.length
+        && row[at] == separator.get(0)
+        && ByteBuffer.wrap(row, at, length).equals(separator);
+  }
+
+  private QuotedFields() {}
+}

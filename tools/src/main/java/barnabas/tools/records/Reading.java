@@ -1,0 +1,478 @@
+package barnabas.tools.records;
+
+import barnabas.client.Admin;
+import barnabas.client.CommittedOffset;
+import barnabas.client.Consumer;
+import barnabas.client.ConsumerListener;
+import barnabas.client.ConsumerSettings;
+import barnabas.client.Reply;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.record.BoundedRecords;
+import barnabas.record.Record;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.ToolLoop;
+import barnabas.tools.connection.TopicNames;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.tools.output.Utf8;
+import barnabas.wire.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// A consumer that prints, and knows when to stop. Owned by the tool's loop, but for [#interrupt].
+final class Reading implements ConsumerListener {
+
+  private static final long LOOK_MS = 20;
+  private static final long WATCH_MS = 250;
+  private static final long TOPIC_TIMEOUT_NANOS = 10_000_000_000L;
+  private static final long OUTAGE_NANOS_MAX = 15_000_000_000L;
+  private static final long FAREWELL_SECONDS = 3;
+  private static final int LOOKS_A_COMMIT = 250;
+
+  /// Printing copies a record several times.
+  static final int RECORD_BYTES_MAX = (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+
+  private final ToolLoop loop;
+  private final ConsumerSettings settings;
+  private final Wish wish;
+  private final RecordFormat format;
+  private final Terminal terminal;
+  private final Consumer consumer;
+  private final Admin admin;
+  private final @Nullable ByteBuffer key;
+  private final SortedMap<TopicPartition, Long> printed = new TreeMap<>();
+  private final SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+  private final SortedMap<TopicPartition, Long> highWatermarks = new TreeMap<>();
+
+  /// How many records of a partition are still to be passed over.
+  private final SortedMap<TopicPartition, Long> surplus = new TreeMap<>();
+
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final Progress progress;
+  private final Outage outage;
+  private @Nullable LastRecords search;
+  private long left;
+  private long taken;
+  private long looks;
+  private boolean idle;
+  private boolean stopping;
+  private boolean interrupted;
+
+  Reading(
+      ToolLoop loop, ConsumerSettings settings, Wish wish, RecordFormat format, Terminal terminal) {
+    this.loop = loop;
+    this.settings = settings;
+    this.wish = wish;
+    this.format = format;
+    this.terminal = terminal;
+    this.left = wish.count();
+    boolean watched = terminal.screens().err() && !terminal.screens().out() && !wish.follow();
+    this.progress = new Progress(terminal.err(), watched, loop.loop()::nanos);
+    this.outage = new Outage(terminal.err(), "consume", loop.loop()::nanos);
+    this.key = wish.key() == null ? null : Utf8.bytes(wish.key());
+    this.consumer = new Consumer(loop.loop(), loop.connector(), loop.randomness(), settings, this);
+    this.admin = new Admin(loop.loop(), loop.connector(), settings.client());
+  }
+
+  /// On the loop: reads until there is nothing more to do, then completes the promise.
+  void begin(CompletableFuture<Boolean> promise) {
+    ended.whenComplete(
+        (done, failure) -> {
+          if (failure == null) {
+            promise.complete(done);
+          } else if (!interrupted) {
+            promise.completeExceptionally(failure);
+          }
+        });
+    wish.topics().forEach(consumer.cluster()::want);
+    watch();
+    awaitTopics(loop.loop().nanos());
+  }
+
+  /// On any other thread: commits and leaves, then returns; soon in any case, and with a word about
+  /// it if that did not work. Ctrl-C leads here.
+  void interrupt() {
+    if (!ended.isDone()) {
+      loop.loop()
+          .post(
+              () -> {
+                interrupted = true;
+                stop();
+              });
+      try {
+        ended.get(FAREWELL_SECONDS, TimeUnit.SECONDS);
+      } catch (ExecutionException refused) {
+        Throwable why = refused.getCause();
+        terminal.err().println("consume: " + (why == null ? refused : why).getMessage());
+      } catch (TimeoutException silent) {
+        terminal.err().println("consume: the offsets were not committed: no broker answers");
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    terminal.out().flush();
+  }
+
+  private void awaitTopics(long sinceNanos) {
+    var found = new ArrayList<Topology.Topic>();
+    for (String topic : wish.topics()) {
+      Topology.Topic known = consumer.cluster().topology().topic(topic);
+      if (known == null || known.partitions().isEmpty()) {
+        awaitTopic(topic, known, sinceNanos);
+        return;
+      }
+      found.add(known);
+    }
+    read(found);
+  }
+
+  private void awaitTopic(String topic, Topology.@Nullable Topic known, long sinceNanos) {
+    if (known != null && known.error() == ErrorCode.INVALID_TOPIC_EXCEPTION) {
+      fail("'" + topic + "' is no name for a topic");
+    } else if (known != null && known.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+      fail(Administering.line(known.error(), "topic " + topic));
+    } else if (known != null
+        && known.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        && !wish.follow()) {
+      fail(TopicNames.absent(topic, ""));
+    } else if (known == null && loop.loop().nanos() - sinceNanos > TOPIC_TIMEOUT_NANOS) {
+      fail("no broker tells of topic " + topic);
+    } else {
+      loop.loop().after(LOOK_MS, () -> awaitTopics(sinceNanos));
+    }
+  }
+
+  private void read(List<Topology.Topic> topics) {
+    if (settings.groupId() != null) {
+      consumer.subscribe(wish.topics());
+      look();
+      return;
+    }
+    var partitions = new ArrayList<TopicPartition>();
+    for (Topology.Topic topic : topics) {
+      for (int index : wish.partitions()) {
+        if (index < 0 || index >= topic.partitions().size()) {
+          fail("topic %s has no partition %d".formatted(topic.name(), index));
+          return;
+        }
+      }
+      for (Topology.Partition one : topic.partitions()) {
+        if (wish.partitions().isEmpty() || wish.partitions().contains(one.index())) {
+          partitions.add(new TopicPartition(topic.name(), one.index()));
+        }
+      }
+    }
+    at(
+        partitions,
+        Admin.LATEST,
+        end -> {
+          highWatermarks.putAll(end);
+          if (settings.readCommitted()) {
+            findStableEnds(partitions);
+          } else {
+            findStarts(partitions, end);
+          }
+        });
+  }
+
+  private void findStableEnds(List<TopicPartition> partitions) {
+    var latest = new TreeMap<TopicPartition, Long>();
+    partitions.forEach(one -> latest.put(one, Admin.LATEST));
+    consumer.offsetsFor(
+        latest,
+        Reply.of(
+            stable -> {
+              tellOfOpenTransactions(stable);
+              findStarts(partitions, stable);
+            },
+            this::failed));
+  }
+
+  private void tellOfOpenTransactions(SortedMap<TopicPartition, Long> stable) {
+    List<TopicPartition> held =
+        stable.keySet().stream()
+            .filter(one -> stable.getOrDefault(one, 0L) < highWatermarks.getOrDefault(one, 0L))
+            .toList();
+    if (!held.isEmpty() && !wish.follow()) {
+      String line = "consume: stops before open transactions in " + held;
+      terminal.err().println(line + "; './barnabas transactions list' names them");
+    }
+  }
+
+  /// @param end how far this consumer can read now
+  private void findStarts(List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
+    ends.putAll(end);
+    if (wish.start() instanceof StartingPoint.Since since) {
+      at(partitions, since.timeMs(), found -> consumeFrom(partitions, found));
+    } else if (wish.start() instanceof StartingPoint.BeforeEnd last) {
+      fromBefore(partitions, end, last.records());
+    } else if (wish.start() instanceof StartingPoint.At at) {
+      var offsets = new TreeMap<TopicPartition, Long>();
+      partitions.forEach(one -> offsets.put(one, at.offset()));
+      consumeFrom(partitions, offsets);
+    } else {
+      consumeFrom(partitions, new TreeMap<>());
+    }
+  }
+
+  private void fromBefore(
+      List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end, long records) {
+    Reply<SortedMap<TopicPartition, LastRecords.Start>> counted =
+        Reply.of(
+            starts -> {
+              search = null;
+              var offsets = new TreeMap<TopicPartition, Long>();
+              starts.forEach((one, start) -> offsets.put(one, start.offset()));
+              starts.forEach((one, start) -> surplus.put(one, start.surplus()));
+              consumeFrom(partitions, offsets);
+            },
+            this::failed);
+    var last = new LastRecords(loop, settings, records, counted);
+    search = last;
+    at(partitions, Admin.EARLIEST, first -> last.find(first, end));
+  }
+
+  private void at(
+      List<TopicPartition> partitions,
+      long time,
+      java.util.function.Consumer<SortedMap<TopicPartition, Long>> then) {
+    var times = new TreeMap<TopicPartition, Long>();
+    partitions.forEach(one -> times.put(one, time));
+    admin.listOffsets(
+        times, Reply.of(then, (code, words) -> fail(Administering.line(code, words))));
+  }
+
+  /// @param offsets where to begin; -1 for the end, nothing for what the settings say
+  private void consumeFrom(
+      List<TopicPartition> partitions, SortedMap<TopicPartition, Long> offsets) {
+    consumer.assign(partitions);
+    offsets.forEach(
+        (one, offset) -> consumer.seek(one, within(offset, highWatermarks.getOrDefault(one, 0L))));
+    look();
+  }
+
+  private static long within(long offset, long end) {
+    return offset < 0 ? end : Math.min(offset, end);
+  }
+
+  @Override
+  public void assigned(SortedSet<TopicPartition> partitions) {
+    ends.keySet().retainAll(partitions);
+    printed.keySet().retainAll(partitions);
+    idle = partitions.isEmpty();
+  }
+
+  @Override
+  public void revoked(SortedSet<TopicPartition> partitions) {
+    commitPrinted();
+  }
+
+  @Override
+  public void records(TopicPartition partition, List<Record> records) {
+    int passed = (int) Math.min(records.size(), surplus.getOrDefault(partition, 0L));
+    surplus.computeIfPresent(partition, (_, count) -> count - passed);
+    for (Record record : records.subList(passed, records.size())) {
+      if (wish.endsAt(record)) {
+        ends.merge(partition, record.offset(), Math::min);
+      }
+      if (left == 0 || stopping || behindTheEnd(partition, record)) {
+        break;
+      }
+      if (beforeTheStart(partition, record)) {
+        continue;
+      }
+      printed.put(partition, record.offset() + 1);
+      if (BoundedRecords.skipReason(record.headers()) != null) {
+        terminal
+            .err()
+            .printf(
+                "consume: skipped offset %d of %s: too large for the heap; BARNABAS_OPTS=-Xmx... raises the limit of %d MiB%n",
+                record.offset(), partition, RECORD_BYTES_MAX >> 20);
+      } else if (key == null || key.equals(record.key())) {
+        left--;
+        taken++;
+        format.print(terminal, partition, record);
+      }
+    }
+    if (progress.due()) {
+      progress.tell(taken, "records", part());
+    }
+    if (terminal.out().closed()) {
+      // What was not taken from us is not committed either.
+      printed.clear();
+      stop();
+    } else if (left == 0) {
+      stop();
+    }
+  }
+
+  @Override
+  public int recordBytesMax() {
+    return RECORD_BYTES_MAX;
+  }
+
+  /// A broker's search by time also finds transaction markers, which have the time of the commit.
+  /// Older records may follow them, so the records' own times decide where to start and to end.
+  private boolean beforeTheStart(TopicPartition partition, Record record) {
+    return wish.start() instanceof StartingPoint.Since since
+        && record.timestampMs() < since.timeMs()
+        && !printed.containsKey(partition)
+        && record.offset() < highWatermarks.getOrDefault(partition, 0L);
+  }
+
+  /// Records go on arriving behind the end that is wanted.
+  private boolean behindTheEnd(TopicPartition partition, Record record) {
+    Long end = ends.get(partition);
+    return !wish.follow() && end != null && record.offset() >= end;
+  }
+
+  @Override
+  public void failed(ErrorCode code, String words) {
+    fail(Administering.line(code, words));
+  }
+
+  private void watch() {
+    if (stopping) {
+      return;
+    }
+    Consumer active = search == null ? consumer : search.consumer();
+    boolean hopeless = outage.isHopeless(null, active.cluster(), admin.cluster());
+    String trouble = outage.trouble();
+    if (trouble != null && (hopeless || outage.lasted() > OUTAGE_NANOS_MAX && !wish.follow())) {
+      fail(hopeless ? trouble : "no broker answers any more (" + trouble + ")");
+    } else {
+      loop.loop().after(WATCH_MS, this::watch);
+    }
+  }
+
+  private void look() {
+    if (stopping) {
+      return;
+    }
+    printed.replaceAll(this::pastMarkers);
+    if (!wish.follow() && (idle || atEnd())) {
+      stop();
+    } else {
+      looks++;
+      if (looks % LOOKS_A_COMMIT == 0) {
+        commitPrinted();
+      }
+      loop.loop().after(LOOK_MS, this::look);
+    }
+  }
+
+  /// Markers and aborted records count as printed, so that a group that has read all has no lag.
+  private long pastMarkers(TopicPartition partition, long offset) {
+    long end = wish.follow() ? Long.MAX_VALUE : ends.getOrDefault(partition, Long.MAX_VALUE);
+    return Math.max(offset, Math.min(end, consumer.position(partition)));
+  }
+
+  private void endSearch() {
+    if (search != null) {
+      search.close();
+    }
+  }
+
+  /// How much of what was asked for is read; less than 0 if nobody knows.
+  private double part() {
+    if (wish.count() != Long.MAX_VALUE) {
+      return (double) taken / wish.count();
+    }
+    long open = 0;
+    for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+      open += Math.max(0, end.getValue() - consumer.position(end.getKey()));
+    }
+    return wish.key() == null && settings.groupId() == null && wish.untilMs() == Admin.LATEST
+        ? (double) taken / Math.max(1, taken + open)
+        : -1;
+  }
+
+  private boolean atEnd() {
+    for (TopicPartition one : consumer.assignment()) {
+      long end = consumer.endOffset(one);
+      if (end >= 0) {
+        ends.putIfAbsent(one, end);
+      }
+      Long wanted = ends.get(one);
+      if (wanted == null || consumer.position(one) < wanted) {
+        return false;
+      }
+    }
+    return !consumer.assignment().isEmpty();
+  }
+
+  /// For the case that this process dies; whether it worked is seen at the end.
+  private void commitPrinted() {
+    if (settings.groupId() != null && !printed.isEmpty() && !stopping) {
+      consumer.commit(printedOffsets(), Reply.of(_ -> {}, (_, _) -> {}));
+    }
+  }
+
+  private Map<TopicPartition, CommittedOffset> printedOffsets() {
+    Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+    printed.forEach((partition, offset) -> offsets.put(partition, CommittedOffset.of(offset)));
+    return offsets;
+  }
+
+  /// What was printed is committed, no more, whatever has been fetched beyond it.
+  private void stop() {
+    if (stopping) {
+      return;
+    }
+    stopping = true;
+    progress.close();
+    endSearch();
+    admin.close();
+    if (settings.groupId() == null || printed.isEmpty()) {
+      consumer.close(() -> ended.complete(true));
+      return;
+    }
+    consumer.commit(
+        printedOffsets(),
+        Reply.of(
+            _ -> consumer.close(() -> ended.complete(true)),
+            (code, words) -> fail("the offsets were not committed: " + code + ": " + words)));
+  }
+
+  private void fail(String line) {
+    stopping = true;
+    progress.close();
+    endSearch();
+    consumer.abandon();
+    admin.close();
+    ended.completeExceptionally(new ToolFailure(line));
+  }
+
+  /// What to read.
+  ///
+  /// @param partitions only these of each topic, or all if there are none
+  /// @param untilMs where to stop: the first record of this time, or [Admin#LATEST]
+  /// @param count how many records at most
+  /// @param key only records with this key
+  /// @param follow whether to go on at the end
+  record Wish(
+      List<String> topics,
+      List<Integer> partitions,
+      StartingPoint start,
+      long untilMs,
+      long count,
+      @Nullable String key,
+      boolean follow) {
+
+    boolean endsAt(Record record) {
+      return untilMs != Admin.LATEST && record.timestampMs() >= untilMs;
+    }
+  }
+}

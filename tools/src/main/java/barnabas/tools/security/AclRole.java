@@ -1,0 +1,37 @@
+package barnabas.tools.security;
+
+import static barnabas.metadata.acl.Operation.ALL;
+import static barnabas.metadata.acl.Operation.CREATE;
+import static barnabas.metadata.acl.Operation.DESCRIBE;
+import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
+import static barnabas.metadata.acl.Operation.READ;
+import static barnabas.metadata.acl.Operation.WRITE;
+
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.ResourceType;
+import java.util.List;
+
+/// A usual set of operations. Producer and consumer are those of `kafka-acls`.
+enum AclRole {
+  PRODUCER,
+  CONSUMER,
+  /// Sees names, offsets and configurations, but no records.
+  VIEWER,
+  OWNER;
+
+  /// What it does with a resource of a type; empty if it has no use for one.
+  List<Operation> operations(ResourceType type) {
+    boolean topic = type == ResourceType.TOPIC;
+    boolean transactional = type == ResourceType.TRANSACTIONAL_ID;
+    return switch (this) {
+      case PRODUCER ->
+          topic
+              ? List.of(WRITE, CREATE, DESCRIBE)
+              : transactional ? List.of(WRITE, DESCRIBE) : List.of();
+      case CONSUMER ->
+          topic ? List.of(READ, DESCRIBE) : type == ResourceType.GROUP ? List.of(READ) : List.of();
+      case VIEWER -> transactional ? List.of(DESCRIBE) : List.of(DESCRIBE, DESCRIBE_CONFIGS);
+      case OWNER -> List.of(ALL);
+    };
+  }
+}

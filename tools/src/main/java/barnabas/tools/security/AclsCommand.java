@@ -1,0 +1,256 @@
+package barnabas.tools.security;
+
+import barnabas.metadata.acl.Access;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.Acls;
+import barnabas.metadata.acl.IpAddress;
+import barnabas.metadata.acl.Operation;
+import barnabas.metadata.acl.Resource;
+import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.acl.Subjects;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Shows, changes and explains who may do what.
+@Command(
+    name = "acls",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Shows, changes and explains who may do what.",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas acls add --user alice --role producer --topic orders",
+      "  ./barnabas acls check --user alice --operation read --topic orders",
+      "  ./barnabas acls who --topic orders"
+    },
+    mixinStandardHelpOptions = true)
+public final class AclsCommand {
+
+  private final Terminal terminal;
+
+  public AclsCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Command(
+      description = "Shows all ACLs, or those that apply to a user or to resources.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas acls list",
+        "  ./barnabas acls list --user alice --topic orders --json"
+      },
+      mixinStandardHelpOptions = true)
+  void list(
+      @Mixin Connecting here,
+      @Option(
+              names = "--user",
+              paramLabel = "NAME",
+              description = "Those for this user or for all.")
+          @Nullable String user,
+      @Mixin ResourceOptions resources,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    Set<ResourcePattern> patterns = resources.patterns();
+    try (var admin = new Administering(here)) {
+      SortedSet<Acl> acls = new ClusterAcls(admin).all();
+      if (user != null) {
+        List<String> principals = List.of(Rights.principal(user), Acl.EVERYONE);
+        acls.removeIf(acl -> !principals.contains(acl.principal()));
+      }
+      if (!patterns.isEmpty()) {
+        acls.removeIf(acl -> patterns.stream().noneMatch(one -> overlap(one, acl.pattern())));
+      }
+      table(acls).print(terminal.out(), json, "no ACLs");
+    }
+  }
+
+  @Command(
+      description = "Adds ACLs, and shows those that are new.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas acls add --user alice --role consumer --topic orders --group billing",
+        "  ./barnabas acls add --user shop --role owner --topic-prefix shop- --dry-run",
+        "  ./barnabas acls add --user '*' --deny --operation delete --topic orders"
+      },
+      mixinStandardHelpOptions = true)
+  void add(@Mixin Connecting here, @Mixin AclChange change) {
+    SortedSet<Acl> acls = change.acls();
+    acls.stream()
+        .map(Acl::principal)
+        .distinct()
+        .map(Subjects::misspelling)
+        .filter(Objects::nonNull)
+        .forEach(warning -> terminal.err().println("warning: " + warning));
+    try (var admin = new Administering(here)) {
+      var cluster = new ClusterAcls(admin);
+      SortedSet<Acl> before = cluster.all();
+      if (!change.dryRun) {
+        // All of them: the broker that has listed may not have heard of a removal yet.
+        cluster.add(acls);
+      }
+      acls.removeAll(before);
+      report(change, acls, "added", "these ACLs are there already");
+    }
+  }
+
+  @Command(
+      description =
+          "Removes the ACLs that fit all that is given: without --deny, those that allow.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas acls remove --user alice --role producer --topic orders",
+        "  ./barnabas acls remove --user alice --dry-run"
+      },
+      mixinStandardHelpOptions = true)
+  void remove(@Mixin Connecting here, @Mixin AclChange change) {
+    Predicate<Acl> selection = change.selection();
+    try (var admin = new Administering(here)) {
+      var cluster = new ClusterAcls(admin);
+      List<Acl> acls = cluster.all().stream().filter(selection).toList();
+      if (!change.dryRun) {
+        cluster.remove(acls);
+      }
+      report(change, acls, "removed", "no ACL fits; nothing is removed");
+    }
+  }
+
+  @Command(
+      description = {
+        "Says what a user may do with resources, and why.",
+        "The exit code is 1 if something that --role or --operation names is refused."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas acls check --user alice --topic orders",
+        "  ./barnabas acls check --user alice --role consumer --topic orders --group billing"
+      },
+      mixinStandardHelpOptions = true)
+  int check(
+      @Mixin Connecting here,
+      @Option(names = "--user", paramLabel = "NAME", required = true, description = "Who asks.")
+          String user,
+      @Option(
+              names = "--host",
+              paramLabel = "ADDRESS",
+              description =
+                  "From this IP address (default: each that its ACLs name, and any other).")
+          @Nullable String host,
+      @Mixin ResourceOptions resources,
+      @Mixin Rights rights,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    if (host != null && IpAddress.canonical(host) == null) {
+      throw ToolFailure.usage("--host: '" + host + "' is no IP address");
+    }
+    String principal = Rights.principal(user);
+    Set<ResourcePattern> patterns = resources.single();
+    AccessReview review = review(here);
+    var table = new Table("RESOURCE", "NAME", "OPERATION", "HOST", "ALLOWED", "REASON");
+    boolean allowed = true;
+    for (ResourcePattern pattern : patterns) {
+      Resource resource = ResourceOptions.named(pattern);
+      for (String from : host == null ? review.hosts(principal, resource) : Set.of(host)) {
+        for (Operation operation : rights.asked(resource.type())) {
+          Access access = review.decide(principal, from, operation, resource);
+          table.add(
+              resource.type(),
+              resource.name(),
+              operation,
+              from,
+              access.allowed(),
+              access.explanation());
+          allowed &= access.allowed();
+        }
+      }
+    }
+    table.print(terminal.out(), json);
+    return allowed || rights.isEmpty() ? 0 : ToolFailure.REFUSED;
+  }
+
+  @Command(
+      description = "Says who may do what with resources, super users too.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas acls who --topic orders",
+        "  ./barnabas acls who --cluster --operation alter"
+      },
+      mixinStandardHelpOptions = true)
+  void who(
+      @Mixin Connecting here,
+      @Mixin ResourceOptions resources,
+      @Mixin Rights rights,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    Set<ResourcePattern> patterns = resources.single();
+    AccessReview review = review(here);
+    var table = new Table("RESOURCE", "NAME", "PRINCIPAL", "HOST", "OPERATIONS");
+    for (ResourcePattern one : patterns) {
+      for (var grant : review.grants(ResourceOptions.named(one), rights.asked(one.type()))) {
+        table.add(one.type(), one.name(), grant.principal(), grant.host(), grant.operations());
+      }
+    }
+    table.print(terminal.out(), json, "nobody");
+  }
+
+  private AccessReview review(Connecting here) {
+    try (var admin = new Administering(here)) {
+      var cluster = new ClusterAcls(admin);
+      Acls acls = Acls.of(cluster.all());
+      AccessPolicy policy = cluster.policy();
+      if (policy == null) {
+        terminal
+            .err()
+            .println(
+                "acls: the broker does not tell its super.users and allow.everyone.if.no.acl.found;"
+                    + " this goes by the ACLs alone");
+        policy = new AccessPolicy(Set.of(), false);
+      }
+      return new AccessReview(policy, acls);
+    }
+  }
+
+  private void report(AclChange change, Collection<Acl> acls, String done, String ifNone) {
+    table(acls).print(terminal.out(), change.json, ifNone);
+    if (!acls.isEmpty() && !change.json) {
+      String count = acls.size() + (acls.size() == 1 ? " ACL " : " ACLs ");
+      terminal.out().println(count + (change.dryRun ? "would be " : "") + done);
+    }
+  }
+
+  private static boolean overlap(ResourcePattern one, ResourcePattern other) {
+    return one.covers(ResourceOptions.named(other)) || other.covers(ResourceOptions.named(one));
+  }
+
+  private static Table table(Collection<Acl> acls) {
+    var table =
+        new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "PATTERN", "NAME", "HOST");
+    for (Acl acl : acls) {
+      ResourcePattern on = acl.pattern();
+      table.add(
+          acl.principal(),
+          acl.permission(),
+          acl.operation(),
+          on.type(),
+          on.patternType(),
+          on.name(),
+          acl.host());
+    }
+    return table;
+  }
+}

@@ -1,0 +1,256 @@
+package barnabas.tools.security;
+
+import barnabas.host.config.LauncherName;
+import barnabas.metadata.acl.IpAddress;
+import barnabas.security.pki.AuthorityFolder;
+import barnabas.security.pki.CertificateRequest;
+import barnabas.security.pki.Identity;
+import barnabas.tools.connection.PropertiesFile;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/// Sets up a broker that may stand in a network, and keeps its certificates.
+@Command(
+    name = "secure",
+    description = {
+      "Runs a broker with TLS, logins and ACLs, for other machines too.",
+      "The first time it makes a certificate authority, a certificate, an administrator and the"
+          + " settings. It prints what clients need."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas secure",
+      "  ./barnabas secure --host kafka.example.org --dir /srv/barnabas --no-start",
+      "  ./barnabas secure renew"
+    },
+    mixinStandardHelpOptions = true)
+public final class SecureCommand implements Callable<Integer> {
+
+  /// Names the file by which the launcher learns with which settings to start a broker, whose JVM
+  /// needs other options than this one.
+  private static final String START_PROPERTY = "barnabas.start.file";
+
+  private static final Duration RENEWAL = Duration.ofDays(30);
+
+  private final Terminal terminal;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "FOLDER",
+      scope = ScopeType.INHERIT,
+      description = "For keys and settings (default: barnabas-secure).")
+  Path folder = Path.of("barnabas-secure");
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      scope = ScopeType.INHERIT,
+      description = "How long new certificates last (default: 730; for renew, as before).")
+  @Nullable Integer days;
+
+  @Mixin BrokerPlace place = new BrokerPlace();
+
+  @Option(names = "--no-start", description = "Only write the files.")
+  boolean noStart;
+
+  public SecureCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    var setup = new SecureSetup(authority());
+    if (setup.isComplete()) {
+      keep(setup);
+    } else {
+      List<String> names = place.names();
+      boolean fresh = !Files.exists(setup.authority().trustFile());
+      setup.create(
+          request(AuthorityFolder.NODE_NAME, names), place.settings(names.getFirst(), folder));
+      say(
+          (fresh ? "Made an authority, the user admin," : "Kept the authority. Made settings")
+              + " and a certificate for "
+              + String.join(", ", names)
+              + ".");
+    }
+    say(
+        new ClientSnippets(setup, SecureSetup.address(PropertiesFile.read(setup.serverFile())))
+            .all());
+    String toLauncher = System.getProperty(START_PROPERTY);
+    // If a wrapper of java has closed the launcher's pipe, its number is now a file of the JVM's.
+    if (noStart || toLauncher == null || Files.isRegularFile(Path.of(toLauncher))) {
+      say("To run it: ./barnabas start " + ClientSnippets.word(setup.serverFile()));
+    } else {
+      Files.writeString(Path.of(toLauncher), setup.serverFile().toString());
+    }
+    return 0;
+  }
+
+  @Command(
+      description =
+          "Issues a key and certificate for a node. Makes the authority if there is none.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas secure node node2 --host host2.example.org,10.0.0.2"
+      },
+      mixinStandardHelpOptions = true)
+  void node(
+      @Parameters(paramLabel = "NAME", description = "For its file.") String name,
+      @Option(
+              names = "--host",
+              paramLabel = "HOST",
+              split = ",",
+              required = true,
+              description = "All names and addresses by which it is dialled.")
+          List<String> hosts,
+      @Option(names = "--json", description = "As a JSON list.") boolean json)
+      throws IOException {
+    AuthorityFolder authority = authority();
+    Path file = valid(() -> authority.nodeFile(name));
+    CertificateRequest request = request(AuthorityFolder.NODE_NAME, hosts);
+    if (!Files.exists(authority.trustFile())) {
+      new SecureSetup(authority).createFolder();
+      authority.establish();
+      terminal.err().println("secure: made a new authority, " + authority.trustFile());
+    }
+    issuer().issue(file, request);
+    show(List.of(file), json);
+  }
+
+  @Command(
+      description =
+          "Issues a key and certificate for a client, for listeners with ssl.client.auth.",
+      footer = {"", "Examples:", "  ./barnabas secure client billing --days 90"},
+      mixinStandardHelpOptions = true)
+  void client(
+      @Parameters(paramLabel = "NAME", description = "Its principal is User:CN=NAME.") String name,
+      @Option(names = "--json", description = "As a JSON list.") boolean json)
+      throws IOException {
+    Path file = valid(() -> authority().clientFile(name));
+    issuer().issue(file, request(name, List.of()));
+    show(List.of(file), json);
+  }
+
+  @Command(
+      description =
+          "Replaces the keys and certificates of all nodes and clients. Brokers need no restart.",
+      footer = {"", "Examples:", "  ./barnabas secure renew"},
+      mixinStandardHelpOptions = true)
+  void renew(@Option(names = "--json", description = "As a JSON list.") boolean json)
+      throws IOException {
+    AuthorityFolder authority = issuer();
+    for (Path file : authority.issued()) {
+      authority.renew(file, days);
+    }
+    list(json);
+  }
+
+  @Command(
+      description = "Shows the certificates of nodes and clients, and when they expire.",
+      footer = {"", "Examples:", "  ./barnabas secure list --json"},
+      mixinStandardHelpOptions = true)
+  void list(@Option(names = "--json", description = "As a JSON list.") boolean json)
+      throws IOException {
+    show(authority().issued(), json);
+  }
+
+  /// A later run changes only a certificate that lacks a host or is about to expire.
+  private void keep(SecureSetup setup) throws IOException {
+    Map<String, String> settings = PropertiesFile.read(setup.serverFile());
+    Path file = setup.authority().nodeFile(SecureSetup.NODE);
+    if (!file.toString().equals(settings.get("ssl.keystore.location"))) {
+      throw new ToolFailure(
+          setup.serverFile()
+              + " is there and does not use "
+              + file
+              + "; if the folder was moved, delete server.properties and give all options again;"
+              + " else run it with './barnabas start', or give another --dir");
+    }
+    String key = place.contradicted(settings);
+    if (key != null) {
+      throw new ToolFailure(
+          "%s has %s=%s; change it there, or delete that file and give all options again"
+              .formatted(setup.serverFile(), key, settings.getOrDefault(key, "")));
+    }
+    Identity own = Identity.read(file);
+    var hosts = new LinkedHashSet<>(own.hosts());
+    place.hosts.forEach(
+        host -> hosts.add(Objects.requireNonNullElse(IpAddress.canonical(host), host)));
+    // With a certificate that can't be renewed here the broker still starts, and warns itself.
+    boolean due =
+        own.expires().isBefore(Instant.now().plus(RENEWAL))
+            && Files.exists(setup.authority().keyFile())
+            && setup.authority().hasIssued(own);
+    if (due || !own.hosts().containsAll(hosts)) {
+      List<String> checked = request(AuthorityFolder.NODE_NAME, List.copyOf(hosts)).hosts();
+      issuer().renew(file, days, checked);
+      say("Renewed the certificate for " + String.join(", ", hosts) + ".");
+    }
+  }
+
+  private void show(Collection<Path> files, boolean json) throws IOException {
+    var table = new Table("FILE", "PRINCIPAL", "HOSTS", "EXPIRES");
+    for (Path file : files) {
+      Identity one = Identity.read(file);
+      table.add(file, Rights.USER + one.subject(), one.hosts(), one.expires());
+    }
+    table.print(terminal.out(), json, "no certificates in " + folder);
+  }
+
+  private AuthorityFolder authority() {
+    if (days != null && (days < 1 || days > CertificateRequest.DAYS_MAX)) {
+      throw ToolFailure.usage("--days: give 1 to " + CertificateRequest.DAYS_MAX);
+    }
+    return new AuthorityFolder(folder.toAbsolutePath().normalize());
+  }
+
+  /// The authority, whose key must be at hand.
+  private AuthorityFolder issuer() {
+    AuthorityFolder authority = authority();
+    if (!Files.isReadable(authority.keyFile())) {
+      throw new ToolFailure(
+          "the authority's key " + authority.keyFile() + " can't be read; --dir names its folder");
+    }
+    return authority;
+  }
+
+  private CertificateRequest request(String name, List<String> hosts) {
+    return valid(
+        () ->
+            CertificateRequest.of("CN=" + name, hosts.toArray(String[]::new))
+                .withDays(days == null ? CertificateRequest.DAYS_DEFAULT : days));
+  }
+
+  private void say(String text) {
+    (LauncherName.in(text) + "\n").lines().forEach(terminal.out()::println);
+  }
+
+  private static <T> T valid(Supplier<T> ofArguments) {
+    try {
+      return ofArguments.get();
+    } catch (IllegalArgumentException e) {
+      throw ToolFailure.usage(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package barnabas.tools.security;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import barnabas.auth.Scram;
+import barnabas.auth.Secret;
+import barnabas.client.UserAdmin;
+import barnabas.client.UserAdmin.Credential;
+import barnabas.security.pki.KeyFiles;
+import barnabas.sockets.HostRandomness;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.ClientProperties;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows and changes who may log in with a password.
+@Command(
+    name = "users",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Shows and changes the users that log in with a password (SCRAM).",
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas users list",
+      "  ./barnabas users add alice --generate --write-config alice.properties"
+    },
+    mixinStandardHelpOptions = true)
+public final class UsersCommand {
+
+  private final Terminal terminal;
+
+  public UsersCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Command(
+      description = "Shows the users and their mechanisms.",
+      footer = {"", "Examples:", "  ./barnabas users list --json"},
+      mixinStandardHelpOptions = true)
+  void list(
+      @Mixin Connecting here,
+      @Option(names = "--json", description = "As a JSON list.") boolean json) {
+    try (var admin = new Administering(here)) {
+      var table = new Table("USER", "MECHANISM", "ITERATIONS");
+      credentials(admin)
+          .forEach(one -> table.add(one.user(), one.scram().mechanism(), one.iterations()));
+      table.print(terminal.out(), json, "there are no users");
+    }
+  }
+
+  @Command(
+      description = "Adds a user, for SCRAM-SHA-256 and SCRAM-SHA-512.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas users add alice",
+        "  ./barnabas users add billing --generate --write-config billing.properties"
+      },
+      mixinStandardHelpOptions = true)
+  void add(
+      @Mixin Connecting here,
+      @Mixin NewPassword password,
+      @Parameters(paramLabel = "NAME", description = "The user.") String user)
+      throws IOException {
+    if (user.isBlank() || user.equals("*") || user.startsWith(Rights.USER)) {
+      throw ToolFailure.usage("'" + user + "' is no name for a user; give one such as alice");
+    }
+    password.check(here, user);
+    try (var admin = new Administering(here)) {
+      if (credentials(admin).stream().anyMatch(one -> one.user().equals(user))) {
+        throw new ToolFailure(
+            user + " is there already; './barnabas users password' changes a password");
+      }
+      give(admin, here.given(), user, password);
+      tell(password, "added " + user);
+    }
+  }
+
+  @Command(
+      description = "Changes a user's password, for both mechanisms.",
+      footer = {
+        "",
+        "Examples:",
+        "  ./barnabas users password alice --password-file /run/secrets/alice"
+      },
+      mixinStandardHelpOptions = true)
+  void password(
+      @Mixin Connecting here,
+      @Mixin NewPassword password,
+      @Parameters(paramLabel = "NAME", description = "The user.") String user)
+      throws IOException {
+    password.check(here, user);
+    try (var admin = new Administering(here)) {
+      existing(admin, user);
+      give(admin, here.given(), user, password);
+      tell(password, "changed the password of " + user);
+    }
+  }
+
+  @Command(
+      description =
+          "Removes a user. Its ACLs stay, and its connections until they must log in again.",
+      footer = {"", "Examples:", "  ./barnabas users remove alice"},
+      mixinStandardHelpOptions = true)
+  void remove(
+      @Mixin Connecting here,
+      @Parameters(paramLabel = "NAME", description = "The user.") String user,
+      @Option(names = "--force", description = "Also if this command logs in as that user.")
+          boolean force) {
+    try (var admin = new Administering(here)) {
+      if (admin.logsInAs(user) && !force) {
+        throw new ToolFailure("you are " + user + ", and would lock yourself out; --force does so");
+      }
+      for (Credential credential : existing(admin, user)) {
+        admin.<Credential>change((one, reply) -> new UserAdmin(one).delete(credential, reply));
+      }
+      terminal.out().println("removed " + user);
+      terminal
+          .err()
+          .println(
+              "users: its ACLs stay; './barnabas acls remove --user " + user + "' removes them");
+    }
+  }
+
+  /// The password is handed over before it is set: if the answer is lost, it may be in force.
+  private void give(Administering admin, Map<String, String> own, String user, NewPassword options)
+      throws IOException {
+    Secret password = options.obtain(terminal, user);
+    Path config = options.config;
+    if (config == null) {
+      if (options.generate) {
+        print(password);
+      }
+      set(admin, user, password, options.iterations);
+      return;
+    }
+    Scram scram = Objects.requireNonNullElse(admin.scram(), Scram.SHA_512);
+    Path next = KeyFiles.writeSuccessor(config, ClientProperties.of(own, scram, user, password));
+    try {
+      set(admin, user, password, options.iterations);
+    } catch (ToolFailure failure) {
+      throw new ToolFailure(failure.getMessage() + "; the new password is left in " + next);
+    }
+    Files.move(next, config, ATOMIC_MOVE);
+  }
+
+  private void print(Secret password) {
+    terminal.out().println(password.reveal());
+    if (terminal.out().closed()) {
+      throw new ToolFailure("nobody reads the new password, so it is not set");
+    }
+  }
+
+  /// Standard output is left to a password that is printed.
+  private void tell(NewPassword options, String outcome) {
+    (options.generate && options.config == null ? terminal.err() : terminal.out()).println(outcome);
+  }
+
+  /// A request may name a user only once.
+  private static void set(Administering admin, String user, Secret password, int iterations) {
+    for (Scram scram : Scram.values()) {
+      byte[] salt = Scram.salt(new HostRandomness());
+      byte[] salted = scram.saltedPassword(password, salt, iterations);
+      var credential = new Credential(user, scram, iterations);
+      admin.<Credential>change(
+          (one, reply) -> new UserAdmin(one).set(credential, salt, salted, reply));
+    }
+  }
+
+  private static List<Credential> existing(Administering admin, String user) {
+    List<Credential> own =
+        credentials(admin).stream().filter(one -> one.user().equals(user)).toList();
+    if (own.isEmpty()) {
+      throw new ToolFailure("there is no user " + user + "; './barnabas users list' names them");
+    }
+    return own;
+  }
+
+  private static List<Credential> credentials(Administering admin) {
+    return admin.ask((one, reply) -> new UserAdmin(one).list(reply));
+  }
+}

@@ -1,0 +1,135 @@
+package barnabas.tools.sql;
+
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Farewell;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Runs SQL: at a prompt, or of an argument, a file or standard input.
+@Command(
+    name = "sql",
+    description = {
+      "Runs SQL on topics, in ksqlDB's language.",
+      "Without statements it shows a prompt, or reads standard input. A script stops at its first"
+          + " error. If no broker runs the SQL server, one is told to (sql.node)."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  ./barnabas sql",
+      "  ./barnabas sql 'SELECT * FROM orders LIMIT 10'",
+      "  ./barnabas sql --json -e 'SELECT * FROM orders EMIT CHANGES'",
+      "  ./barnabas sql -f pipeline.sql --define env=prod",
+      "  ./barnabas sql --status"
+    },
+    mixinStandardHelpOptions = true)
+public final class SqlCommand implements Callable<Integer> {
+  private final Terminal terminal;
+
+  @Mixin Connecting connecting = new Connecting();
+
+  @Parameters(arity = "0..1", paramLabel = "STATEMENTS", description = "The same as -e.")
+  @Nullable String argument;
+
+  @Option(
+      names = {"-e", "--execute"},
+      paramLabel = "STATEMENTS",
+      description = "Runs these, with ; between, and ends.")
+  @Nullable String statements;
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "Runs the statements of a file, and ends.")
+  @Nullable String file;
+
+  @Option(
+      names = {"-d", "--define"},
+      paramLabel = "NAME=VALUE",
+      description = "What $${NAME} stands for in statements. May be repeated.")
+  Map<String, String> variables = new LinkedHashMap<>();
+
+  @Option(names = "--json", description = "A JSON object a row.")
+  boolean json;
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "Of the SQL server, such as http://127.0.0.1:8088. No broker is asked then.")
+  @Nullable String url;
+
+  @Option(
+      names = "--status",
+      description = "Shows where the SQL server runs, and starts none. Exit code 1 if none runs.")
+  boolean status;
+
+  public SqlCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (Stream.of(argument, statements, file, status ? "" : null).filter(Objects::nonNull).count()
+        > 1) {
+      throw ToolFailure.usage("give one of STATEMENTS, -e, -f and --status");
+    }
+    refuseMisplaced();
+    if (status) {
+      return SqlServers.status(connecting, terminal, url, json) ? 0 : ToolFailure.REFUSED;
+    }
+    String text = argument != null ? argument : statements;
+    if (text != null) {
+      run(new SqlScript("", new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))));
+    } else if (file != null && !file.equals("-")) {
+      try (SqlScript script = SqlScript.open(file)) {
+        run(script);
+      }
+    } else if (file == null && terminal.screens().in() && terminal.screens().out()) {
+      SqlRest rest = SqlServers.find(connecting, terminal, url);
+      SqlPrompt.run(rest, new SqlShell(rest, terminal, variables, json, true), terminal);
+    } else {
+      run(new SqlScript("", terminal.in()));
+    }
+    return 0;
+  }
+
+  /// Says where something belongs, before a server is started for it.
+  private void refuseMisplaced() {
+    String word = Objects.requireNonNullElse(argument != null ? argument : statements, "").strip();
+    if (word.matches("(?i)https?://\\S*|[\\w.-]+:\\d+")) {
+      throw ToolFailure.usage(
+          "%s is no statement; --url names the SQL server, and -b a broker".formatted(word));
+    } else if (word.matches("(?i)[^\\s;'`]*\\.k?sql|\\.{0,2}/[^\\s;*]+")) {
+      throw ToolFailure.usage("to run the statements of a file, give -f " + word);
+    }
+    connecting.properties.forEach(
+        (key, value) -> {
+          if (key.equals("auto.offset.reset") || key.startsWith("ksql.")) {
+            throw ToolFailure.usage(
+                "-X is for the connection; for queries, begin with SET '%s'='%s';"
+                    .formatted(key, key.equals("auto.offset.reset") ? value : "..."));
+          }
+        });
+  }
+
+  private void run(SqlScript script) {
+    SqlRest rest = SqlServers.find(connecting, terminal, url);
+    var shell = new SqlShell(rest, terminal, variables, json, false);
+    try (var _ = new Farewell(shell::cancel)) {
+      shell.run(script);
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package barnabas.tools.sql;
+
+import barnabas.tools.output.Json;
+import barnabas.tools.output.JsonValue;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Prints the answer of `/query-stream`. Owned by the thread that reads it; others may ask and
+/// [#mute] it.
+final class SqlRows {
+  /// A DOUBLE with more zeros than this keeps its exponent.
+  private static final int PLAIN_SCALE_MAX = 20;
+
+  private final Terminal terminal;
+  private final boolean json;
+  private final boolean prompt;
+  private List<String> names = List.of();
+  private List<String> types = List.of();
+  private @Nullable SqlColumns columns;
+  private long rowCount;
+  private long problemCount;
+  private @Nullable JsonValue tally;
+
+  /// Of a query that does not end by itself.
+  private volatile @Nullable String id;
+
+  private volatile boolean quiet = true;
+  private volatile boolean muted;
+
+  SqlRows(Terminal terminal, boolean json, boolean prompt) {
+    this.terminal = terminal;
+    this.json = json;
+    this.prompt = prompt;
+  }
+
+  /// To the end of the answer, or until nobody takes the rows.
+  void print(BufferedReader in) throws IOException {
+    String first = in.readLine();
+    begin(JsonValue.of(first == null ? "" : first));
+    try {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        if (!(muted && line.startsWith("["))) {
+          take(JsonValue.of(line));
+        }
+        if ((rowCount % 1_000 == 0 || !in.ready()) && !flush()) {
+          return;
+        }
+      }
+      if (!json && columns == null && !muted) {
+        columns = new SqlColumns(terminal.out(), names);
+      }
+    } finally {
+      flush();
+      sumUp();
+    }
+  }
+
+  boolean waitsForFirstRow() {
+    return quiet && id != null;
+  }
+
+  /// No more rows are printed.
+  ///
+  /// @return the ID by which the query can be closed, if it has one
+  @Nullable String mute() {
+    muted = true;
+    return id;
+  }
+
+  /// A record that did not count, on one line.
+  static String problem(JsonValue problem) {
+    String place =
+        problem.at("topic").text().isEmpty()
+            ? ""
+            : "topic %s, partition %s, offset %s: "
+                .formatted(
+                    problem.at("topic").text(),
+                    problem.at("partition").text(),
+                    problem.at("offset").text());
+    String kind = problem.at("kind").text().toLowerCase(Locale.ROOT);
+    return kind + ": " + place + problem.at("reason").text();
+  }
+
+  /// Such as `2 unreadable, 1 dropped`; empty if all records counted.
+  static String problems(JsonValue tally) {
+    List<String> parts = new ArrayList<>();
+    for (String kind : List.of("unreadable", "failed", "dropped")) {
+      Number count = tally.at(kind).number();
+      if (count != null && count.longValue() > 0) {
+        parts.add(count + " " + kind);
+      }
+    }
+    return String.join(", ", parts);
+  }
+
+  private void begin(JsonValue header) {
+    names = header.at("columnNames").elements().stream().map(JsonValue::text).toList();
+    types = header.at("columnTypes").elements().stream().map(JsonValue::text).toList();
+    id = Table.orNull(header.at("queryId").text());
+    if (prompt && id != null) {
+      terminal.err().println("Ctrl-C ends the query.");
+    }
+  }
+
+  private void take(JsonValue item) {
+    if (item.value() instanceof List<?>) {
+      row(item.elements(), false);
+    } else if (item.at("row").value() != null) {
+      row(item.at("row").at("columns").elements(), true);
+    } else if (item.at("problem").value() != null) {
+      problemCount++;
+      terminal.err().println(problem(item.at("problem")));
+    } else if (item.at("tally").value() != null) {
+      tally = item.at("tally");
+    } else if (item.at("message").value() != null) {
+      throw new ToolFailure(item.at("message").text());
+    }
+  }
+
+  private void row(List<JsonValue> values, boolean tombstone) {
+    quiet = false;
+    rowCount++;
+    if (json) {
+      Map<String, @Nullable Object> object = new LinkedHashMap<>();
+      for (int i = 0; i < names.size(); i++) {
+        object.put(names.get(i), values.get(i).value());
+      }
+      if (tombstone) {
+        object.put("@tombstone", true);
+      }
+      terminal.out().println(Json.of(object));
+      return;
+    }
+    List<String> cells = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      cells.add(cell(values.get(i), types.get(i)));
+    }
+    if (tombstone) {
+      cells.add("(deleted)");
+    }
+    if (columns == null) {
+      columns = new SqlColumns(terminal.out(), names);
+    }
+    columns.add(cells);
+  }
+
+  private static String cell(JsonValue value, String type) {
+    return switch (value.value()) {
+      case null -> "null";
+      case BigDecimal number
+          when !type.equals("DOUBLE") || Math.abs(number.scale()) <= PLAIN_SCALE_MAX ->
+          number.toPlainString();
+      default -> value.text();
+    };
+  }
+
+  /// @return whether anybody takes the rows
+  private boolean flush() {
+    if (columns != null) {
+      columns.print();
+    }
+    return !terminal.out().closed();
+  }
+
+  private void sumUp() {
+    if (prompt) {
+      terminal.err().println(rowCount == 1 ? "(1 row)" : "(" + rowCount + " rows)");
+    }
+    String counted = tally == null ? "" : problems(tally);
+    if (!counted.isEmpty()) {
+      terminal.err().println("records with problems: " + counted);
+    } else if (problemCount > 0) {
+      terminal.err().println("records with problems: at least " + problemCount);
+    }
+  }
+}

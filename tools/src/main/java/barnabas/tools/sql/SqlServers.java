@@ -1,0 +1,249 @@
+package barnabas.tools.sql;
+
+import barnabas.client.ConfigAdmin.Resource;
+import barnabas.client.NodeAdmin;
+import barnabas.client.Topology;
+import barnabas.connect.WorkerState;
+import barnabas.tools.connection.Administering;
+import barnabas.tools.connection.Connecting;
+import barnabas.tools.output.Durations;
+import barnabas.tools.output.Json;
+import barnabas.tools.output.Progress;
+import barnabas.tools.output.Table;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.output.ToolFailure;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.DescribeNodeResponse;
+import barnabas.wire.DescribeNodeResponse.SqlServer;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the SQL server of a cluster by asking its brokers, and has it started.
+final class SqlServers {
+  private static final String NODE = "sql.node";
+  private static final long LOOK_MS = 40;
+  private static final long START_SECONDS_MAX = 90;
+
+  private final Administering admin;
+  private final Connecting connecting;
+  private final Terminal terminal;
+
+  /// What one broker says.
+  private record Told(Topology.Broker broker, SqlServer server) {
+    boolean is(WorkerState state) {
+      return server.state().equals(state.word());
+    }
+
+    boolean isChosen() {
+      return is(WorkerState.RUNNING) || is(WorkerState.STARTING) || is(WorkerState.FAILED);
+    }
+
+    String reason() {
+      return "node %d: %s"
+          .formatted(broker.id(), server.reason().isEmpty() ? "its log says why" : server.reason());
+    }
+  }
+
+  private SqlServers(Administering admin, Connecting connecting, Terminal terminal) {
+    this.admin = admin;
+    this.connecting = connecting;
+    this.terminal = terminal;
+  }
+
+  /// A server that runs.
+  ///
+  /// @param url where it is, if the user says so
+  static SqlRest find(Connecting connecting, Terminal terminal, @Nullable String url) {
+    if (url != null) {
+      try (var admin = Administering.forSingleNodes(connecting)) {
+        return new SqlRest(url, "", admin.passwordLogin(), connecting.given());
+      }
+    }
+    try (var admin = new Administering(connecting)) {
+      SqlServer server = new SqlServers(admin, connecting, terminal).running();
+      return new SqlRest(
+          server.url(), server.postgres(), admin.passwordLogin(), connecting.given());
+    }
+  }
+
+  /// Prints where it is, and changes nothing.
+  ///
+  /// @return whether it runs
+  static boolean status(
+      Connecting connecting, Terminal terminal, @Nullable String url, boolean json) {
+    var table = new Table("NODE", "STATE", "URL", "POSTGRES", "PID", "REASON");
+    boolean runs;
+    if (url != null) {
+      SqlRest rest = find(connecting, terminal, url);
+      String trouble = rest.info().at("barnabasTrouble").text();
+      runs = trouble.isEmpty();
+      table.add(null, runs ? "running" : "failed", rest.url(), null, null, Table.orNull(trouble));
+    } else {
+      try (var admin = new Administering(connecting)) {
+        runs = new SqlServers(admin, connecting, terminal).describe(table);
+      }
+    }
+    if (json) {
+      terminal.out().println(Json.of(table.objects().getFirst()));
+    } else {
+      table.print(terminal.out());
+    }
+    return runs;
+  }
+
+  private boolean describe(Table table) {
+    List<Told> all = look();
+    Told told = all.getFirst();
+    Integer node = told.isChosen() ? Integer.valueOf(told.broker().id()) : chosen(told);
+    if (node != null) {
+      told = all.stream().filter(one -> one.broker().id() == node).findFirst().orElse(null);
+    }
+    if (told == null) {
+      table.add(node, "down", null, null, null, isDown(node));
+      return false;
+    }
+    SqlServer server = told.server();
+    boolean unset = node == null && told.is(WorkerState.IDLE);
+    table.add(
+        node,
+        server.state(),
+        Table.orNull(server.url()),
+        Table.orNull(server.postgres()),
+        server.pid() > 0 ? server.pid() : null,
+        unset ? NODE + " is not set; the first statement sets it" : Table.orNull(server.reason()));
+    return told.is(WorkerState.RUNNING);
+  }
+
+  private SqlServer running() {
+    List<Told> all = look();
+    Told told = all.getFirst().isChosen() ? all.getFirst() : choose(all);
+    long begunNanos = System.nanoTime();
+    try (Progress progress = terminal.progress()) {
+      while (!told.is(WorkerState.RUNNING)) {
+        double seconds = (System.nanoTime() - begunNanos) / 1e9;
+        if (told.is(WorkerState.FAILED) || told.is(WorkerState.DISABLED)) {
+          throw new ToolFailure("the SQL server does not start; " + told.reason());
+        } else if (seconds > START_SECONDS_MAX) {
+          throw new ToolFailure(
+              "the SQL server is still %s after %s; see the log of node %d"
+                  .formatted(told.server().state(), Durations.words(seconds), told.broker().id()));
+        } else if (progress.due()) {
+          progress.show("the SQL server starts, " + Durations.words(seconds));
+        }
+        admin.pause(LOOK_MS);
+        told = ask(told.broker());
+      }
+    }
+    return told.server();
+  }
+
+  /// The broker that the setting names, which is set first if need be.
+  private Told choose(List<Told> all) {
+    Told first = all.getFirst();
+    if (first.is(WorkerState.DISABLED)) {
+      throw new ToolFailure("no broker can run the SQL server; " + first.reason());
+    }
+    Integer node = chosen(first);
+    if (node != null) {
+      return all.stream()
+          .filter(one -> one.broker().id() == node)
+          .findFirst()
+          .orElseThrow(() -> new ToolFailure(isDown(node)));
+    }
+    SortedMap<String, @Nullable String> change = new TreeMap<>();
+    change.put(NODE, String.valueOf(first.broker().id()));
+    try {
+      admin.<AlterConfigsResourceResponse>change(
+          (one, reply) -> one.configs().alter(Resource.allBrokers(), change, reply));
+    } catch (ToolFailure refused) {
+      throw new ToolFailure(
+          "no broker runs the SQL server, and " + NODE + " can't be set: " + refused.getMessage());
+    }
+    terminal
+        .err()
+        .println(
+            "node %d runs the SQL server from now on (%s=%1$d)"
+                .formatted(first.broker().id(), NODE));
+    return first;
+  }
+
+  /// The value of the setting; null if it is unset.
+  private @Nullable Integer chosen(Told at) {
+    DescribeConfigsResult configs;
+    try {
+      configs =
+          admin.ask(
+              (one, reply) -> one.configs().describe(Resource.broker(at.broker().id()), reply));
+    } catch (ToolFailure refused) {
+      throw new ToolFailure(
+          "no broker that is up runs the SQL server; an administrator can start it with './barnabas sql'. "
+              + NODE
+              + " can't be read: "
+              + refused.getMessage());
+    }
+    return configs.configs().stream()
+        .filter(one -> one.name().equals(NODE))
+        .map(one -> String.valueOf(one.value()))
+        .filter(value -> value.matches("\\d+"))
+        .map(Integer::valueOf)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String isDown(@Nullable Integer node) {
+    return ("%s names node %d, which is not up; start that node again. Only if it is gone for good,"
+            + " copy its sql.dir to another broker's machine and then name that one in %1$s:"
+            + " persistent queries can't go on without their checkpoints (docs/sql-operations.md)")
+        .formatted(NODE, node);
+  }
+
+  /// What the brokers say, the most useful first: one that runs it, one that tries to, one that
+  /// could. Among equals, the one that the user named.
+  private List<Told> look() {
+    Topology cluster = admin.ask((one, reply) -> one.describe(List.of(), reply));
+    List<String> named =
+        List.of(connecting.given().getOrDefault(Connecting.SERVERS, "").split("\\s*,\\s*"));
+    List<Told> all = new ArrayList<>();
+    var failure = new ToolFailure("no broker is up");
+    for (Topology.Broker broker : cluster.brokers().values()) {
+      try {
+        all.add(ask(broker));
+        if (all.getLast().is(WorkerState.RUNNING)) {
+          return List.of(all.getLast());
+        }
+      } catch (ToolFailure silent) {
+        failure = silent;
+      }
+    }
+    if (all.isEmpty()) {
+      throw new ToolFailure(
+          "no broker tells where the SQL server is (%s); that takes a login or DESCRIBE on the cluster, or give its address with --url"
+              .formatted(failure.getMessage()));
+    }
+    all.sort(
+        Comparator.comparing((Told one) -> !one.isChosen())
+            .thenComparing(one -> one.is(WorkerState.DISABLED))
+            .thenComparing(one -> !named.contains(one.broker().address().toString())));
+    return all;
+  }
+
+  private Told ask(Topology.Broker broker) {
+    DescribeNodeResponse node =
+        admin.probe(
+            (one, reply) ->
+                new NodeAdmin(one, broker.id(), broker.address()).describeSqlServer(reply));
+    SqlServer server = node.sqlServer();
+    return new Told(
+        broker,
+        server != null
+            ? server
+            : SqlServer.DEFAULT
+                .withState(WorkerState.DISABLED.word())
+                .withReason("it is of an earlier release, or inside a test"));
+  }
+}

@@ -1,0 +1,67 @@
+package barnabas.tools.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.tools.Broker;
+import barnabas.tools.Ran;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A plain broker, and a controller whose listener wants a login.
+class NodeAccessTest {
+  private static final String LOGIN =
+      "org.apache.kafka.common.security.plain.PlainLoginModule required"
+          + " username=node password=secret user_node=secret;";
+
+  @TempDir Path folder;
+
+  @Test
+  void aControllerIsAskedWithPropertiesOfItsOwn() throws Exception {
+    Path config =
+        Files.writeString(
+            folder.resolve("controller.properties"),
+            "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + LOGIN);
+    String voter;
+    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      voter = "127.0.0.1:" + free.getLocalPort();
+    }
+
+    try (var _ = node("1", "controller", "VOTERS://" + voter, voter);
+        var broker = node("2", "broker", "PLAINTEXT://127.0.0.1:0", voter)) {
+      Ran without = broker.run("cluster", "releases");
+      Ran with = broker.run("cluster", "releases", "--controller-config=" + config);
+
+      assertThat(without.err()).contains("node 1 can't be asked", "--controller-config FILE");
+      assertThat(with.done()).anyMatch(line -> line.contains(voter));
+    }
+  }
+
+  private Broker node(String id, String role, String listener, String voter) throws Exception {
+    return new Broker(
+        folder.resolve(role),
+        Map.of(
+            "node.id",
+            id,
+            "process.roles",
+            role,
+            "listeners",
+            listener,
+            "controller.quorum.voters",
+            "1@" + voter,
+            "controller.listener.names",
+            "VOTERS",
+            "listener.security.protocol.map",
+            "PLAINTEXT:PLAINTEXT,VOTERS:SASL_PLAINTEXT",
+            "sasl.enabled.mechanisms",
+            "PLAIN",
+            "sasl.mechanism.controller.protocol",
+            "PLAIN",
+            "listener.name.voters.plain.sasl.jaas.config",
+            LOGIN));
+  }
+}
