@@ -1,6 +1,11 @@
 package barnabas.sim;
 
 import barnabas.sim.broken.KillTable;
+import barnabas.sim.generator.StoryDraw;
+import barnabas.sim.history.LogLines;
+import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Seeds;
+import barnabas.sim.scenario.Story;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -1,5 +1,7 @@
 package barnabas.sim;
 
+import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Story;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package barnabas.sim;
 
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Seeds;
+import barnabas.sim.scenario.Sometimes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,6 @@
 package barnabas.sim;
 
+import barnabas.sim.scenario.Story;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

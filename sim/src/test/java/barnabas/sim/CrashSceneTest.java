@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Scenery;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;

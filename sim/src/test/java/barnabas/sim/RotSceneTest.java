@@ -4,6 +4,8 @@ import static barnabas.sim.Scene.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.SimMedium;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Scenery;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;
 import java.util.List;

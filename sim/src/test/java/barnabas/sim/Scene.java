@@ -6,11 +6,25 @@ import barnabas.client.TopicPartition;
 import barnabas.sim.check.Inventory;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.Violation;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.fault.Cluster;
+import barnabas.sim.history.Checkers;
+import barnabas.sim.history.History;
+import barnabas.sim.history.Tap;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Operation;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Chronicle;
+import barnabas.sim.scenario.Scenery;
+import barnabas.sim.scenario.Story;
+import barnabas.sim.workload.Asking;
+import barnabas.sim.workload.Cast;
+import barnabas.sim.workload.InventoryTaker;
+import barnabas.sim.workload.Stage;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,8 +40,8 @@ import java.util.function.Supplier;
 ///
 /// Disk operations pass the scene's snares first: at the one that a snare waits for, the process is
 /// killed or the power cut, before it is done.
-final class Scene {
-  static final String TOPIC = "t0";
+public final class Scene {
+  public static final String TOPIC = "t0";
 
   private static final long WAIT_MS = 120_000;
   private static final long RESTART_MS = 100;

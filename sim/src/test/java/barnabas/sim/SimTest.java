@@ -2,6 +2,11 @@ package barnabas.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.sim.generator.StoryDraw;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Seeds;
+import barnabas.sim.scenario.Sometimes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

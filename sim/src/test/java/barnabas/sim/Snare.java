@@ -4,7 +4,7 @@ import barnabas.sim.ports.DiskFaults.Operation;
 import java.util.function.Predicate;
 
 /// Waits for an operation at which the process ends. Owned by its scene.
-final class Snare {
+public final class Snare {
   private final Predicate<Operation> which;
   private final Runnable end;
   private int left;
@@ -12,7 +12,7 @@ final class Snare {
 
   /// @param number how many such operations there are until then, that one included
   /// @param end ends the process
-  Snare(Predicate<Operation> which, int number, Runnable end) {
+  public Snare(Predicate<Operation> which, int number, Runnable end) {
     this.which = which;
     this.left = number;
     this.end = end;
@@ -20,31 +20,31 @@ final class Snare {
 
   /// Once it has closed on an operation, no other gets by before the process has ended: whoever
   /// swallows an error does not go on.
-  boolean holds(Operation operation) {
+  public boolean holds(Operation operation) {
     boolean caught = left == 0 || (left > 0 && which.test(operation) && --left == 0);
     return caught && !sprung;
   }
 
-  void close() {
+  public void close() {
     sprung = true;
     end.run();
   }
 
-  boolean sprung() {
+  public boolean sprung() {
     return sprung;
   }
 
   /// Ends whatever is running when the process does.
-  static final class Caught extends Error {
+  public static final class Caught extends Error {
     private static final long serialVersionUID = 1;
     private final transient Snare snare;
 
-    Caught(Snare snare) {
+    public Caught(Snare snare) {
       super("the process ends here", null, false, false);
       this.snare = snare;
     }
 
-    Snare by() {
+    public Snare by() {
       return snare;
     }
   }

@@ -6,6 +6,8 @@ import barnabas.sim.check.Inventory;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMedium.Image;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Scenery;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,6 +3,10 @@ package barnabas.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.TopicPartition;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Scenery;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.scenario.Story;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,6 @@
 package barnabas.sim.broken;
 
-import barnabas.sim.Seeds;
+import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.Locale;
 

@@ -5,7 +5,7 @@ import static barnabas.sim.broken.Defect.gives;
 import static barnabas.sim.broken.Defect.leavesOut;
 import static barnabas.sim.broken.Defence.late;
 
-import barnabas.sim.Seeds;
+import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,9 +1,9 @@
 package barnabas.sim.broken;
 
-import barnabas.sim.Build;
 import barnabas.sim.Run;
-import barnabas.sim.StoryDraw;
+import barnabas.sim.generator.StoryDraw;
 import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.scenario.Build;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import static barnabas.sim.broken.Defect.leavesOut;
 import static barnabas.sim.broken.Defence.late;
 import static barnabas.sim.broken.Defence.soon;
 
-import barnabas.sim.Seeds;
+import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,7 @@
 package barnabas.ruin;
 
-import barnabas.sim.Checkers;
 import barnabas.sim.check.Violation;
+import barnabas.sim.history.Checkers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

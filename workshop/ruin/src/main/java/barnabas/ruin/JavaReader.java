@@ -2,7 +2,7 @@ package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
 import barnabas.ruin.TransactionalPlayer.Library;
-import barnabas.sim.Values;
+import barnabas.sim.history.Values;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.Values;
 import barnabas.sim.check.SentRecord;
+import barnabas.sim.history.Values;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.Values;
 import barnabas.sim.check.Inventory;
 import barnabas.sim.check.Violation;
+import barnabas.sim.history.Values;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;

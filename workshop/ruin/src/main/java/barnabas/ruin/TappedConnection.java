@@ -1,9 +1,9 @@
 package barnabas.ruin;
 
-import barnabas.sim.Frames;
-import barnabas.sim.Words;
 import barnabas.sim.check.Exchange;
 import barnabas.sim.check.Violation;
+import barnabas.sim.history.Frames;
+import barnabas.sim.history.Words;
 import barnabas.wire.ApiKey;
 import barnabas.wire.FetchRequest;
 import barnabas.wire.MalformedMessageException;

@@ -1,7 +1,6 @@
 package barnabas.ruin;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.History;
 import barnabas.sim.check.Change;
 import barnabas.sim.check.Checker;
 import barnabas.sim.check.Exchange;
@@ -9,6 +8,7 @@ import barnabas.sim.check.Inventory;
 import barnabas.sim.check.SentRecord;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.Violation;
+import barnabas.sim.history.History;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -8,7 +8,7 @@ reader: reads all partitions of one topic from the beginning; prints `began TOPI
         `read TOPIC PARTITION OFFSET ID`, until its input ends.
 member: subscribes to the topics; prints the same, and commits what it has printed (`-commit=sync|auto`).
 
-A record's value is its id in eight bytes, then bytes that follow from it, as barnabas.sim.Values has them. A value that is
+A record's value is its id in eight bytes, then bytes that follow from it, as barnabas.sim.history.Values has them. A value that is
 anything else is `bad TOPIC PARTITION OFFSET`.
 """
 

@@ -1,0 +1,370 @@
+package barnabas.sim.cluster;
+
+import barnabas.broker.Node;
+import barnabas.metadata.image.Configs;
+import barnabas.sim.check.Topics;
+import barnabas.sim.check.Violation;
+import barnabas.sim.ports.SimLoop;
+import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimMeter;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Chronicle;
+import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Installation;
+import barnabas.sim.scenario.Outfit;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.scenario.Story;
+import barnabas.world.Network;
+import barnabas.world.Outcome;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A machine with a broker on it, through all the broker's lives: whatever ends one, the next
+/// begins after a while, as a supervisor would see to it. Owned by its cluster.
+public final class BrokerMachine {
+  private static final String BUGS = "broker_bugs";
+
+  /// A process that ends itself is started again after twice as long each time, up to a bound.
+  private static final long SUPERVISOR_MS = 250;
+
+  private static final long SUPERVISOR_MS_MAX = 8_000;
+  private static final long NEW_NANOS = 20_000_000_000L;
+
+  /// Well within the week that records are kept.
+  private static final long CLOCK_OFF_MS_MAX = 5 * 24 * 3_600_000L;
+
+  private final SimNode machine;
+  private final Story.Broker shape;
+  private final Installation installation;
+  private final Build build;
+  private final Director director;
+  private final Chronicle chronicle;
+  private final DiskWeather weather;
+  private final TransactionWeather transactions;
+  private final List<Sightings> sightings = new ArrayList<>();
+  private final Topics topics;
+  private Outfit outfit;
+  private @Nullable Node node;
+  private @Nullable SimMeter meter;
+  private boolean serves;
+  private boolean stopping;
+  private Consumer<Node> onStart = _ -> {};
+  private boolean stopped;
+  private long servesSinceNanos;
+  private long downMs;
+  private int starts;
+  private int failedInARow;
+  private int startsTried;
+  private @Nullable String mustRefuse;
+  private final ArrayDeque<Integer> killStarts = new ArrayDeque<>();
+  private final List<Runnable> whenDown = new ArrayList<>();
+
+  public BrokerMachine(
+      SimWorld world,
+      Story.Broker shape,
+      int number,
+      Build build,
+      Chronicle chronicle,
+      Topics topics) {
+    this.topics = topics;
+    this.machine = world.node("b" + number);
+    this.shape = shape;
+    this.outfit = new Outfit(machine, shape, number + 1);
+    this.installation = new Installation(shape);
+    this.build = build;
+    this.director = new Director(world);
+    this.chronicle = chronicle;
+    this.weather = new DiskWeather(world.chance(), build.lies());
+    this.transactions = new TransactionWeather(world);
+    machine.jumpWall(shape.skewMs());
+    for (SimMedium medium : media()) {
+      Sightings seen = new Sightings(world, medium, weather);
+      sightings.add(seen);
+      medium.faults(seen);
+    }
+  }
+
+  public SimNode machine() {
+    return machine;
+  }
+
+  /// Its `node.id`.
+  public int id() {
+    return outfit.id();
+  }
+
+  /// The machine's name with the number of its life.
+  public String process() {
+    return machine.name() + "." + machine.lives();
+  }
+
+  Configs configs() {
+    return outfit.settings().configs();
+  }
+
+  public Installation installation() {
+    return installation;
+  }
+
+  /// What its latest process was started with.
+  public Outfit outfit() {
+    return outfit;
+  }
+
+  /// As the story has drawn it.
+  public Story.Broker shape() {
+    return shape;
+  }
+
+  /// The node of this life, null while there is no process.
+  public @Nullable Node node() {
+    return node;
+  }
+
+  /// Only while there is a process.
+  public SimLoop quorumLoop() {
+    return outfit.quorumLoop();
+  }
+
+  /// Shows each life's node to an observer, before it starts.
+  void onStart(Consumer<Node> observer) {
+    onStart = observer;
+  }
+
+  /// Calls an observer in the midst of each disk operation that cuts a segment while it serves.
+  void onCut(Runnable observer) {
+    sightings.forEach(seen -> seen.onCut(observer));
+  }
+
+  public DiskWeather weather() {
+    return weather;
+  }
+
+  public TransactionWeather transactions() {
+    return transactions;
+  }
+
+  public Network.Address address() {
+    return outfit.address();
+  }
+
+  /// Whether it answers requests.
+  public boolean serves() {
+    return serves;
+  }
+
+  /// Whether it has come to serve within the last seconds.
+  public boolean servesNewly() {
+    return serves && machine.world().nanos() - servesSinceNanos < NEW_NANOS;
+  }
+
+  /// How often it has come to serve.
+  public int starts() {
+    return starts;
+  }
+
+  public List<SimMedium> media() {
+    return outfit.media();
+  }
+
+  /// Starts the broker in this life of the machine, unless none is installed.
+  public void start() {
+    if (!installation.present()) {
+      return;
+    }
+    outfit = new Outfit(machine, installation.shape(), id());
+    int life = machine.lives();
+    startsTried = life;
+
+    stampsAreWrong(machine);
+    weather.restarted();
+    sightings.forEach(seen -> seen.starts(stopped));
+    if (stopped) {
+      stopped = false;
+      machine.world().count(Sometimes.START_AFTER_CLEAN_STOP.words());
+    }
+    machine.onDeath(this::died);
+    Integer operations = killStarts.poll();
+    if (operations != null) {
+      machine.killAfter(operations);
+    }
+    meter = machine.meter();
+    Node made =
+        new Node(
+            build.ports().apply(outfit.ports()), outfit.settings(), reason -> failed(life, reason));
+    node = made;
+    made.interceptTransactions(transactions::around);
+    onStart.accept(made);
+    made.start(
+        Outcome.of(
+            _ -> {
+              if (mustRefuse != null) {
+                throw new Violation(
+                    "damage is refused, and nothing else", "started: " + mustRefuse);
+              }
+              serves = true;
+              failedInARow = 0;
+              starts++;
+              servesSinceNanos = machine.world().nanos();
+              sightings.forEach(Sightings::serves);
+              chronicle.say(() -> machine.name() + " serves");
+            },
+            cause -> failed(life, "not started: " + cause.getMessage())));
+  }
+
+  /// Ends this life, if there is a process, and begins the next after a while.
+  public void end(Runnable how, long restartMs) {
+    if (runs()) {
+      downMs = restartMs;
+      how.run();
+    }
+  }
+
+  /// Ends this life in one of several ways.
+  public void end(Act.Ending how, long restartMs) {
+    switch (how) {
+      case KILLED -> end(machine::kill, restartMs);
+      case POWER_CUT -> end(machine::cutPower, restartMs);
+      case STOPPED -> stop(restartMs);
+    }
+  }
+
+  /// Whether there is a process.
+  public boolean runs() {
+    return startsTried == machine.lives();
+  }
+
+  /// Lets something happen once there is no process, at once if there is none.
+  public void whenDown(Runnable task) {
+    if (runs()) {
+      whenDown.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  /// Whether the last life ended with everything in its place.
+  public boolean stoppedCleanly() {
+    return stopped && !weather.wasFilled() && !weather.hasFailed();
+  }
+
+  /// How long it takes at most until a checkpoint speaks of what was acknowledged, unless its disk
+  /// keeps it from that.
+  public long checkpointMs() {
+    return 2 * shape.logs().checkpointMs();
+  }
+
+  /// No start may succeed from now on.
+  public void mustRefuse(String why) {
+    mustRefuse = why;
+  }
+
+  /// Whether damage waits to be put right.
+  public boolean refusesToStart() {
+    return mustRefuse != null;
+  }
+
+  /// Starts may succeed again.
+  public void mayServe() {
+    mustRefuse = null;
+  }
+
+  /// Lets the checkers know of a clock that retention goes by, if it is days off. A broker follows
+  /// no jump of its clock while it runs, but takes it as it is when it starts.
+  public void stampsAreWrong(SimNode clock) {
+    boolean retains = !"-1".equals(shape.keys().get("log.retention.ms"));
+    if (retains && Math.abs(clock.wallSkewMs()) > CLOCK_OFF_MS_MAX) {
+      topics.believeWrongClock();
+    }
+  }
+
+  /// Kills one of the next lives so many disk operations after its beginning.
+  public void killNextStartAfter(int operations) {
+    killStarts.add(operations);
+  }
+
+  /// Lets all starts from now on live.
+  public void startsAreSpared() {
+    killStarts.clear();
+  }
+
+  /// Sets how long it stays down when it next dies by itself.
+  public void downNextMs(long ms) {
+    downMs = ms;
+  }
+
+  /// Stops cleanly, then starts again.
+  public void stop(long restartMs) {
+    Node running = node;
+    if (running == null || !serves || stopping) {
+      return;
+    }
+    int life = machine.lives();
+    stopping = true;
+    serves = false;
+    running.stop(
+        () ->
+            director.soon(
+                () -> {
+                  if (machine.lives() == life) {
+                    stopped = true;
+                    chronicle.say(() -> machine.name() + " has stopped");
+                    end(machine::kill, restartMs);
+                  }
+                }));
+  }
+
+  /// The process ends itself, as it does where it can't go on.
+  private void failed(int life, String reason) {
+    chronicle.say(() -> machine.name() + " gives up: " + reason);
+    if (mustRefuse != null) {
+      machine.world().count("start refused: " + mustRefuse);
+    }
+    director.soon(
+        () -> {
+          if (machine.lives() == life) {
+            failedInARow++;
+            end(
+                machine::kill,
+                Math.min(SUPERVISOR_MS << Math.min(failedInARow, 10), SUPERVISOR_MS_MAX));
+          }
+        });
+  }
+
+  /// @throws Violation if this life met a bug, even if it was contained
+  public void requireNoBugs() {
+    if (meter != null && meter.value(BUGS) > 0) {
+      throw new Violation("no bug is met", machine.name() + " counted " + meter.value(BUGS));
+    }
+  }
+
+  private void died() {
+    requireNoBugs();
+    if (!serves && !stopping) {
+      machine.world().count(Sometimes.START_CUT_SHORT.words());
+    }
+    chronicle.say(() -> machine.name() + " is down");
+    serves = false;
+    stopping = false;
+    node = null;
+    List.copyOf(whenDown).forEach(Runnable::run);
+    whenDown.clear();
+    int next = machine.lives();
+    director.soon(
+        () ->
+            director.later(
+                downMs,
+                () -> {
+                  if (machine.lives() == next && startsTried < next) {
+                    chronicle.say(() -> machine.name() + " starts");
+                    start();
+                  }
+                }));
+  }
+}

@@ -1,0 +1,190 @@
+package barnabas.sim.cluster;
+
+import barnabas.broker.Node;
+import barnabas.broker.shard.Shard;
+import barnabas.log.PartitionLog;
+import barnabas.log.file.LogId;
+import barnabas.metadata.image.Broker;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.quorum.QuorumStatus;
+import barnabas.replica.Partition;
+import barnabas.sim.check.ReplicasAgree;
+import barnabas.sim.check.Violation;
+import barnabas.sim.ports.SimWorld;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Requires that a cluster without faults comes to one state within a bound. Owned by the run,
+/// which calls it between events.
+public final class Convergence {
+  public static final String LEADERS_RETURN = "auto.leader.rebalance.enable";
+
+  private static final String PROMISE = "a healed cluster is back in sync";
+  private static final long BOUND_MS = 60_000;
+  private static final long LOOK_MS = 200;
+
+  private final SimWorld world;
+  private final Insight insight;
+
+  public Convergence(SimWorld world, Insight insight) {
+    this.world = world;
+    this.insight = insight;
+  }
+
+  /// Waits until all nodes have the newest image, all voters keep up, and all replicas are in their
+  /// ISRs. Then the preferred replicas must come to lead, unless that is turned off.
+  public void awaitInSync() {
+    await(PROMISE, this::lag);
+    if (!"false".equals(insight.node(1).shape().keys().get(LEADERS_RETURN))) {
+      await("leaders return to the preferred", this::displaced);
+      await(PROMISE, this::lag);
+    }
+  }
+
+  /// Whether that is so now.
+  public boolean isInSync() {
+    return lag().isEmpty();
+  }
+
+  private String displaced() {
+    return partitions()
+        .filter(id -> state(id).leader() != state(id).replicas().getFirst())
+        .map(id -> name(id) + " is " + state(id))
+        .findFirst()
+        .orElse("");
+  }
+
+  /// What is not in sync; nothing if all is.
+  public String lag() {
+    return Stream.of(
+            insight.nodes().stream().map(this::lag),
+            insight.quorum().voters().stream().map(this::lag),
+            partitions().map(this::lag))
+        .flatMap(lags -> lags)
+        .filter(lag -> !lag.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  /// Compares what the replicas hold. Damage must be repaired, and the disks must hold one folder
+  /// for each replica, and no other.
+  public void compareReplicas() {
+    partitions().toList().forEach(id -> await(ReplicasAgree.PROMISE, () -> compare(id)));
+    insight.nodes().forEach(node -> await("no folder is left behind", () -> strays(node)));
+  }
+
+  /// @param lack says what is still wrong; nothing if all is well
+  public void await(String promise, Supplier<String> lack) {
+    long endNanos = world.nanos() + BOUND_MS * 1_000_000;
+    for (String words = lack.get(); !words.isEmpty(); words = lack.get()) {
+      if (world.nanos() > endNanos) {
+        throw new Violation(promise, "after %d s %s".formatted(BOUND_MS / 1_000, words));
+      }
+      world.runFor(LOOK_MS);
+    }
+  }
+
+  private String lag(BrokerMachine machine) {
+    Node node = machine.node();
+    String name = machine.machine().name();
+    if (node == null || !machine.serves()) {
+      return name + " does not serve";
+    }
+    if (node.controllerId() != insight.quorum().leaderId()
+        || !node.image().equals(insight.image())) {
+      return name + " does not follow the controller";
+    }
+    Broker broker = insight.image().brokers().get(machine.id());
+    return machine.shape().holdsPartitions() && (broker == null || broker.fenced())
+        ? name + " is fenced"
+        : "";
+  }
+
+  private String lag(QuorumStatus.Member voter) {
+    return voter.endIndex() < insight.quorum().commitIndex() ? "a voter is behind: " + voter : "";
+  }
+
+  private String lag(PartitionId id) {
+    PartitionState state = state(id);
+    return state.leaderless() || state.move() != null || !state.isr().containsAll(state.replicas())
+        ? name(id) + " is " + state
+        : "";
+  }
+
+  private String compare(PartitionId id) {
+    List<ReplicasAgree.Copy> copies = new ArrayList<>();
+    List<PartitionLog> logs = new ArrayList<>();
+    Set<Long> ends = new TreeSet<>();
+    for (int nodeId : state(id).replicas()) {
+      Node node = insight.node(nodeId).node();
+      Shard owner = node == null ? null : node.shards().getFirst().owner(id.topicId(), id.index());
+      Partition partition =
+          owner == null ? null : owner.partitions().find(id.topicId(), id.index());
+      PartitionLog log = partition == null ? null : partition.log();
+      if (owner == null || log == null) {
+        return "%s has no log on node %d".formatted(name(id), nodeId);
+      }
+      logs.add(log);
+      ends.add(log.endOffset());
+      CopyReader reader = new CopyReader(world, owner.loop(), log);
+      ReplicasAgree.Copy copy = reader.read(insight.node(nodeId));
+      if (copy == null) {
+        return "%s on node %d: %s".formatted(name(id), nodeId, reader.trouble());
+      }
+      copies.add(copy);
+    }
+    logs.forEach(log -> ends.add(log.endOffset()));
+    if (ends.size() > 1) {
+      return name(id) + " ends at " + ends;
+    }
+    boolean compacted = logs.getFirst().settings().compaction().enabled();
+    copies.stream()
+        .skip(1)
+        .forEach(copy -> ReplicasAgree.check(name(id), compacted, copies.getFirst(), copy));
+    return "";
+  }
+
+  private String strays(BrokerMachine node) {
+    Set<String> seen = new HashSet<>();
+    List<String> folders =
+        node.media().stream()
+            .flatMap(medium -> medium.list("").stream().filter(medium::isFolder))
+            .filter(name -> !name.equals("metadata") && !(isReplica(node, name) && seen.add(name)))
+            .toList();
+    return folders.isEmpty() ? "" : node.machine().name() + " has " + folders;
+  }
+
+  private boolean isReplica(BrokerMachine node, String folder) {
+    if (!LogId.isFolderName(folder)) {
+      return false;
+    }
+    LogId log = LogId.ofFolder(folder);
+    PartitionState state =
+        insight.image().partition(new PartitionId(log.topicId(), log.partition()));
+    return state != null && state.replicas().contains(node.id());
+  }
+
+  private Stream<PartitionId> partitions() {
+    return insight.image().topics().values().stream()
+        .flatMap(
+            topic ->
+                IntStream.range(0, topic.partitions().size())
+                    .mapToObj(index -> new PartitionId(topic.id(), index)));
+  }
+
+  private PartitionState state(PartitionId id) {
+    return Objects.requireNonNull(insight.image().partition(id));
+  }
+
+  private String name(PartitionId id) {
+    return Objects.requireNonNull(insight.image().topic(id.topicId())).name() + "-" + id.index();
+  }
+}

@@ -1,0 +1,122 @@
+package barnabas.sim.cluster;
+
+import barnabas.metadata.Metadata;
+import barnabas.metadata.command.AlterConfigs;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.quorum.QuorumStatus;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Chronicle;
+import barnabas.sim.scenario.Outfit;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.wire.Refusal;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the metadata through any node that serves, and takes a refusal for an answer. Owned by
+/// the cluster.
+public final class Operator {
+  private static final int TIMEOUT_MS = 5_000;
+
+  private final SimWorld world;
+  private final Chronicle chronicle;
+  private final Insight insight;
+
+  public Operator(SimWorld world, Chronicle chronicle, Insight insight) {
+    this.world = world;
+    this.chronicle = chronicle;
+    this.insight = insight;
+  }
+
+  public void act(Act.OfOperator act, BrokerMachine subject) {
+    switch (act) {
+      case Act.ChangeVoter _ -> changeVoter(subject.id());
+      case Act.ElectPreferred _ -> submit(new ElectLeaders(false, null), _ -> {});
+    }
+  }
+
+  /// @param listener is not called if no node serves, or the one that is asked ends
+  public <A> void submit(Command<A> command, Consumer<A> listener) {
+    ask(
+        metadata ->
+            metadata.submit(
+                command,
+                TIMEOUT_MS,
+                answer -> {
+                  chronicle.say(() -> "the operator hears " + answer + " of " + command);
+                  listener.accept(answer);
+                }));
+  }
+
+  /// Asks for a config unless it has that value.
+  ///
+  /// @param value null to take it away
+  /// @return whether it has that value already
+  public boolean ensure(ConfigResource resource, String key, @Nullable String value) {
+    if (Objects.equals(value, insight.image().configs(resource).get(key))) {
+      return true;
+    }
+    var operation =
+        new AlterConfigs.Operation(
+            key, value == null ? AlterConfigs.Deed.DELETE : AlterConfigs.Deed.SET, value);
+    submit(
+        new AlterConfigs(
+            List.of(new AlterConfigs.Change(resource, List.of(operation))), false, false),
+        _ -> {});
+    return false;
+  }
+
+  private void changeVoter(int id) {
+    removeVoter(id);
+    addVoter(id);
+  }
+
+  public void removeVoter(int id) {
+    for (QuorumStatus.Member voter : insight.quorum().voters()) {
+      if (voter.nodeId() == id) {
+        ask(
+            metadata ->
+                metadata.removeVoter(
+                    id, voter.directoryId(), TIMEOUT_MS, counting(Sometimes.VOTER_REMOVED)));
+      }
+    }
+  }
+
+  private void addVoter(int id) {
+    for (QuorumStatus.Member observer : insight.quorum().observers()) {
+      if (observer.nodeId() == id) {
+        ask(
+            metadata ->
+                metadata.addVoter(
+                    id,
+                    observer.directoryId(),
+                    Outfit.CONTROLLER,
+                    Outfit.controllerAddress(id),
+                    TIMEOUT_MS,
+                    counting(Sometimes.VOTER_ADDED)));
+      }
+    }
+  }
+
+  private Consumer<@Nullable Refusal> counting(Sometimes success) {
+    return refusal -> {
+      chronicle.say(() -> "the operator hears: " + (refusal == null ? success.words() : refusal));
+      if (refusal == null) {
+        world.count(success.words());
+      }
+    };
+  }
+
+  private void ask(Consumer<Metadata> request) {
+    List<BrokerMachine> serving = insight.nodes().stream().filter(BrokerMachine::serves).toList();
+    if (!serving.isEmpty()) {
+      BrokerMachine asked = serving.get(world.chance().nextInt(serving.size()));
+      Metadata metadata = Objects.requireNonNull(asked.node()).metadata();
+      asked.quorumLoop().post(() -> request.accept(metadata));
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package barnabas.sim.cluster;
+
+import barnabas.coordinator.transaction.Destination;
+import barnabas.coordinator.transaction.TransactionLink;
+import barnabas.coordinator.transaction.Verification;
+import barnabas.replica.Marker;
+import barnabas.replica.Verified;
+import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What befalls markers, verifications and their answers on their way inside a broker. Owned by its
+/// machine.
+public final class TransactionWeather {
+  private final SimWorld world;
+  private Act.@Nullable UnsteadyTransactionLink unsteady;
+  private long steadyFromNanos;
+  private int stepsLeft;
+  private Runnable atLastStep = () -> {};
+
+  TransactionWeather(SimWorld world) {
+    this.world = world;
+  }
+
+  public void befall(Act.OfTransactions fault, BrokerMachine broker) {
+    switch (fault) {
+      case Act.UnsteadyTransactionLink link -> {
+        unsteady = link;
+        steadyFromNanos = world.nanos() + link.ms() * 1_000_000;
+      }
+      case Act.EndAtMarker(int _, int steps, Act.Ending ending, long downMs) -> {
+        stepsLeft = steps;
+        atLastStep = () -> broker.end(ending, downMs);
+      }
+    }
+  }
+
+  public void calm() {
+    unsteady = null;
+    stepsLeft = 0;
+  }
+
+  /// The link of a loop in this weather.
+  TransactionLink around(Loop loop, TransactionLink link) {
+    return new TransactionLink() {
+      @Override
+      public void verify(Verification verification, Consumer<Verified> answer) {
+        carry(
+            loop,
+            () ->
+                link.verify(verification, verified -> carry(loop, () -> answer.accept(verified))));
+      }
+
+      @Override
+      public void mark(Destination partition, Marker marker, Consumer<ErrorCode> answer) {
+        step(
+            loop,
+            () -> link.mark(partition, marker, error -> step(loop, () -> answer.accept(error))));
+      }
+    };
+  }
+
+  /// Carries a marker or its answer, unless the process ends here.
+  private void step(Loop loop, Runnable arrive) {
+    if (stepsLeft > 0 && --stepsLeft == 0) {
+      world.count(Sometimes.ENDED_AMONG_MARKERS.words());
+      new Director(world).soon(atLastStep);
+    } else {
+      carry(loop, arrive);
+    }
+  }
+
+  private void carry(Loop loop, Runnable arrive) {
+    SimRandomness chance = world.chance();
+    if (unsteady == null
+        || world.nanos() >= steadyFromNanos
+        || !chance.chance(unsteady.percent())) {
+      arrive.run();
+      return;
+    }
+    long delayMs =
+        chance.upTo(chance.chance(50) ? unsteady.delayMsMax() : unsteady.delayMsMax() / 20);
+    switch (chance.nextInt(5)) {
+      case 0 -> world.count(Sometimes.LINK_LOSES.words());
+      case 1, 2 -> {
+        world.count(Sometimes.LINK_DELAYS.words());
+        loop.after(delayMs, arrive);
+      }
+      default -> {
+        world.count(Sometimes.LINK_DOUBLES.words());
+        loop.after(delayMs, arrive);
+        arrive.run();
+      }
+    }
+  }
+}

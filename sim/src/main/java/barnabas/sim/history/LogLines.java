@@ -1,0 +1,48 @@
+package barnabas.sim.history;
+
+import barnabas.sim.ports.SimLoop;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Chronicle;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+
+/// Takes the place of standard error, and tells each log line as an event of the machine that wrote
+/// it. Owned by the run.
+public final class LogLines extends OutputStream {
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private Consumer<String> listener = _ -> {};
+
+  private LogLines() {}
+
+  /// To be called before the first logger is made.
+  public static LogLines capture() {
+    System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
+    System.setProperty("org.slf4j.simpleLogger.showThreadName", "false");
+    System.setProperty("org.slf4j.simpleLogger.showShortLogName", "true");
+    LogLines lines = new LogLines();
+    System.setErr(new PrintStream(lines, true, StandardCharsets.UTF_8));
+    return lines;
+  }
+
+  public void tell(SimWorld world, Chronicle chronicle) {
+    listener =
+        words -> {
+          SimLoop loop = world.running();
+          chronicle.say(
+              () -> (loop == null ? "a disk task" : loop.node().name()) + " logs: " + words);
+        };
+  }
+
+  @Override
+  public void write(int next) {
+    if (next == '\n') {
+      listener.accept(line.toString(StandardCharsets.UTF_8));
+      line.reset();
+    } else {
+      line.write(next);
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package barnabas.sim.operation;
+
+import barnabas.client.TopicPartition;
+import barnabas.metadata.image.PartitionState;
+import barnabas.sim.check.MovesAsAsked;
+import barnabas.sim.check.Violation;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.cluster.Insight;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.workload.Client;
+import barnabas.sim.workload.Stage;
+import barnabas.wire.AlterPartitionReassignmentsRequest;
+import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignablePartition;
+import barnabas.wire.AlterPartitionReassignmentsRequest.ReassignableTopic;
+import barnabas.wire.AlterPartitionReassignmentsResponse;
+import barnabas.wire.AlterReplicaLogDirsRequest;
+import barnabas.wire.AlterReplicaLogDirsRequest.AlterReplicaLogDir;
+import barnabas.wire.AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic;
+import barnabas.wire.AlterReplicaLogDirsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.RequestMessage;
+import barnabas.wire.ResponseMessage;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Asks for moves between brokers and between directories, each once. Reassignments leave one after
+/// the other, so that it is known which was the last. Owned by the run.
+final class MoveClient extends Client {
+
+  private static final short REASSIGN_VERSION = 1;
+  private static final short DIRECTORY_VERSION = 2;
+  private static final int TIMEOUT_MS = 3_000;
+
+  private final Insight insight;
+  private final MovesAsAsked checker;
+
+  private final ArrayDeque<Move> waiting = new ArrayDeque<>();
+  private final Set<TopicPartition> reassigned = new LinkedHashSet<>();
+
+  MoveClient(Stage stage, MovesAsAsked checker) {
+    super(stage, "operator", 0);
+    this.insight = stage.cluster().insight();
+    this.checker = checker;
+  }
+
+  /// Whether no reassignment waits for its answer.
+  boolean idle() {
+    return waiting.isEmpty();
+  }
+
+  /// Whether it has ever asked to reassign the partition.
+  boolean hasReassigned(TopicPartition name) {
+    return reassigned.contains(name);
+  }
+
+  /// @param target null to cancel
+  void reassign(TopicPartition name, @Nullable List<Integer> target) {
+    reassigned.add(name);
+    waiting.add(new Move(name, target));
+    if (waiting.size() == 1) {
+      next();
+    }
+  }
+
+  void moveDirectory(TopicPartition name, BrokerMachine broker, int directory) {
+    var topic =
+        AlterReplicaLogDirTopic.DEFAULT
+            .withName(name.topic())
+            .withPartitions(List.of(name.partition()));
+    var wanted =
+        AlterReplicaLogDir.DEFAULT
+            .withPath(broker.outfit().path(directory))
+            .withTopics(List.of(topic));
+    call(
+        broker,
+        AlterReplicaLogDirsRequest.DEFAULT.withDirs(List.of(wanted)),
+        DIRECTORY_VERSION,
+        this::directoryAnswered);
+  }
+
+  /// Sends a request on a connection of its own: an older one may have died unnoticed.
+  void call(
+      BrokerMachine broker,
+      RequestMessage request,
+      short version,
+      Consumer<@Nullable ResponseMessage> answer) {
+    loop().post(() -> rawClient().call(broker.address(), request, version, answer));
+  }
+
+  private void directoryAnswered(@Nullable ResponseMessage answer) {
+    stage.chronicle().say(() -> "the operator hears " + answer);
+    if (answer instanceof AlterReplicaLogDirsResponse moved
+        && moved.results().getFirst().partitions().getFirst().errorCode() == 0) {
+      if (!Oversight.isFinalized(insight.image())) {
+        throw new Violation(Oversight.PROMISE, "a directory is changed before it is raised");
+      }
+      stage.world().count(Sometimes.DIRECTORY_ACCEPTED.words());
+    }
+  }
+
+  private void next() {
+    Move move = waiting.peek();
+    if (move == null) {
+      return;
+    }
+    if (move.target != null) {
+      checker.allow(move.name, move.target);
+    }
+    PartitionState state = insight.partition(move.name.topic(), move.name.partition());
+    boolean moving = state != null && state.move() != null;
+    call(
+        anyBroker(),
+        move.request(),
+        REASSIGN_VERSION,
+        answer -> {
+          answered(waiting.remove(), moving, code(answer));
+          next();
+        });
+  }
+
+  /// One that is at work, if there is any: a silent one would hold all other requests up.
+  private BrokerMachine anyBroker() {
+    List<BrokerMachine> serving =
+        insight.nodes().stream()
+            .filter(
+                each ->
+                    each.shape().holdsPartitions() && each.serves() && !each.machine().isPaused())
+            .toList();
+    return serving.isEmpty()
+        ? insight.nodes().getLast()
+        : serving.get(stage.world().chance().nextInt(serving.size()));
+  }
+
+  private static ErrorCode code(@Nullable ResponseMessage answer) {
+    if (!(answer instanceof AlterPartitionReassignmentsResponse response)) {
+      return ErrorCode.REQUEST_TIMED_OUT;
+    }
+    return ErrorCode.of(
+        response.errorCode() != 0
+            ? response.errorCode()
+            : response.responses().getFirst().partitions().getFirst().errorCode());
+  }
+
+  private void answered(Move move, boolean wasMoving, ErrorCode code) {
+    stage.chronicle().say(() -> "the operator hears " + code + " of " + move);
+    if (code == ErrorCode.NONE) {
+      checker.accepted(move.name, move.target);
+      Sometimes begun = wasMoving ? Sometimes.MOVE_REDIRECTED : Sometimes.MOVE_ACCEPTED;
+      stage.world().count((move.target == null ? Sometimes.MOVE_CANCELLED : begun).words());
+    } else if (code.retriable()) {
+      checker.leftOpen(move.name);
+    }
+  }
+
+  private record Move(TopicPartition name, @Nullable List<Integer> target) {
+    AlterPartitionReassignmentsRequest request() {
+      var partition =
+          ReassignablePartition.DEFAULT.withPartitionIndex(name.partition()).withReplicas(target);
+      var topic =
+          ReassignableTopic.DEFAULT.withName(name.topic()).withPartitions(List.of(partition));
+      return AlterPartitionReassignmentsRequest.DEFAULT
+          .withTimeoutMs(TIMEOUT_MS)
+          .withTopics(List.of(topic));
+    }
+  }
+}

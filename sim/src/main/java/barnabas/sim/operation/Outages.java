@@ -1,0 +1,119 @@
+package barnabas.sim.operation;
+
+import barnabas.metadata.image.PartitionState;
+import barnabas.sim.check.Violation;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.cluster.Convergence;
+import barnabas.sim.cluster.Insight;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.workload.ProbeClient;
+import barnabas.sim.workload.Stage;
+import java.util.List;
+import java.util.Objects;
+
+/// Takes one node of a healthy cluster out, and requires that writes go on within a bound. Owned by
+/// the run.
+public final class Outages {
+  private static final String PROMISE = "writes go on without one node";
+
+  /// The largest `replica.lag.time.max.ms` of any story.
+  public static final long LAG_MS_MAX = 10_000;
+
+  public static final long OUTAGE_MS = 30_000;
+
+  /// For a node that stops cleanly and comes back.
+  private static final long RESTART_MS_MAX = 1_000;
+
+  /// For a process whose machine refuses connections.
+  static final long DEAD_MS_MAX = 1_500;
+
+  /// For a node that the others hear nothing of. The client's own timeouts are part of it.
+  private static final long SILENT_MS_MAX = 7_000;
+
+  /// For a node that is heard, but can't do its work.
+  private static final long AILING_MS_MAX = LAG_MS_MAX + 15_000;
+
+  private final Stage stage;
+  private final Insight insight;
+  private final String topic;
+
+  public Outages(Stage stage, String topic) {
+    this.stage = stage;
+    this.insight = stage.cluster().insight();
+    this.topic = topic;
+  }
+
+  /// Does nothing where the cluster needs that node.
+  public void bear(Act.Aimed outage) {
+    BrokerMachine victim = stage.cluster().aiming().victims(outage).getFirst();
+    if (!canSpare(victim.id())) {
+      return;
+    }
+    ProbeClient probe = new ProbeClient(stage);
+    write(probe, DEAD_MS_MAX, "before any outage");
+    stage.cluster().strike(outage.fault(), victim);
+    String during = "during %s of %s".formatted(outage.fault(), victim.machine().name());
+    long boundMs = boundMs(outage.fault());
+    long endNanos = stage.world().nanos() + OUTAGE_MS * 1_000_000;
+    write(probe, boundMs, during);
+    stage.world().runFor(SILENT_MS_MAX);
+    write(probe, boundMs, "again " + during);
+    stage.world().count(Sometimes.OUTAGE_BORNE.words());
+    probe.kill();
+    stage.world().runFor(Math.max(0, endNanos - stage.world().nanos()) / 1_000_000 + DEAD_MS_MAX);
+    stage.cluster().heal();
+  }
+
+  /// Restarts one node after the other, each when all are in sync again, while records are written.
+  void roll() {
+    ProbeClient probe = new ProbeClient(stage);
+    Convergence convergence = new Convergence(stage.world(), insight);
+    write(probe, DEAD_MS_MAX, "before a rolling restart");
+    for (BrokerMachine node : insight.nodes()) {
+      if (canSpare(node.id())) {
+        node.stop(stage.world().chance().nextInt(1_000));
+        convergence.await(
+            PROMISE,
+            () -> {
+              write(probe, RESTART_MS_MAX, "during the restart of " + node.machine().name());
+              return convergence.lag();
+            });
+        stage.world().count(Sometimes.ROLLED.words());
+      }
+    }
+    probe.kill();
+  }
+
+  private boolean canSpare(int nodeId) {
+    boolean majority = insight.voters().size() >= 3 || !insight.voters().contains(nodeId);
+    return majority
+        && partitions().stream()
+            .allMatch(each -> each.replicas().size() > insight.inSyncMin(topic));
+  }
+
+  private static long boundMs(Act.Fault fault) {
+    return switch (fault) {
+      case Act.Kill _, Act.Stop _ -> DEAD_MS_MAX;
+      case Act.OfDisk _ -> AILING_MS_MAX;
+      case Act.CutPeers cut when cut.traffic() != Act.Traffic.ALL -> AILING_MS_MAX;
+      default -> SILENT_MS_MAX;
+    };
+  }
+
+  /// Requires that each partition takes a record within that time.
+  void write(ProbeClient probe, long ms, String when) {
+    probe.write(topic, partitions().size());
+    if (!stage.world().runUntil(probe.waiting()::isEmpty, ms)) {
+      int index = probe.waiting().first();
+      throw new Violation(
+          PROMISE,
+          "%s-%d takes none for %d ms %s: %s"
+              .formatted(topic, index, ms, when, partitions().get(index)));
+    }
+  }
+
+  private List<PartitionState> partitions() {
+    return Objects.requireNonNull(insight.image().topic(topic)).partitions();
+  }
+}

@@ -1,0 +1,92 @@
+package barnabas.sim.operation;
+
+import barnabas.metadata.command.ElectLeaders;
+import barnabas.metadata.image.PartitionState;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.cluster.Convergence;
+import barnabas.sim.cluster.Insight;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.scenario.Story;
+import barnabas.sim.stock.Library;
+import barnabas.sim.workload.Stage;
+import barnabas.sim.workload.WriterClient;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// Shuts a leader of a healed cluster down and elects it again, while a producer writes with
+/// `acks=1` and followers are some milliseconds behind. All acknowledged records must stay. Used
+/// once, by the run between events.
+public final class PlannedChanges {
+  private static final String PROMISE = "a planned leader change ends";
+  private static final long LINK_NANOS = 100_000_000;
+
+  /// Time for the last records to be committed.
+  private static final long COMMIT_MS = 1_000;
+
+  private static final int WRITES = 25;
+  private static final long WRITE_EVERY_MS = 12;
+
+  private final Stage stage;
+  private final SimWorld world;
+  private final Insight insight;
+  private final Convergence convergence;
+  private final String topic;
+
+  /// @param topic one whose records stay
+  public PlannedChanges(Stage stage, String topic) {
+    this.stage = stage;
+    this.world = stage.world();
+    this.insight = stage.cluster().insight();
+    this.convergence = new Convergence(world, insight);
+    this.topic = topic;
+  }
+
+  /// @param writerNumber one that no writer of the story has
+  public void run(int writerNumber) {
+    PartitionState state = Objects.requireNonNull(insight.partition(topic, 0));
+    BrokerMachine leader = insight.node(state.leader());
+    if (state.replicas().size() == 1
+        || insight.voters().size() < 3
+        || leader.shape().keys().containsKey("controlled.shutdown.enable")) {
+      return;
+    }
+    var settings =
+        new TreeMap<>(Map.of("enable.idempotence", "false", "acks", "1", "linger.ms", "0"));
+    WriterClient writer =
+        new WriterClient(stage, writerNumber, new Story.Writer(0, settings, Library.KAFKA_CLIENTS));
+    writer.promiseAll();
+    during(writer, () -> leader.stop(0));
+    during(writer, () -> stage.cluster().operator().submit(new ElectLeaders(false, null), _ -> {}));
+    writer.kill();
+    world.runFor(COMMIT_MS);
+    world.count(Sometimes.LEADERS_CHANGED_BY_PLAN.words());
+  }
+
+  private void during(WriterClient writer, Runnable change) {
+    delayLinks(LINK_NANOS);
+    for (int i = 0; i < WRITES; i++) {
+      writer.write(new Act.Write(0, topic, 3, 8, true));
+      if (i == WRITES / 5) {
+        change.run();
+      }
+      world.runFor(WRITE_EVERY_MS);
+    }
+    delayLinks(0);
+    convergence.await(PROMISE, () -> writer.undelivered() == 0 ? "" : "records are undelivered");
+    convergence.awaitInSync();
+  }
+
+  /// Followers lag, while the controller's links stay fast.
+  private void delayLinks(long nanos) {
+    for (BrokerMachine from : insight.nodes()) {
+      for (BrokerMachine to : insight.nodes()) {
+        int controller = insight.quorum().leaderId();
+        boolean slow = from.id() != to.id() && from.id() != controller && to.id() != controller;
+        world.wires().slow(from.machine().name(), to.machine().name(), slow ? nanos : 0);
+      }
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package barnabas.sim.operation;
+
+import barnabas.metadata.command.UpdateFeatures;
+import barnabas.metadata.image.Features;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.cluster.Convergence;
+import barnabas.sim.cluster.Insight;
+import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Operation;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.workload.Stage;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// Takes an operator's procedures through their steps, whatever faults come between. Owned by the
+/// run.
+final class Procedures {
+
+  private static final long LOOK_MS = 250;
+
+  private final Stage stage;
+  private final Director director;
+  private final Insight insight;
+  private final Oversight oversight;
+  private final Resizing resizing;
+  private final ArrayDeque<Step> steps = new ArrayDeque<>();
+
+  Procedures(Stage stage, Oversight oversight, Resizing resizing) {
+    this.stage = stage;
+    this.director = new Director(stage.world());
+    this.insight = stage.cluster().insight();
+    this.oversight = oversight;
+    this.resizing = resizing;
+  }
+
+  /// Each includes what it depends on, so that a story can be told without some of them.
+  void add(Operation.Procedure procedure) {
+    if (steps.isEmpty()) {
+      director.soon(this::proceed);
+    }
+    switch (procedure) {
+      case Operation.Restart(int id, boolean previous) -> restart(insight.node(id), previous);
+      case Operation.FinalizeEarly _ -> {
+        once(this::askForLevel);
+        pause();
+      }
+      case Operation.Upgrade _ -> upgrade();
+      case Operation.Expand _ -> expand();
+      case Operation.Replicate _ -> {
+        upgrade();
+        until("three replicas", resizing::replicate);
+        once(() -> count(Sometimes.REPLICATED));
+      }
+      case Operation.Remove(int id, boolean dead) -> remove(insight.node(id), dead);
+      case Operation.StandAlone _ -> {
+        once(this::standAlone);
+        until("a start on its own", this::allRunAsInstalled);
+      }
+    }
+  }
+
+  /// The step that is under way; nothing if all are done.
+  String waitsFor() {
+    return steps.isEmpty() ? "" : "the operator waits for " + steps.element().words;
+  }
+
+  private void proceed() {
+    if (isFinalized()) {
+      // A request for the level may arrive late, while a node is taken back.
+      insight.machines().forEach(node -> node.installation().previous(false));
+    }
+    while (!steps.isEmpty() && steps.element().attempt.getAsBoolean()) {
+      steps.remove();
+    }
+    if (!steps.isEmpty()) {
+      director.later(LOOK_MS, this::proceed);
+    }
+  }
+
+  private void restart(BrokerMachine node, boolean previous) {
+    once(
+        () -> {
+          boolean old = previous && !isFinalized();
+          if (old && !node.outfit().shape().isOfPreviousRelease()) {
+            count(Sometimes.ROLLED_BACK);
+          }
+          node.installation().previous(old);
+          stop(node);
+        });
+    until(
+        "the restart of node " + node.id(),
+        () -> runsAsInstalled(node) && (node.serves() || !node.installation().present()));
+  }
+
+  private void upgrade() {
+    once(() -> insight.machines().forEach(node -> node.installation().previous(false)));
+    until("this release on all nodes", this::allRunAsInstalled);
+    until(
+        "the feature level",
+        () -> {
+          if (!isFinalized()) {
+            askForLevel();
+          }
+          return isFinalized();
+        });
+  }
+
+  private void askForLevel() {
+    oversight.levelIsAsked();
+    var update =
+        new UpdateFeatures.Update(
+            Features.BARNABAS_VERSION, Features.MOVES_LEVEL, UpdateFeatures.Allowed.UPGRADE);
+    stage
+        .cluster()
+        .operator()
+        .submit(
+            new UpdateFeatures(List.of(update), false),
+            _ -> {
+              if (!isFinalized()) {
+                count(Sometimes.LEVEL_REFUSED);
+              }
+            });
+  }
+
+  private void expand() {
+    once(() -> insight.machines().forEach(resizing::admit));
+    until("the settings of a cluster", this::allRunAsInstalled);
+    until("the new nodes", () -> insight.nodes().stream().allMatch(resizing::hasJoined));
+  }
+
+  private void remove(BrokerMachine node, boolean dead) {
+    upgrade();
+    if (dead) {
+      until("a cluster that can lose a node", new Convergence(stage.world(), insight)::isInSync);
+      once(() -> resizing.retire(node));
+    }
+    until("the removal of node " + node.id(), () -> resizing.remove(node));
+    once(() -> count(dead ? Sometimes.DEAD_NODE_REMOVED : Sometimes.NODE_REMOVED));
+  }
+
+  private void standAlone() {
+    if (insight.nodes().size() == 1) {
+      insight.nodes().getFirst().installation().alone(true);
+      count(Sometimes.ALONE_AGAIN);
+    }
+  }
+
+  private boolean allRunAsInstalled() {
+    return insight.nodes().stream().allMatch(this::runsAsInstalled);
+  }
+
+  /// Stops a node that does not.
+  private boolean runsAsInstalled(BrokerMachine node) {
+    if (node.installation().present()
+        && !node.outfit().shape().equals(node.installation().shape())) {
+      stop(node);
+      return false;
+    }
+    return true;
+  }
+
+  private void stop(BrokerMachine node) {
+    node.stop(stage.world().chance().nextInt(500));
+  }
+
+  private boolean isFinalized() {
+    return Oversight.isFinalized(insight.image());
+  }
+
+  private void count(Sometimes seen) {
+    stage.world().count(seen.words());
+  }
+
+  private void pause() {
+    until("a while", () -> stage.world().chance().chance(30));
+  }
+
+  private void once(Runnable deed) {
+    until(
+        "its turn",
+        () -> {
+          deed.run();
+          return true;
+        });
+  }
+
+  private void until(String words, BooleanSupplier attempt) {
+    steps.add(new Step(words, attempt));
+  }
+
+  /// @param attempt asks for what is missing, and says whether nothing was
+  private record Step(String words, BooleanSupplier attempt) {}
+}

@@ -1,0 +1,125 @@
+package barnabas.sim.operation;
+
+import barnabas.metadata.command.UnregisterBroker;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Cordons;
+import barnabas.metadata.image.PartitionState;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.cluster.ClusterRoutes;
+import barnabas.sim.cluster.Insight;
+import barnabas.sim.cluster.Operator;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Story;
+import barnabas.sim.workload.Stage;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// The steps by which a cluster gains and loses nodes. Each looks at the newest metadata and asks
+/// for what is still to do, so it can be repeated after any fault. Owned by the run.
+final class Resizing {
+
+  private static final int REPLICAS = 3;
+
+  private final Insight insight;
+  private final Operator operator;
+  private final MoveClient client;
+
+  Resizing(Stage stage, MoveClient client) {
+    this.insight = stage.cluster().insight();
+    this.operator = stage.cluster().operator();
+    this.client = client;
+  }
+
+  /// Gives a node the settings of its cluster, and starts it if it has never run.
+  void admit(BrokerMachine node) {
+    node.installation().alone(false);
+    if (!node.installation().present() && node.starts() == 0) {
+      node.installation().present(true);
+      node.start();
+    }
+  }
+
+  /// Whether it has registered, and got the vote that its settings give it.
+  boolean hasJoined(BrokerMachine node) {
+    Story.Roles roles = Objects.requireNonNull(node.shape().roles());
+    boolean invited = roles.entry() == Story.Entry.LATER && node.id() <= roles.voters();
+    return (!roles.broker() || isRegistered(node.id()))
+        && (!invited || insight.voters().contains(node.id()));
+  }
+
+  /// @return whether all partitions are to have three replicas, or one on each broker
+  boolean replicate() {
+    int wanted = Math.min(REPLICAS, insight.image().brokers().size());
+    var lacking = insight.partitions();
+    lacking.values().removeIf(state -> state.target().size() >= wanted);
+    if (client.idle()) {
+      lacking.forEach(
+          (name, state) -> {
+            // An internal partition grows when a broker joins, but keeps what the operator assigns
+            // later.
+            if (!ClusterRoutes.isInternal(name.topic()) || client.hasReassigned(name)) {
+              client.reassign(name, candidates(state).limit(wanted).toList());
+            }
+          });
+    }
+    return lacking.isEmpty();
+  }
+
+  /// @return whether the node is gone, or is the only one
+  boolean remove(BrokerMachine node) {
+    int id = node.id();
+    if (insight.nodes().equals(List.of(node))) {
+      return true;
+    }
+    // A dead node is unregistered first, so that no election waits for it.
+    if (isRegistered(id)
+        && node.installation().present()
+        && !(operator.ensure(ConfigResource.broker(id), Cordons.KEY, "*") && drain(id))) {
+      return false;
+    }
+    if (insight.voters().contains(id)) {
+      operator.removeVoter(id);
+      return false;
+    }
+    if (isRegistered(id)) {
+      operator.submit(new UnregisterBroker(id), _ -> {});
+      return false;
+    }
+    retire(node);
+    return drain(id);
+  }
+
+  /// Ends its process for good.
+  void retire(BrokerMachine node) {
+    node.installation().present(false);
+    node.end(Act.Ending.KILLED, 0);
+  }
+
+  private boolean drain(int id) {
+    if (!client.idle()) {
+      return false;
+    }
+    var held = insight.partitions();
+    held.values().removeIf(state -> !state.replicas().contains(id));
+    held.forEach(
+        (name, state) -> {
+          if (state.target().contains(id)) {
+            client.reassign(
+                name,
+                candidates(state).filter(each -> each != id).limit(state.target().size()).toList());
+          }
+        });
+    return held.isEmpty();
+  }
+
+  /// All brokers, a partition's own first.
+  private Stream<Integer> candidates(PartitionState state) {
+    return Stream.concat(state.target().stream(), insight.image().brokers().keySet().stream())
+        .distinct();
+  }
+
+  private boolean isRegistered(int id) {
+    return insight.image().brokers().containsKey(id);
+  }
+}

@@ -1,0 +1,50 @@
+package barnabas.sim.scenario;
+
+import barnabas.metadata.image.Features;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The release and the settings with which a machine starts its next process. Owned by the machine.
+public final class Installation {
+
+  /// The highest `barnabas.version` of the previous release.
+  public static final String PREVIOUS_LEVEL = "" + (Features.MOVES_LEVEL - 1);
+
+  private final Story.Broker drawn;
+  private boolean present;
+  private boolean alone;
+  private boolean previous;
+
+  public Installation(Story.Broker drawn) {
+    Story.Entry entry = drawn.roles() == null ? Story.Entry.ALONE : drawn.roles().entry();
+    this.drawn = drawn;
+    this.present = entry != Story.Entry.LATER;
+    this.alone = entry == Story.Entry.ALONE;
+    this.previous = drawn.isOfPreviousRelease();
+  }
+
+  /// Whether a process is started at all.
+  public boolean present() {
+    return present;
+  }
+
+  public void present(boolean value) {
+    present = value;
+  }
+
+  /// Chooses between the settings of a node on its own and those of its cluster.
+  public void alone(boolean value) {
+    alone = value;
+  }
+
+  /// Chooses between the previous release and this one.
+  public void previous(boolean value) {
+    previous = value;
+  }
+
+  public Story.Broker shape() {
+    SortedMap<String, String> keys = new TreeMap<>(drawn.keys());
+    keys.compute(Features.LEVEL_MAX_KEY, (_, _) -> previous ? PREVIOUS_LEVEL : null);
+    return drawn.with(keys, drawn.directories(), alone ? null : drawn.roles());
+  }
+}

@@ -1,0 +1,72 @@
+package barnabas.sim.scenario;
+
+import barnabas.sim.ports.SimRandomness;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Which nodes a cluster has, and how it keeps its records. Nodes with the controller role come
+/// first, and brokers last.
+///
+/// @param voters the controllers that form it
+/// @param replicas the replication factor of its topics
+/// @param hazard never two in a story: together they would exceed what is promised
+public record Layout(
+    int nodes,
+    int voters,
+    int controllers,
+    int brokers,
+    int replicas,
+    int inSyncMin,
+    Hazard hazard) {
+
+  /// What uses up the cluster's redundancy, or changes it.
+  public enum Hazard {
+    NONE,
+    DESTROYED_DISKS,
+    DAMAGED_RECORDS,
+    CHANGED_VOTERS,
+    CHANGED_MINIMUM
+  }
+
+  private static final List<Integer> NODES =
+      List.of(1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6, 7);
+
+  public static Layout draw(SimRandomness chance) {
+    int nodes = NODES.get(chance.nextInt(NODES.size()));
+    int voters = nodes < 3 || chance.chance(12) ? 1 : nodes >= 5 && chance.chance(50) ? 5 : 3;
+    int controllers = voters + (chance.chance(50) ? chance.nextInt(nodes - voters + 1) : 0);
+    int brokersMin = Math.max(nodes - controllers, nodes > 3 ? 3 : 1);
+    int brokers =
+        chance.chance(nodes > 3 ? 40 : 90)
+            ? nodes
+            : brokersMin + chance.nextInt(nodes - brokersMin + 1);
+    int replicas = chance.chance(80) ? Math.min(3, brokers) : 1 + chance.nextInt(brokers);
+    int inSyncMin = chance.chance(85) ? (replicas + 1) / 2 : 1 + chance.nextInt(replicas);
+    List<Hazard> hazards =
+        new ArrayList<>(List.of(Hazard.NONE, Hazard.CHANGED_VOTERS, Hazard.CHANGED_MINIMUM));
+    if (replicas >= 3 && inSyncMin >= 2) {
+      hazards.addAll(
+          List.of(Hazard.DESTROYED_DISKS, Hazard.DESTROYED_DISKS, Hazard.DAMAGED_RECORDS));
+    }
+    return new Layout(
+        nodes,
+        voters,
+        controllers,
+        brokers,
+        replicas,
+        inSyncMin,
+        hazards.get(chance.nextInt(hazards.size())));
+  }
+
+  public Story.Roles roles(int node, boolean bootstraps, boolean sharedListener) {
+    boolean controller = node < controllers;
+    boolean joins = node >= voters && (controller || bootstraps);
+    return new Story.Roles(
+        node >= nodes - brokers,
+        controller,
+        voters,
+        joins ? controllers : 0,
+        sharedListener,
+        Story.Entry.AT_ONCE);
+  }
+}

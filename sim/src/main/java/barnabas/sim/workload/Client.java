@@ -1,0 +1,109 @@
+package barnabas.sim.workload;
+
+import barnabas.client.ClientSettings;
+import barnabas.client.Consumer;
+import barnabas.client.TopicPartition;
+import barnabas.record.Record;
+import barnabas.sim.cluster.Routes;
+import barnabas.sim.history.Tap;
+import barnabas.sim.history.Values;
+import barnabas.sim.ports.SimLoop;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.stock.Surroundings;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/// A machine with one client process on it, through all of the process's lives. Owned by the run.
+public abstract class Client {
+  public final Stage stage;
+  protected final SimNode node;
+  private final Routes routes;
+
+  public Client(Stage stage, String name, int broker) {
+    this.stage = stage;
+    this.node = stage.world().node(name);
+    this.routes = stage.cluster().routes(broker);
+  }
+
+  public SimLoop loop() {
+    return node.loop("l");
+  }
+
+  /// Kills the process.
+  public void kill() {
+    node.kill();
+  }
+
+  /// The network of this life, with an ear on it.
+  Tap network() {
+    return new Tap(node, stage.lines());
+  }
+
+  /// A client of this life that sends single requests.
+  public RawClient rawClient() {
+    return new RawClient(node, network(), routes);
+  }
+
+  /// The surroundings of a model of a stock client in this life.
+  Surroundings surroundings(ClientSettings settings) {
+    return new Surroundings(
+        loop(),
+        new RawClient(node, network(), routes, settings.requestTimeoutMs()),
+        node.randomness(),
+        session(),
+        stage.history().topics());
+  }
+
+  /// The process's name with the number of its life.
+  String session() {
+    return node.name() + "." + node.lives();
+  }
+
+  /// Notes that this client was given a record.
+  ///
+  /// @return the record's id
+  long read(TopicPartition partition, Record record) {
+    String where = node.name() + ": " + partition + " " + record.offset();
+    long id = Values.id(record, where);
+    stage.chronicle().say(() -> where + " is record " + id);
+    stage.history().read(node.name(), partition, record.offset(), id);
+    if (stage.history().topics().keeps(partition.topic())) {
+      stage.cluster().insight().replicas().read(partition, record.offset());
+    }
+    return id;
+  }
+
+  /// Moves a consumer behind records that are refused because they were damaged at rest, as
+  /// somebody does who has read so in the broker's log.
+  void skipDamage(Consumer consumer, Collection<TopicPartition> partitions) {
+    skipDamage(partitions, consumer::position, consumer::seek);
+  }
+
+  void skipDamage(
+      Collection<TopicPartition> partitions,
+      ToLongFunction<TopicPartition> positions,
+      ObjLongConsumer<TopicPartition> seek) {
+    for (TopicPartition partition : partitions) {
+      long position = positions.applyAsLong(partition);
+      long behind =
+          stage.history().topics().of(partition.topic()).rotEnd(partition.partition(), position);
+      if (behind > position) {
+        seek.accept(partition, behind);
+      }
+    }
+  }
+
+  /// Settings with where the cluster is found.
+  SortedMap<String, String> settings(SortedMap<String, String> own) {
+    SortedMap<String, String> all = new TreeMap<>(own);
+    all.put(
+        "bootstrap.servers",
+        routes.bootstrap().stream().map(Object::toString).collect(Collectors.joining(",")));
+    all.put("client.id", node.name());
+    return all;
+  }
+}

@@ -1,0 +1,260 @@
+package barnabas.sim.workload;
+
+import barnabas.client.CommittedOffset;
+import barnabas.client.Consumer;
+import barnabas.client.ConsumerListener;
+import barnabas.client.ConsumerSettings;
+import barnabas.client.Delivery;
+import barnabas.client.GroupMember;
+import barnabas.client.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.client.ProducerSettings;
+import barnabas.client.Reply;
+import barnabas.client.TopicPartition;
+import barnabas.client.Transactions;
+import barnabas.record.Record;
+import barnabas.sim.check.SentRecord;
+import barnabas.sim.check.SumsAreConserved;
+import barnabas.sim.check.TransactionFacts;
+import barnabas.sim.history.Values;
+import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.scenario.Story;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// One life of an application that consumes, transforms and produces exactly once, with the
+/// consumer and the producer of `client`. Owned by the run; these two by its loop.
+final class TransformerClient extends Client implements ConsumerListener {
+  private static final long PAUSE_MS = 200;
+  private static final int VALUE_BYTES = 24;
+  private static final int ABORT_PERCENT = 10;
+
+  private final Story.Pipeline shape;
+  private final String transactionalId;
+  private final SimRandomness chance;
+  private final Consumer consumer;
+
+  /// What was read and is in no transaction yet.
+  private final List<Input> inputs = new ArrayList<>();
+
+  /// Gives partitions up once the transaction is over.
+  private final List<Runnable> handovers = new ArrayList<>();
+
+  private Producer producer;
+  private TransactionFacts transaction = new TransactionFacts("none");
+  private Act.@Nullable StallTransformer stall;
+  private boolean busy;
+  private int count;
+
+  TransformerClient(Stage stage, String name, Story.Pipeline shape, String transactionalId) {
+    super(stage, name, shape.group().broker());
+    this.shape = shape;
+    this.transactionalId = transactionalId;
+    this.chance = stage.world().chance();
+    SortedMap<String, String> own =
+        MemberClient.own(shape.group(), shape.group().membership().speech().isClassic(chance), 0);
+    this.consumer =
+        new Consumer(
+            loop(), network(), node.randomness(), ConsumerSettings.of(settings(own)), this);
+    this.producer = producer();
+    loop().post(() -> consumer.subscribe(shape.group().topics()));
+  }
+
+  private Producer producer() {
+    SortedMap<String, String> all = settings(shape.producer());
+    all.put("transactional.id", transactionalId);
+    all.put("transaction.version.max", chance.chance(50) ? "1" : "2");
+    return new Producer(loop(), network(), node.randomness(), ProducerSettings.of(all));
+  }
+
+  String transactionalId() {
+    return transactionalId;
+  }
+
+  /// Whether it has this partition, and has committed all that it made of it up to an offset.
+  boolean hasDone(TopicPartition partition, long end) {
+    return !busy
+        && consumer.assignment().contains(partition)
+        && consumer.position(partition) >= end;
+  }
+
+  String state() {
+    return "%s (%s, %s)"
+        .formatted(
+            node.name(),
+            transaction,
+            consumer.assignment().stream().map(p -> p + " at " + consumer.position(p)).toList());
+  }
+
+  void stall(Act.StallTransformer deed) {
+    stall = deed;
+  }
+
+  @Override
+  public void records(TopicPartition partition, List<Record> records) {
+    for (Record record : records) {
+      inputs.add(new Input(partition, record.offset(), read(partition, record)));
+    }
+    goOn();
+  }
+
+  @Override
+  public void assigned(SortedSet<TopicPartition> partitions) {
+    stage.chronicle().say(() -> node.name() + " takes " + partitions);
+    partitions.forEach(partition -> stage.history().began(node.name(), partition));
+  }
+
+  @Override
+  public void revoked(SortedSet<TopicPartition> partitions, Runnable done) {
+    lost(partitions);
+    handovers.add(done);
+    goOn();
+  }
+
+  @Override
+  public void lost(SortedSet<TopicPartition> partitions) {
+    stage.chronicle().say(() -> node.name() + " reads no more of " + partitions);
+    inputs.removeIf(input -> partitions.contains(input.partition));
+  }
+
+  @Override
+  public void failed(ErrorCode code, String words) {
+    stage.world().count("transformer hears " + code);
+    stage.chronicle().say(() -> node.name() + " hears " + code + " " + words);
+  }
+
+  private void goOn() {
+    while (!busy && !handovers.isEmpty()) {
+      handovers.removeFirst().run();
+    }
+    if (!busy && !inputs.isEmpty()) {
+      busy = true;
+      transaction = new TransactionFacts("transaction " + ++count + " of " + node.name());
+      loop()
+          .after(chance.upTo(PAUSE_MS), () -> producer.transactions().begin(then(this::transform)));
+    }
+  }
+
+  private void transform() {
+    GroupMember member = consumer.groupMember();
+    Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+    stage.chronicle().say(() -> transaction + " begins: " + inputs);
+    for (Input input : inputs) {
+      int cents = 1 + chance.nextInt(SumsAreConserved.CENTS - 1);
+      stage.history().consumed(member.groupId(), input.id);
+      stage.history().derived(member.groupId(), input.id, send(shape.output()), cents);
+      stage
+          .history()
+          .derived(
+              member.groupId(), input.id, send(shape.output()), SumsAreConserved.CENTS - cents);
+      offsets.put(input.partition, CommittedOffset.of(input.offset + 1));
+    }
+    inputs.clear();
+    send(shape.changelog());
+    work(
+        false,
+        () ->
+            producer.transactions().sendOffsets(member, offsets, then(() -> offsetsSent(offsets))));
+  }
+
+  private SentRecord send(String topic) {
+    TransactionFacts in = transaction;
+    SentRecord record = stage.history().send(session(), in, topic);
+    ProducerRecord given =
+        new ProducerRecord(
+            topic,
+            ProducerRecord.ANY,
+            ProducerRecord.NOW,
+            Values.key(record),
+            Values.of(record, VALUE_BYTES),
+            Values.headers(record));
+    if (!producer.send(
+        given,
+        Delivery.of(
+            (partition, offset) -> in.add(new TransactionFacts.Written(record, partition, offset)),
+            this::failed))) {
+      throw new IllegalStateException("no memory for " + record);
+    }
+    return record;
+  }
+
+  private void offsetsSent(Map<TopicPartition, CommittedOffset> offsets) {
+    offsets.forEach(
+        (partition, sent) ->
+            transaction.add(
+                new TransactionFacts.Offset(
+                    shape.group().name(), partition, sent.offset(), loop().nanos())));
+    work(true, chance.chance(ABORT_PERCENT) ? this::abort : this::commit);
+  }
+
+  /// Takes a moment, or so long that its group gives it up.
+  private void work(boolean afterOffsets, Runnable then) {
+    loop().after(chance.upTo(PAUSE_MS), then);
+    if (stall != null && stall.afterOffsets() == afterOffsets) {
+      node.pause(stall.ms());
+      stall = null;
+    }
+  }
+
+  private void commit() {
+    transaction.become(TransactionFacts.State.COMMIT_ASKED);
+    producer
+        .transactions()
+        .commit(
+            then(
+                () -> {
+                  stage.history().committed(transaction);
+                  stage.world().count(Sometimes.TRANSFORMED.words());
+                  busy = false;
+                  goOn();
+                }));
+  }
+
+  private void abort() {
+    transaction.become(TransactionFacts.State.ABORTED);
+    producer.transactions().abort(then(this::rewind));
+  }
+
+  private Reply<Transactions.Identity> then(Runnable next) {
+    return Reply.of(
+        _ -> next.run(),
+        (code, words) -> {
+          failed(code, words);
+          loop().after(PAUSE_MS, this::recover);
+        });
+  }
+
+  private void recover() {
+    switch (producer.transactions().state()) {
+      case READY, OPEN, ABORT_NEEDED -> abort();
+      case IN_DOUBT -> commit();
+      case FAILED -> {
+        if (!producer.transactions().inDoubt()) {
+          transaction.become(TransactionFacts.State.ABORTED);
+        }
+        producer.abandon();
+        producer = producer();
+        rewind();
+      }
+      case BUSY -> throw new IllegalStateException("the last call was answered");
+    }
+  }
+
+  private void rewind() {
+    inputs.clear();
+    assigned(consumer.assignment());
+    consumer.rewind();
+    busy = false;
+    goOn();
+  }
+
+  private record Input(TopicPartition partition, long offset, long id) {}
+}

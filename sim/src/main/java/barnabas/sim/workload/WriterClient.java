@@ -1,0 +1,136 @@
+package barnabas.sim.workload;
+
+import barnabas.client.Delivery;
+import barnabas.client.Producer;
+import barnabas.client.ProducerRecord;
+import barnabas.client.ProducerSettings;
+import barnabas.sim.check.SentRecord;
+import barnabas.sim.history.Values;
+import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Sometimes;
+import barnabas.sim.scenario.Story;
+import barnabas.sim.stock.Library;
+import barnabas.sim.stock.StockProducer;
+import java.nio.ByteBuffer;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// A producer on a machine of its own. Owned by the run; the producer by its loop.
+public final class WriterClient extends Client {
+  private static final int KEYS = 5;
+
+  private final Story.Writer shape;
+  private Sink producer;
+  private long undelivered;
+  private boolean faultless;
+
+  public WriterClient(Stage stage, int number, Story.Writer shape) {
+    super(stage, "w" + number, shape.broker());
+    this.shape = shape;
+    this.producer = producer();
+  }
+
+  /// A producer of any library.
+  ///
+  /// @param send false if the record was not taken
+  private record Sink(BiPredicate<ProducerRecord, Delivery> send, Runnable close) {}
+
+  private Sink producer() {
+    ProducerSettings settings = ProducerSettings.of(settings(shape.settings()));
+    if (shape.library() == Library.BARNABAS) {
+      Producer own = new Producer(loop(), network(), node.randomness(), settings);
+      return new Sink(own::send, () -> own.close(() -> {}));
+    }
+    var stock = new StockProducer(surroundings(settings.client()), shape.library(), settings);
+    return new Sink(
+        (record, delivery) -> {
+          stock.send(record, delivery);
+          return true;
+        },
+        stock::close);
+  }
+
+  /// Records that were taken and whose fate is open.
+  public long undelivered() {
+    return undelivered;
+  }
+
+  public void write(Act.Write deed) {
+    loop()
+        .post(
+            () -> {
+              for (int i = 0; i < deed.count(); i++) {
+                send(deed);
+              }
+            });
+  }
+
+  /// Has its records checked whatever its acks are: from now on no leader fails.
+  public void promiseAll() {
+    faultless = true;
+  }
+
+  /// With acks=1 a record may go with its leader.
+  private boolean isPromised() {
+    return faultless
+        || !stage.history().topics().replicated()
+        || !"1".equals(shape.settings().get("acks"));
+  }
+
+  private void send(Act.Write deed) {
+    if (!isPromised() && stage.history().topics().of(deed.topic()).compacted()) {
+      // Its tombstones would leave every key in doubt.
+      return;
+    }
+    String session = session();
+    SentRecord record = stage.history().send(session, shape.idempotent(), deed.topic());
+    ProducerRecord given =
+        new ProducerRecord(
+            deed.topic(),
+            ProducerRecord.ANY,
+            ProducerRecord.NOW,
+            key(record, deed.keyed()),
+            Values.of(record, deed.valueBytes()),
+            Values.headers(record));
+    undelivered++;
+    boolean taken =
+        producer.send.test(
+            given,
+            Delivery.of(
+                (partition, offset) -> {
+                  undelivered--;
+                  stage.chronicle().say(() -> record + " is at " + partition + " " + offset);
+                  if (isPromised()) {
+                    stage.history().acknowledged(record, partition, offset);
+                  }
+                },
+                (code, words) -> {
+                  undelivered--;
+                  stage.world().count(Sometimes.DELIVERY_FAILED.words());
+                  stage.chronicle().say(() -> record + " fails: " + code + " " + words);
+                }));
+    if (!taken) {
+      undelivered--;
+      stage.world().count("producer's memory is full");
+    }
+  }
+
+  private static @Nullable ByteBuffer key(SentRecord record, boolean keyed) {
+    if (record.key() != SentRecord.NO_KEY) {
+      return Values.key(record);
+    }
+    return keyed ? ByteBuffer.allocate(1).put(0, (byte) (record.id() % KEYS)) : null;
+  }
+
+  /// Kills the process and starts another in its place.
+  void restart() {
+    kill();
+    undelivered = 0;
+    producer = producer();
+  }
+
+  /// Ends the producer once everything that it took is delivered or has failed.
+  void close() {
+    loop().post(producer.close);
+  }
+}
