@@ -1,5 +1,9 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.expression.Coercion;
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Name;
 import barnabas.sql.syntax.Expression.Operation;

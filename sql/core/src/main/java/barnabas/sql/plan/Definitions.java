@@ -2,6 +2,7 @@ package barnabas.sql.plan;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.sql.expression.Source;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;

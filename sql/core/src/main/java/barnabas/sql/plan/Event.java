@@ -6,6 +6,7 @@ import barnabas.record.Header;
 import barnabas.sql.engine.PackedHeaders;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Result;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.type.Packed;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param key the values of the key's columns, and then the start and end of its window, if it has
 ///   one; empty for a record without a key
-/// @param values laid out as its [Scope] says; null if a table's row is gone, and for a stream's
+/// @param values laid out as its `Scope` says; null if a table's row is gone, and for a stream's
 ///   record with a null value
 /// @param timeMs ROWTIME
 @SuppressWarnings("ArrayRecordComponent")

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Intake;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;

@@ -2,6 +2,9 @@ package barnabas.sql.plan;
 
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Source;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.type.SqlRefusal;

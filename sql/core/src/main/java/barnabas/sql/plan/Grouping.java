@@ -1,5 +1,10 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Typed;
+import barnabas.sql.expression.Weights;
 import barnabas.sql.function.Aggregate;
 import barnabas.sql.function.Definition;
 import barnabas.sql.function.Functions;

@@ -2,6 +2,7 @@ package barnabas.sql.plan;
 
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Stage;
+import barnabas.sql.expression.Typed;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

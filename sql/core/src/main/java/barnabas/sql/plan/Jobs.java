@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.application.Cluster;
 import barnabas.sql.engine.Dataflow;
 import barnabas.sql.engine.Job;
+import barnabas.sql.expression.Source;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.client.Murmur2;
 import barnabas.client.TopicPartition;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
 import barnabas.sql.topic.Merge;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlType;

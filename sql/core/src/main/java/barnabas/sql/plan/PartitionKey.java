@@ -1,6 +1,9 @@
 package barnabas.sql.plan;
 
 import barnabas.sql.engine.Packet;
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.type.Language;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.function.Definition;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Name;

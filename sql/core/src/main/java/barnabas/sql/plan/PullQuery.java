@@ -1,6 +1,13 @@
 package barnabas.sql.plan;
 
 import barnabas.sql.engine.Result;
+import barnabas.sql.expression.Allowance;
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Source;
+import barnabas.sql.expression.Typed;
+import barnabas.sql.expression.Weights;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.topic.TableView;

@@ -3,6 +3,8 @@ package barnabas.sql.plan;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Packet;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Source;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.type.SqlType;
 import java.util.List;

@@ -1,9 +1,12 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
+import barnabas.sql.expression.Source.Column;
+import barnabas.sql.expression.Source.Place;
+import barnabas.sql.expression.Texts;
 import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Format;
-import barnabas.sql.plan.Source.Column;
-import barnabas.sql.plan.Source.Place;
 import barnabas.sql.syntax.Durations;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;

@@ -10,6 +10,8 @@ import barnabas.sql.engine.Intake;
 import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Result.Problem;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
 import barnabas.sql.topic.Follower;
 import barnabas.sql.topic.Merge;
 import barnabas.sql.topic.Topics;

@@ -1,5 +1,7 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Source;
 import barnabas.sql.function.Definition;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Select;

@@ -1,6 +1,8 @@
 package barnabas.sql.plan;
 
 import barnabas.application.Cluster;
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
 import barnabas.sql.topic.TableView;
 import java.util.HashMap;
 import java.util.List;

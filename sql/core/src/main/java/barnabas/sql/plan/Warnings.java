@@ -1,5 +1,6 @@
 package barnabas.sql.plan;
 
+import barnabas.sql.expression.Source;
 import barnabas.sql.syntax.Statement;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;

@@ -2,6 +2,8 @@ package barnabas.sql.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Source;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

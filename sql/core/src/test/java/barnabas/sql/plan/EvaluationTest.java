@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.engine.Result;
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Collections;

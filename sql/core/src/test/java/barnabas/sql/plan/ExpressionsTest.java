@@ -3,6 +3,9 @@ package barnabas.sql.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.sql.expression.Compiler;
+import barnabas.sql.expression.Scope;
+import barnabas.sql.expression.Typed;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
 import java.util.ArrayList;

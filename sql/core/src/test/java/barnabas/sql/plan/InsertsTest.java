@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.ProducerRecord;
+import barnabas.sql.expression.Texts;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;

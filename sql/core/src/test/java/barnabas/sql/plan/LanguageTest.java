@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.sql.expression.Source;
+import barnabas.sql.expression.Texts;
 import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Format;
 import barnabas.sql.type.Field;

@@ -3,6 +3,7 @@ package barnabas.sql.plan;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.sql.engine.Job;
+import barnabas.sql.expression.Source;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Select;
 import barnabas.sql.syntax.Statement;

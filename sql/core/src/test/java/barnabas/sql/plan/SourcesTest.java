@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.sql.expression.Records;
+import barnabas.sql.expression.Source;
 import barnabas.sql.format.Inference;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;

@@ -1,6 +1,6 @@
 package barnabas.sql.postgres;
 
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;

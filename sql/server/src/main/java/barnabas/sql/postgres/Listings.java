@@ -1,7 +1,7 @@
 package barnabas.sql.postgres;
 
+import barnabas.sql.expression.Source;
 import barnabas.sql.function.Definition;
-import barnabas.sql.plan.Source;
 import barnabas.sql.service.Answer;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlType.Simple;

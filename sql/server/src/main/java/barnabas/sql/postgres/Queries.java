@@ -1,6 +1,6 @@
 package barnabas.sql.postgres;
 
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.service.Answer;
 import barnabas.sql.service.Session;
 import barnabas.sql.service.Sql;

@@ -2,7 +2,7 @@ package barnabas.sql.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import barnabas.sql.plan.Allowance;
+import barnabas.sql.expression.Allowance;
 import barnabas.sql.type.Field;
 import java.io.IOException;
 import java.io.OutputStream;

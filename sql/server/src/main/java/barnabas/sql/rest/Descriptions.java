@@ -4,7 +4,7 @@ import static barnabas.sql.rest.Trees.object;
 
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Tally;
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.service.Answer.Description;
 import barnabas.sql.service.Answer.QueryFacts;
 import barnabas.sql.type.Field;

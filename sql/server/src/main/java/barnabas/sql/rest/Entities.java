@@ -2,8 +2,8 @@ package barnabas.sql.rest;
 
 import static barnabas.sql.rest.Trees.object;
 
+import barnabas.sql.expression.Source;
 import barnabas.sql.function.Definition;
-import barnabas.sql.plan.Source;
 import barnabas.sql.service.Answer;
 import barnabas.sql.service.Session;
 import java.util.ArrayList;

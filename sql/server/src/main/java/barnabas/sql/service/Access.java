@@ -1,6 +1,6 @@
 package barnabas.sql.service;
 
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.service.Caller.Right;
 import barnabas.sql.service.Catalog.SourceEntry;
 import barnabas.sql.topic.Topics;

@@ -1,8 +1,8 @@
 package barnabas.sql.service;
 
 import barnabas.sql.engine.Tally;
+import barnabas.sql.expression.Source;
 import barnabas.sql.function.Definition;
-import barnabas.sql.plan.Source;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlType;
 import java.util.List;

@@ -2,8 +2,8 @@ package barnabas.sql.service;
 
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Tally;
-import barnabas.sql.plan.Allowance;
-import barnabas.sql.plan.Weights;
+import barnabas.sql.expression.Allowance;
+import barnabas.sql.expression.Weights;
 import barnabas.sql.type.SqlRefusal;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import barnabas.client.ProducerRecord;
 import barnabas.sql.engine.Engine;
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Tally;
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.service.Catalog.QueryEntry;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.type.Packed;

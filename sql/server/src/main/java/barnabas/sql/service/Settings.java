@@ -1,7 +1,7 @@
 package barnabas.sql.service;
 
+import barnabas.sql.expression.Source;
 import barnabas.sql.plan.Position;
-import barnabas.sql.plan.Source;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;
 import barnabas.sql.topic.Topics;

@@ -3,7 +3,7 @@ package barnabas.sql.service;
 import barnabas.application.Cluster;
 import barnabas.application.Sent;
 import barnabas.sql.engine.Tally;
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.plan.ViewLease;
 import barnabas.sql.topic.TableView;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package barnabas.sql.postgres;
 
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Tally;
+import barnabas.sql.expression.Source;
 import barnabas.sql.format.Format;
-import barnabas.sql.plan.Source;
 import barnabas.sql.service.Answer;
 import barnabas.sql.service.Caller;
 import barnabas.sql.service.Cursor;

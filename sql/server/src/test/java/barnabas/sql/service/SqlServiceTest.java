@@ -11,7 +11,7 @@ import barnabas.sql.engine.Engine;
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Tally;
-import barnabas.sql.plan.Source;
+import barnabas.sql.expression.Source;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.testkit.Barnabas;

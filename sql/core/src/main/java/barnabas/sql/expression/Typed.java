@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import barnabas.sql.type.Casts;
 import barnabas.sql.type.Evaluation;
@@ -13,19 +13,19 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// An expression that is checked and can be evaluated. Used by one thread at a time.
-record Typed(SqlType type, Evaluator evaluator) {
+public record Typed(SqlType type, Evaluator evaluator) {
 
   /// Throws a `RuntimeException` for a row that it has no value for.
   interface Evaluator {
     @Nullable Object of(@Nullable Object[] row);
   }
 
-  @Nullable Object of(@Nullable Object[] row) {
+  public @Nullable Object of(@Nullable Object[] row) {
     return evaluator.of(row);
   }
 
   /// NULL instead of a failure, which is reported.
-  @Nullable Object orNull(@Nullable Object[] row, Failures failures) {
+  public @Nullable Object orNull(@Nullable Object[] row, Failures failures) {
     try (Evaluation evaluation = Evaluation.open()) {
       long beforeBytes = evaluation.heldBytes();
       Object value;
@@ -87,11 +87,11 @@ record Typed(SqlType type, Evaluator evaluator) {
         });
   }
 
-  boolean holds(@Nullable Object[] row, Failures failures) {
+  public boolean holds(@Nullable Object[] row, Failures failures) {
     return Boolean.TRUE.equals(orNull(row, failures));
   }
 
-  Typed as(SqlType target) {
+  public Typed as(SqlType target) {
     if (!Casts.exists(type, target)) {
       throw SqlRefusal.invalid("Cast of " + type + " to " + target + " is not supported.");
     }
@@ -101,7 +101,7 @@ record Typed(SqlType type, Evaluator evaluator) {
   }
 
   /// Applies a function to values that are not NULL.
-  Typed then(SqlType result, Function<Object, @Nullable Object> function) {
+  public Typed then(SqlType result, Function<Object, @Nullable Object> function) {
     return new Typed(
         result,
         row -> {
@@ -111,7 +111,7 @@ record Typed(SqlType type, Evaluator evaluator) {
   }
 
   /// @param what needs this type, such as WHERE
-  Typed require(SqlType wanted, String what) {
+  public Typed require(SqlType wanted, String what) {
     if (!Types.widens(type, wanted)) {
       throw SqlRefusal.invalid(what + " needs " + wanted + ", not " + type + ".");
     }
@@ -119,7 +119,8 @@ record Typed(SqlType type, Evaluator evaluator) {
   }
 
   /// The values share one budget.
-  static @Nullable Object[] all(List<Typed> values, @Nullable Object[] row, Failures failures) {
+  public static @Nullable Object[] all(
+      List<Typed> values, @Nullable Object[] row, Failures failures) {
     @Nullable Object[] result = new Object[values.size()];
     try (var _ = Evaluation.open()) {
       for (int i = 0; i < result.length; i++) {
@@ -134,7 +135,7 @@ record Typed(SqlType type, Evaluator evaluator) {
   }
 
   /// Receives the reasons why expressions have failed.
-  interface Failures {
+  public interface Failures {
     void add(String reason);
 
     /// A part has failed, and the expression has a value all the same.

@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,11 +8,11 @@ import barnabas.client.ProducerRecord;
 import barnabas.record.Header;
 import barnabas.sql.engine.PackedHeaders;
 import barnabas.sql.engine.Result;
+import barnabas.sql.expression.Source.Place;
 import barnabas.sql.format.Codec;
 import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Format;
 import barnabas.sql.format.TimePatterns;
-import barnabas.sql.plan.Source.Place;
 import barnabas.sql.topic.Merge;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.type.Field;
@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 /// A row has the columns, then [#PSEUDO_COLUMNS], and with a window [#WINDOW_COLUMNS]. A window
 /// lies behind the key's bytes as Kafka Streams puts it: its start, or for a session its end and
 /// start.
-final class Records {
-  static final List<Field> PSEUDO_COLUMNS =
+public final class Records {
+  public static final List<Field> PSEUDO_COLUMNS =
       List.of(
           new Field("ROWTIME", Simple.BIGINT),
           new Field("ROWPARTITION", Simple.INTEGER),
           new Field("ROWOFFSET", Simple.BIGINT));
-  static final List<Field> WINDOW_COLUMNS =
+  public static final List<Field> WINDOW_COLUMNS =
       List.of(new Field("WINDOWSTART", Simple.BIGINT), new Field("WINDOWEND", Simple.BIGINT));
 
   /// Times stay below this, so that sums with windows can't overflow.
@@ -61,7 +61,7 @@ final class Records {
   ///
   /// @param row null for a record without a value, or with a problem
   @SuppressWarnings("ArrayRecordComponent")
-  record Read(
+  public record Read(
       Received record,
       List<@Nullable Object> key,
       @Nullable Object @Nullable [] row,
@@ -70,7 +70,7 @@ final class Records {
       implements Merge.Timed {}
 
   /// @throws SqlRefusal if a format can't hold its columns
-  Records(Source source) {
+  public Records(Source source) {
     this.source = source;
     keys = codec(source, Place.KEY);
     values =
@@ -85,7 +85,7 @@ final class Records {
   }
 
   /// Follows the table in memory. Keys and values are [Packed].
-  TableView view(Cluster cluster) {
+  public TableView view(Cluster cluster) {
     return TableView.open(
         cluster,
         source.topic(),
@@ -100,23 +100,23 @@ final class Records {
   }
 
   /// A key without its window gives the prefix of the keys of all its windows.
-  static byte[] viewKey(List<@Nullable Object> key) {
+  public static byte[] viewKey(List<@Nullable Object> key) {
     var bytes = new ByteArrayOutputStream();
     key.forEach(each -> bytes.writeBytes(Packed.of(new Object[] {each})));
     return bytes.toByteArray();
   }
 
   /// Whether it is a key with the name of a pseudo column, as PARTITION BY ROWPARTITION gives.
-  static boolean hidesPseudoColumn(Source.Column column) {
+  public static boolean hidesPseudoColumn(Source.Column column) {
     return column.place() == Place.KEY
         && PSEUDO_COLUMNS.stream().anyMatch(each -> each.name().equals(column.name()));
   }
 
-  Source source() {
+  public Source source() {
     return source;
   }
 
-  Read read(Received record) {
+  public Read read(Received record) {
     List<@Nullable Object> key = List.of();
     Result.Problem tooLarge = Merge.skipped(record);
     if (tooLarge != null) {
@@ -136,10 +136,10 @@ final class Records {
     }
   }
 
-  /// @param key as an [Event] has it
+  /// @param key as an `Event` has it
   /// @param row one value for each column; null for a tombstone
   /// @throws SqlRefusal if a value can't be written
-  ProducerRecord write(
+  public ProducerRecord write(
       List<@Nullable Object> key,
       @Nullable Object @Nullable [] row,
       long timeMs,
@@ -157,7 +157,7 @@ final class Records {
         headers);
   }
 
-  @Nullable ByteBuffer keyBytes(List<@Nullable Object> key) {
+  public @Nullable ByteBuffer keyBytes(List<@Nullable Object> key) {
     ByteBuffer bytes =
         isMissing(key) ? null : keys.write(key.subList(0, keyIndexes.length).toArray());
     Source.KeyWindow window = source.window();
@@ -237,7 +237,7 @@ final class Records {
     return inRange(timeMs);
   }
 
-  static long inRange(long timeMs) {
+  public static long inRange(long timeMs) {
     if (timeMs < 0 || timeMs > TIME_MS_MAX) {
       throw SqlRefusal.invalid("The timestamp " + timeMs + " is out of range.");
     }

@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,7 +22,7 @@ public final class Texts implements Codec {
 
   private static final int PART_CHARS_MAX = 4 << 10;
 
-  static boolean isOf(Format format) {
+  public static boolean isOf(Format format) {
     return format.name().equals(FORMAT.name());
   }
 

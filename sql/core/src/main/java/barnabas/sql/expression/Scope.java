@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Name;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// @param slots one for each value of a row
 /// @param ungrouped behind a GROUP BY, the scope before it, whose columns only [Slot#meaning]s
 ///   reach
-record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
-  static final Scope EMPTY = new Scope(List.of(), null);
+public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
+  public static final Scope EMPTY = new Scope(List.of(), null);
 
   /// Which columns `*` takes.
-  enum Role {
+  public enum Role {
     KEY,
     WINDOW,
     VALUE,
@@ -28,18 +28,18 @@ record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
   }
 
   /// @param meaning what expressions with this value have as their [Scope#meaning]
-  record Slot(String source, String name, SqlType type, Role role, Object meaning) {
-    static Slot column(String source, String name, SqlType type, Role role) {
+  public record Slot(String source, String name, SqlType type, Role role, Object meaning) {
+    public static Slot column(String source, String name, SqlType type, Role role) {
       return new Slot(source, name, type, role, new Name(source, name));
     }
 
-    static Slot computed(Object meaning, SqlType type) {
+    public static Slot computed(Object meaning, SqlType type) {
       return new Slot("", "", type, Role.HIDDEN, meaning);
     }
   }
 
   /// The layout of the rows that [Records] reads.
-  static Scope of(Source source, String alias) {
+  public static Scope of(Source source, String alias) {
     List<Slot> slots = new ArrayList<>();
     for (Source.Column column : source.columns()) {
       slots.add(
@@ -58,12 +58,12 @@ record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
     return new Scope(slots, null);
   }
 
-  Scope plus(List<Slot> more) {
+  public Scope plus(List<Slot> more) {
     return new Scope(Stream.concat(slots.stream(), more.stream()).toList(), ungrouped);
   }
 
   /// Equal for expressions that differ only in how they spell their columns.
-  Object meaning(Expression expression) {
+  public Object meaning(Expression expression) {
     if (expression instanceof Name name) {
       Slot found = find(name);
       Slot slot = found != null ? found : qualifiedBound(name);
@@ -97,13 +97,13 @@ record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
   }
 
   /// A name in other letter case counts if no column has it exactly.
-  @Nullable Slot find(Name name) {
+  public @Nullable Slot find(Name name) {
     Slot exact = find(name, String::equals);
     return exact != null ? exact : find(name, String::equalsIgnoreCase);
   }
 
   /// Behind a GROUP BY, the bound of its window that a name such as `t.WINDOWSTART` means.
-  @Nullable Slot qualifiedBound(Name name) {
+  public @Nullable Slot qualifiedBound(Name name) {
     return ungrouped != null
             && !name.source().isEmpty()
             && ungrouped.slots.stream().anyMatch(it -> it.source.equalsIgnoreCase(name.source()))
@@ -112,7 +112,7 @@ record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
         : null;
   }
 
-  SqlRefusal unknown(Name name) {
+  public SqlRefusal unknown(Name name) {
     String shown = (name.source().isEmpty() ? "" : name.source() + ".") + name.name();
     if (ungrouped != null) {
       return ungrouped.find(name) == null
@@ -138,7 +138,7 @@ record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
             + (names.isEmpty() ? "" : " There are " + String.join(", ", names) + "."));
   }
 
-  boolean isJoin() {
+  public boolean isJoin() {
     return slots.stream().map(Slot::source).filter(source -> !source.isEmpty()).distinct().count()
         > 1;
   }

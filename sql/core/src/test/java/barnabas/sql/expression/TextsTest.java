@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Literal;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// ksqlDB's rules for literals: a number or a truth value can be a STRING, and a text in quotes can
 /// be what it spells.
-final class Coercion {
+public final class Coercion {
   /// On either side of the point. A number with more is a DOUBLE.
   private static final int DIGITS_MAX = 100;
 
@@ -52,7 +52,7 @@ final class Coercion {
 
   /// A literal beside a value of a type. A number in quotes keeps all its digits, so its type may
   /// be wider.
-  static Literal beside(Literal literal, SqlType type) {
+  public static Literal beside(Literal literal, SqlType type) {
     BigDecimal number =
         literal.value() instanceof String text && type.isNumber() && type != Simple.DOUBLE
             ? number(text.strip())
@@ -61,7 +61,7 @@ final class Coercion {
   }
 
   /// An expression whose literals have the types that their places in a type ask for, if they can.
-  static Expression into(Expression expression, SqlType type) {
+  public static Expression into(Expression expression, SqlType type) {
     return switch (expression) {
       case Literal literal -> as(literal, type);
       case Operation it

@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import barnabas.sql.syntax.Expression.Operator;
 import barnabas.sql.type.Casts;

@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import barnabas.sql.function.Argument;
 import barnabas.sql.function.Definition;
@@ -31,21 +31,21 @@ import org.jspecify.annotations.Nullable;
 ///   evaluates old rows again to take them back, and must get the values that it got then
 /// @param parameters of the lambdas around it
 /// @param work of those lambdas; null outside of any
-record Compiler(
+public record Compiler(
     Scope scope, Language language, Map<String, Typed> parameters, @Nullable Work work) {
   /// Functions whose arguments are a list of one type.
   private static final Set<String> OF_ALIKE =
       Set.of("COALESCE", "IFNULL", "NULLIF", "GREATEST", "LEAST");
 
-  Compiler(Scope scope) {
+  public Compiler(Scope scope) {
     this(scope, Language.NEWEST);
   }
 
-  Compiler(Scope scope, Language language) {
+  public Compiler(Scope scope, Language language) {
     this(scope, language, Map.of(), null);
   }
 
-  Typed compile(Expression expression) {
+  public Typed compile(Expression expression) {
     Typed typed = translate(expression);
     Types.requireBounded(typed.type());
     if (work != null) {
@@ -83,19 +83,19 @@ record Compiler(
     };
   }
 
-  List<Typed> compile(List<Expression> expressions) {
+  public List<Typed> compile(List<Expression> expressions) {
     return expressions.stream().map(this::compile).toList();
   }
 
   /// TRUE for none.
-  Typed condition(@Nullable Expression expression, String clause) {
+  public Typed condition(@Nullable Expression expression, String clause) {
     return expression == null
         ? new Typed(Simple.BOOLEAN, _ -> true)
         : compile(expression).require(Simple.BOOLEAN, clause);
   }
 
   /// The type of a table function is that of one row.
-  Typed call(Call call, Definition.Kind kind) {
+  public Typed call(Call call, Definition.Kind kind) {
     Definition definition = Functions.find(call.function());
     if (definition == null) {
       throw SqlRefusal.unknown(
@@ -156,7 +156,7 @@ record Compiler(
     return compile(Coercion.into(expression, type)).require(type, what);
   }
 
-  static List<Argument> arguments(Call call, List<Typed> given) {
+  public static List<Argument> arguments(Call call, List<Typed> given) {
     return IntStream.range(0, given.size())
         .mapToObj(
             i ->
@@ -166,12 +166,12 @@ record Compiler(
         .toList();
   }
 
-  static List<Typed> cast(List<Typed> values, List<SqlType> types) {
+  public static List<Typed> cast(List<Typed> values, List<SqlType> types) {
     return IntStream.range(0, values.size()).mapToObj(i -> values.get(i).as(types.get(i))).toList();
   }
 
   /// The calls of one kind in some expressions.
-  static List<Call> calls(List<Expression> expressions, Definition.Kind kind) {
+  public static List<Call> calls(List<Expression> expressions, Definition.Kind kind) {
     List<Call> calls = new ArrayList<>();
     for (Expression expression : expressions) {
       for (Expression part : expression.tree()) {
@@ -198,7 +198,7 @@ record Compiler(
     return language == Language.V1 ? part.of(row) : part.asPart(row);
   }
 
-  static List<Field> fields(Typed struct) {
+  public static List<Field> fields(Typed struct) {
     if (struct.type() instanceof SqlType.Struct(List<Field> fields)) {
       return fields;
     }

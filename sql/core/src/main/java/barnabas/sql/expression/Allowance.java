@@ -1,4 +1,4 @@
-package barnabas.sql.plan;
+package barnabas.sql.expression;
 
 import barnabas.sql.type.SqlRefusal;
 import java.util.concurrent.atomic.AtomicLong;
