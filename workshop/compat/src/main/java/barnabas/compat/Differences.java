@@ -1,5 +1,6 @@
 package barnabas.compat;
 
+import barnabas.compat.harness.BuiltBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

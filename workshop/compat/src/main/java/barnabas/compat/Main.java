@@ -1,5 +1,9 @@
 package barnabas.compat;
 
+import barnabas.compat.harness.ApacheKafka;
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Suite;
+import barnabas.compat.harness.Suites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -14,7 +18,7 @@ import java.util.Map;
 public final class Main {
 
   static final String BARNABAS = "Barnabas";
-  static final String KAFKA = "Apache Kafka";
+  public static final String KAFKA = "Apache Kafka";
 
   public static void main(String[] args) throws Exception {
     List<Suite> suites =

@@ -1,5 +1,9 @@
 package barnabas.compat;
 
+import barnabas.compat.harness.ApacheKafka;
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Suite;
+import barnabas.compat.harness.Suites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Scenarios;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -15,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// Reads what was committed to a topic of Debezium's, from its beginning. Owned by one thread.
-final class Changes implements AutoCloseable {
+public final class Changes implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final int SHOWN_MAX = 20;
 
@@ -23,7 +25,7 @@ final class Changes implements AutoCloseable {
   private final KafkaConsumer<String, String> consumer;
   private final List<ConsumerRecord<String, String>> records = new ArrayList<>();
 
-  Changes(Broker broker, String topic) {
+  public Changes(Broker broker, String topic) {
     this.topic = topic;
     this.consumer =
         new KafkaConsumer<>(
@@ -37,14 +39,14 @@ final class Changes implements AutoCloseable {
   }
 
   /// All records, once there are so many. It waits for the topic too.
-  List<ConsumerRecord<String, String>> await(int count) {
+  public List<ConsumerRecord<String, String>> await(int count) {
     Scenarios.await(
         count + " records in " + topic, Scenarios.RECOVERY_S, () -> read() && size() >= count);
     return List.copyOf(records);
   }
 
   /// All records that the topic has now.
-  List<ConsumerRecord<String, String>> toTheEnd() {
+  public List<ConsumerRecord<String, String>> toTheEnd() {
     await(0);
     Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
     Scenarios.await(
@@ -56,7 +58,7 @@ final class Changes implements AutoCloseable {
   /// Waits for the last of these changes, and checks that the topic has just these, in this order.
   ///
   /// @param expected operation, `id` and the new `item` of each, such as `u 7 tea`; no tombstones
-  void assertAre(List<String> expected) {
+  public void assertAre(List<String> expected) {
     List<String> found = summaries(expected.getLast());
     int first = Arrays.mismatch(found.toArray(), expected.toArray());
     if (first >= 0) {

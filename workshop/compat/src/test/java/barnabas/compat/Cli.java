@@ -2,6 +2,9 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,20 +16,20 @@ import java.util.stream.Stream;
 /// `./barnabas`, as a user runs it against one cluster.
 ///
 /// @param options behind every command: where the cluster is, and how to log in
-record Cli(List<String> options) {
-  static final ObjectMapper JSON = new ObjectMapper();
+public record Cli(List<String> options) {
+  public static final ObjectMapper JSON = new ObjectMapper();
 
-  static Cli of(Broker broker) {
+  public static Cli of(Broker broker) {
     return new Cli(List.of("-b", broker.address()));
   }
 
   /// @param words the command and its arguments, with spaces between
   /// @param more arguments that may have spaces
-  Program.Ended attempt(String words, String... more) {
+  public Program.Ended attempt(String words, String... more) {
     return feed("", words, more);
   }
 
-  Program.Ended feed(String input, String words, String... more) {
+  public Program.Ended feed(String input, String words, String... more) {
     List<String> command = new ArrayList<>();
     command.add(BuiltBroker.ROOT.resolve("barnabas").toAbsolutePath().toString());
     Stream.of(words.strip().split("\\s+")).forEach(command::add);
@@ -36,13 +39,13 @@ record Cli(List<String> options) {
   }
 
   /// What a command prints that has to end well.
-  String run(String words, String... more) {
+  public String run(String words, String... more) {
     Program.Ended ended = attempt(words, more);
     assertThat(ended.code()).as("%s: %s", words, ended.output()).isZero();
     return ended.output();
   }
 
-  JsonNode json(String words) {
+  public JsonNode json(String words) {
     try {
       return JSON.readTree(run(words, "--json"));
     } catch (JsonProcessingException e) {
@@ -51,7 +54,7 @@ record Cli(List<String> options) {
   }
 
   /// Ends the first broker's Connect worker with SIGKILL.
-  void killWorker() {
+  public void killWorker() {
     long pid = json("connect workers").get(0).get("pid").asLong();
     ProcessHandle worker = ProcessHandle.of(pid).orElseThrow();
     worker.destroyForcibly();

@@ -2,6 +2,8 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.connect.ConnectFilesTest;
+import barnabas.compat.harness.BuiltBroker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

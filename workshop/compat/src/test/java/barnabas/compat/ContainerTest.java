@@ -3,6 +3,8 @@ package barnabas.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

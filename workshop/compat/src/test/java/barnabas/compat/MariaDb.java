@@ -1,5 +1,9 @@
 package barnabas.compat;
 
+import barnabas.compat.harness.JavaProcess;
+import barnabas.compat.harness.Ports;
+import barnabas.compat.harness.Program;
+import barnabas.compat.harness.Scenarios;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

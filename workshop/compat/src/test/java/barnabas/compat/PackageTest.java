@@ -2,6 +2,9 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Ports;
+import barnabas.compat.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

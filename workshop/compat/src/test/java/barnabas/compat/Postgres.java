@@ -1,5 +1,9 @@
 package barnabas.compat;
 
+import barnabas.compat.harness.JavaProcess;
+import barnabas.compat.harness.Ports;
+import barnabas.compat.harness.Program;
+import barnabas.compat.harness.Scenarios;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +15,7 @@ import java.util.stream.Stream;
 
 /// Debian's PostgreSQL on a free port, with logical decoding. Owned by the test's thread. The
 /// superuser needs no password; every other role does.
-final class Postgres implements AutoCloseable {
+public final class Postgres implements AutoCloseable {
   private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
   private static final boolean AS_ROOT = System.getProperty("user.name").equals("root");
 
@@ -20,7 +24,7 @@ final class Postgres implements AutoCloseable {
   private final Path folder;
   private Process server;
 
-  Postgres() throws IOException {
+  public Postgres() throws IOException {
     try (Stream<Path> versions = Files.list(VERSIONS)) {
       programs =
           versions
@@ -46,24 +50,24 @@ final class Postgres implements AutoCloseable {
     awaitAnswer();
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
   /// The rows of the last statement, with `|` between the columns.
-  List<String> sql(String statements) {
+  public List<String> sql(String statements) {
     Program.Ended ended = Program.run(folder, statements, client());
     Scenarios.check(ended.code() == 0, statements + " failed: " + ended.output());
     return ended.output().lines().toList();
   }
 
   /// A `psql` that stays connected, and reads statements from its input.
-  Process session() throws IOException {
+  public Process session() throws IOException {
     return new ProcessBuilder(client()).redirectErrorStream(true).start();
   }
 
   /// SIGKILL for the server and all its backends.
-  void kill() {
+  public void kill() {
     List<ProcessHandle> backends = server.descendants().toList();
     server.destroyForcibly();
     backends.forEach(ProcessHandle::destroyForcibly);
@@ -71,7 +75,7 @@ final class Postgres implements AutoCloseable {
   }
 
   /// Starts it after a kill, and waits until it has recovered.
-  void restart() {
+  public void restart() {
     server = launch();
     awaitAnswer();
   }

@@ -1,11 +1,14 @@
 package barnabas.compat;
 
-import static barnabas.compat.Scenarios.RECOVERY_S;
+import static barnabas.compat.harness.Scenarios.RECOVERY_S;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
+import barnabas.compat.harness.Scenarios;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,6 +2,7 @@ package barnabas.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.harness.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,11 +10,11 @@ import java.util.List;
 
 /// A PostgreSQL that is prepared for Debezium as docs/connect/databases.md says, with a table
 /// `orders` and a writer for it. Owned by the test's thread.
-final class Shop implements AutoCloseable {
-  static final String PLUGIN = "io.debezium:debezium-connector-postgres:";
-  static final String PASSWORD = "tangerine-Walrus-41";
-  static final String TOPIC = "shop.public.orders";
-  static final int FIRST_ROWS = 1_000;
+public final class Shop implements AutoCloseable {
+  public static final String PLUGIN = "io.debezium:debezium-connector-postgres:";
+  public static final String PASSWORD = "tangerine-Walrus-41";
+  public static final String TOPIC = "shop.public.orders";
+  public static final int FIRST_ROWS = 1_000;
 
   /// A trigger notes each change in `journal`, in its transaction: that is what was committed,
   /// whenever the server is killed. The writer's transactions have several changes each, so that a
@@ -53,10 +54,10 @@ final class Shop implements AutoCloseable {
       """
           .formatted(FIRST_ROWS, PASSWORD);
 
-  final Postgres database = new Postgres();
-  final Path folder = JavaProcess.emptyFolder();
+  public final Postgres database = new Postgres();
+  public final Path folder = JavaProcess.emptyFolder();
 
-  Shop() throws IOException {
+  public Shop() throws IOException {
     database.sql(SCHEMA);
     Files.writeString(
         folder.resolve("secrets.properties"), "password=" + PASSWORD + "\nwrong=not-" + PASSWORD);
@@ -79,17 +80,17 @@ final class Shop implements AutoCloseable {
   }
 
   /// The file with the settings of the connector `shop`.
-  Path settings() {
+  public Path settings() {
     return folder.resolve("shop.properties");
   }
 
   /// A reference to `password`, or to a `wrong` one.
-  String secret(String key) {
+  public String secret(String key) {
     return "${file:" + folder.resolve("secrets.properties") + ":" + key + "}";
   }
 
   /// Inserts, updates and deletes until [#stop], or until the server is killed.
-  Process startWriter() throws IOException {
+  public Process startWriter() throws IOException {
     Process writer = database.session();
     try (var input = writer.outputWriter()) {
       input.write("UPDATE writer SET goes_on = true; CALL write();\n");
@@ -97,13 +98,13 @@ final class Shop implements AutoCloseable {
     return writer;
   }
 
-  void stop(Process writer) throws InterruptedException {
+  public void stop(Process writer) throws InterruptedException {
     database.sql("UPDATE writer SET goes_on = false");
     assertThat(writer.waitFor()).as("the writer's exit code").isZero();
   }
 
   /// The first rows and all committed changes, in the words of [Changes#assertAre].
-  List<String> journal() {
+  public List<String> journal() {
     return database.sql("SELECT change FROM journal ORDER BY place");
   }
 

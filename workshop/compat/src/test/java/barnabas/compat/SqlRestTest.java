@@ -3,6 +3,10 @@ package barnabas.compat;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Ports;
+import barnabas.compat.harness.Program;
+import barnabas.compat.harness.Suites;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpClient;

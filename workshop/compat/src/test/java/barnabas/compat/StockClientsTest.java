@@ -3,6 +3,9 @@ package barnabas.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Suite;
+import barnabas.compat.harness.Suites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 
 /// The testkit as an application gets it: one small jar that meets nothing of the application's.
 /// The packaged file is looked at.
-class TestkitJarTest {
+public class TestkitJarTest {
 
   /// What docs/testing.md says, rounded up.
   private static final long BYTES_MAX = 6_000_000;
 
-  static Path jar() throws IOException {
+  public static Path jar() throws IOException {
     Path folder = Path.of(System.getProperty("compat.root"), "testkit", "target");
     try (var files = Files.newDirectoryStream(folder, "testkit-*.jar")) {
       return files.iterator().next();

@@ -2,9 +2,9 @@ package barnabas.compat.answers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.compat.ApacheKafka;
-import barnabas.compat.BuiltBroker;
-import barnabas.compat.Setup;
+import barnabas.compat.harness.ApacheKafka;
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Setup;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

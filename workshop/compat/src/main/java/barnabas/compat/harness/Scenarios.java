@@ -1,0 +1,109 @@
+package barnabas.compat.harness;
+
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/// The scenarios of one program, in order, by what they are called.
+public final class Scenarios {
+
+  public static final long DEADLINE_S = 30;
+
+  /// For what takes new processes, and the timeouts of those that were killed.
+  public static final long RECOVERY_S = 180;
+
+  private static final long PAUSE_NANOS = 20_000_000;
+
+  /// One thing that a user does.
+  public interface Scenario {
+    void run() throws Exception;
+  }
+
+  private final Map<String, Scenario> scenarios = new LinkedHashMap<>();
+  private final PrintStream report;
+
+  public Scenarios() {
+    this(System.out);
+  }
+
+  /// @param report takes a line for each scenario
+  public Scenarios(PrintStream report) {
+    this.report = report;
+  }
+
+  public void add(String name, Scenario scenario) {
+    check(scenarios.put(name, scenario) == null, "two are called " + name);
+  }
+
+  /// Plays all, prints a line for each, and ends the process.
+  ///
+  /// @param only plays those whose name has this in it
+  public void play(String only) {
+    boolean failed = false;
+    for (Map.Entry<String, Scenario> scenario : scenarios.entrySet()) {
+      if (scenario.getKey().contains(only)) {
+        failed |= !passes(scenario.getKey(), scenario.getValue());
+      }
+    }
+    System.exit(failed ? 1 : 0);
+  }
+
+  private boolean passes(String name, Scenario scenario) {
+    try {
+      scenario.run();
+      report.println("PASS " + name);
+      return true;
+    } catch (Exception | AssertionError e) {
+      String why = e.toString().replace('\n', ' ');
+      report.println("FAIL " + name + ": " + why + " at " + where(e));
+      return false;
+    }
+  }
+
+  private static String where(Throwable problem) {
+    for (StackTraceElement element : problem.getStackTrace()) {
+      boolean ours = element.getClassName().startsWith("barnabas.compat.");
+      if (ours && !element.getClassName().equals(Scenarios.class.getName())) {
+        return element.getFileName() + ":" + element.getLineNumber();
+      }
+    }
+    return "?";
+  }
+
+  public static void check(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new AssertionError(otherwise);
+    }
+  }
+
+  public static void equal(Object actual, Object expected) {
+    check(Objects.deepEquals(actual, expected), "was " + actual + ", expected " + expected);
+  }
+
+  /// Checks that a deed throws this, or something that this has caused.
+  public static void failsWith(Class<? extends Exception> expected, Scenario deed) {
+    try {
+      deed.run();
+    } catch (Exception e) {
+      check(expected.isInstance(e) || expected.isInstance(e.getCause()), "failed with " + e);
+      return;
+    }
+    throw new AssertionError("no " + expected.getSimpleName());
+  }
+
+  /// Asks until the answer is yes, with pauses that leave the cores to those who bring it about.
+  public static void await(String what, BooleanSupplier holds) {
+    await(what, DEADLINE_S, holds);
+  }
+
+  public static void await(String what, long deadlineS, BooleanSupplier holds) {
+    long deadline = System.nanoTime() + deadlineS * 1_000_000_000L;
+    while (!holds.getAsBoolean()) {
+      check(System.nanoTime() < deadline, "waited in vain for " + what);
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+  }
+}
