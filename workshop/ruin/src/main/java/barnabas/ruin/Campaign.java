@@ -1,5 +1,38 @@
 package barnabas.ruin;
 
+import barnabas.ruin.client.Cast;
+import barnabas.ruin.client.LastLook;
+import barnabas.ruin.client.TransactionEnds;
+import barnabas.ruin.client.TransactionalPlayer;
+import barnabas.ruin.fault.Calamities;
+import barnabas.ruin.fault.Calamity;
+import barnabas.ruin.fault.Cluster;
+import barnabas.ruin.fault.ClusterCalamities;
+import barnabas.ruin.fault.Killer;
+import barnabas.ruin.fault.OperatedCluster;
+import barnabas.ruin.fault.Target;
+import barnabas.ruin.process.BrokerProcess;
+import barnabas.ruin.process.ClientProcess;
+import barnabas.ruin.process.Figures;
+import barnabas.ruin.process.Ground;
+import barnabas.ruin.process.Machines;
+import barnabas.ruin.process.Racks;
+import barnabas.ruin.process.Router;
+import barnabas.ruin.process.Stage;
+import barnabas.ruin.process.Wiretap;
+import barnabas.ruin.process.Witness;
+import barnabas.ruin.scenario.DamageStory;
+import barnabas.ruin.scenario.Growth;
+import barnabas.ruin.scenario.KillStory;
+import barnabas.ruin.scenario.Moves;
+import barnabas.ruin.scenario.Operator;
+import barnabas.ruin.scenario.Placement;
+import barnabas.ruin.scenario.RollingRestart;
+import barnabas.ruin.scenario.Securing;
+import barnabas.ruin.scenario.StoredFolder;
+import barnabas.ruin.scenario.Story;
+import barnabas.ruin.scenario.TransactionStory;
+import barnabas.ruin.scenario.Upgrade;
 import barnabas.sim.check.Violation;
 import barnabas.sim.history.Checkers;
 import java.io.IOException;
@@ -24,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stories, one after the other. Those on the machine's own disk share one data directory, which
 /// grows old with them; the others have a fresh one each.
-final class Campaign {
+public final class Campaign {
   private static final int SMALL_MEBIBYTES = 64;
   private static final int POWERED_MEBIBYTES = 512;
   private static final int NODES_MAX = 5;
@@ -53,7 +86,7 @@ final class Campaign {
   /// @param storySeconds how long the clients of a story are ruined
   /// @param restMs how long the broker is left alone between two things that befall it, on average
   /// @param pauseMs how long writers rest between bursts, on average
-  record Plan(
+  public record Plan(
       Path home,
       String earlier,
       Path folder,
@@ -80,7 +113,7 @@ final class Campaign {
           pauseMs);
     }
 
-    String launcher() {
+    public String launcher() {
       return home.resolve("barnabas").toString();
     }
   }

@@ -1,5 +1,8 @@
 package barnabas.ruin;
 
+import barnabas.ruin.fault.Calamities;
+import barnabas.ruin.fault.Killer;
+import barnabas.ruin.process.BrokenHome;
 import barnabas.sim.broken.Defence;
 import barnabas.sim.broken.Defences;
 import barnabas.sim.check.Violation;

@@ -1,5 +1,7 @@
 package barnabas.ruin;
 
+import barnabas.ruin.process.ClientProcess;
+import barnabas.ruin.process.Command;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;

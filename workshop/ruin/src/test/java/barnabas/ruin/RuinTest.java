@@ -2,6 +2,11 @@ package barnabas.ruin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.ruin.client.TransactionEnds;
+import barnabas.ruin.fault.Cluster;
+import barnabas.ruin.fault.Killer;
+import barnabas.ruin.fault.Replicas;
+import barnabas.ruin.process.Figures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
