@@ -1,5 +1,7 @@
 package barnabas.bench;
 
+import barnabas.bench.load.CpuClock;
+import barnabas.bench.load.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answers;
+import barnabas.bench.load.Requests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

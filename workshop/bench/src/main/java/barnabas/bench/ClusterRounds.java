@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

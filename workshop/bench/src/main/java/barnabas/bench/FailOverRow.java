@@ -1,5 +1,7 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Gap;
+import barnabas.bench.load.SteadyProducer;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

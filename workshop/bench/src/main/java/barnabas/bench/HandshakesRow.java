@@ -1,5 +1,8 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answers;
+import barnabas.bench.load.Latencies;
+import barnabas.bench.load.Requests;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,5 +1,9 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answer;
+import barnabas.bench.load.Latencies;
+import barnabas.bench.load.Link;
+import barnabas.bench.load.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -1,5 +1,9 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answers;
+import barnabas.bench.load.Latencies;
+import barnabas.bench.load.Requests;
+import barnabas.bench.load.SteadyProducer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Profile;
+import barnabas.bench.load.Turns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answers;
+import barnabas.bench.load.Machine;
+import barnabas.bench.load.Requests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

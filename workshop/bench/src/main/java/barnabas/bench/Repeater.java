@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Gap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,9 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answers;
+import barnabas.bench.load.Machine;
+import barnabas.bench.load.Requests;
+import barnabas.bench.load.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

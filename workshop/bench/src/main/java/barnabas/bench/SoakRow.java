@@ -1,5 +1,8 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Latencies;
+import barnabas.bench.load.Reader;
+import barnabas.bench.load.SteadyProducer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,8 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Answers;
+import barnabas.bench.load.Requests;
+import barnabas.bench.load.Turns;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param address of its plain listener
 /// @param tls null unless the load is to come over TLS
-/// @param machine what the machine itself could do just before, see [Machine]
+/// @param machine what the machine itself could do just before, see `Machine`
 /// @param warmSeconds of load before anything counts
 /// @param seconds of load that counts
 record Stage(

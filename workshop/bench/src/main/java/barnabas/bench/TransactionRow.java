@@ -1,5 +1,6 @@
 package barnabas.bench;
 
+import barnabas.bench.load.Latencies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

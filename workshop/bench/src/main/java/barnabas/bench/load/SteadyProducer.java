@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Kafka's Java producer with its defaults, given records at a steady rate whatever becomes of them
 /// (an open loop). Each record begins with the time at which it was due: a latency counts from
 /// there, so that a record that could not be sent in time is late, too.
-final class SteadyProducer implements AutoCloseable {
+public final class SteadyProducer implements AutoCloseable {
   private static final int RECORD_BYTES = 1 << 10;
 
   private final KafkaProducer<byte[], byte[]> producer;
@@ -29,12 +29,12 @@ final class SteadyProducer implements AutoCloseable {
   private long sent;
   private ObjLongConsumer<RecordMetadata> watcher = (place, due) -> {};
 
-  SteadyProducer(String bootstrapServers, String topic, int recordsPerSecond) {
+  public SteadyProducer(String bootstrapServers, String topic, int recordsPerSecond) {
     this(bootstrapServers, topic, recordsPerSecond, 0);
   }
 
   /// @param keys how many different keys the records have; 0 for records without keys
-  SteadyProducer(String bootstrapServers, String topic, int recordsPerSecond, int keys) {
+  public SteadyProducer(String bootstrapServers, String topic, int recordsPerSecond, int keys) {
     this.keys = keys;
     this.producer =
         new KafkaProducer<>(
@@ -68,7 +68,7 @@ final class SteadyProducer implements AutoCloseable {
   }
 
   /// From now on, tells of each acknowledged record and the time at which it was due.
-  synchronized void watch(ObjLongConsumer<RecordMetadata> wanted) {
+  public synchronized void watch(ObjLongConsumer<RecordMetadata> wanted) {
     watcher = wanted;
   }
 
@@ -83,7 +83,7 @@ final class SteadyProducer implements AutoCloseable {
   }
 
   /// From the time at which a record was due until it was acknowledged, since the last call.
-  synchronized Latencies takeAcknowledged() {
+  public synchronized Latencies takeAcknowledged() {
     Latencies taken = latencies;
     latencies = new Latencies();
     return taken;
@@ -93,7 +93,7 @@ final class SteadyProducer implements AutoCloseable {
   ///
   /// @return how many records that were since the beginning
   /// @throws IllegalStateException if one was refused
-  long finish() throws InterruptedException {
+  public long finish() throws InterruptedException {
     end(System.nanoTime());
     thread.join();
     producer.flush();

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.io.IOException;
 import java.util.List;
@@ -11,34 +11,34 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// Lets one measurement run at a time. A shared machine changes its speed from one second to the
 /// next, and loads that alternate faster than that meet the same machine.
-final class Turns {
+public final class Turns {
 
   /// Each measurement ends before the next begins.
-  static final Turns WHOLE = new Turns(Double.POSITIVE_INFINITY);
+  public static final Turns WHOLE = new Turns(Double.POSITIVE_INFINITY);
 
   private final ReentrantLock turn = new ReentrantLock(true);
   private final double seconds;
 
   /// What is done to one contender.
-  interface Measurement {
+  public interface Measurement {
     void take() throws IOException, InterruptedException;
   }
 
   /// @param seconds how long a load runs before the next has its turn
-  Turns(double seconds) {
+  public Turns(double seconds) {
     this.seconds = seconds;
   }
 
-  double seconds() {
+  public double seconds() {
     return seconds;
   }
 
-  boolean alternate() {
+  public boolean alternate() {
     return Double.isFinite(seconds);
   }
 
   /// Returns when all are taken.
-  void take(List<Measurement> measurements) throws IOException, InterruptedException {
+  public void take(List<Measurement> measurements) throws IOException, InterruptedException {
     if (!alternate()) {
       for (Measurement measurement : measurements) {
         measurement.take();
@@ -68,7 +68,8 @@ final class Turns {
   }
 
   /// Gives each of the others a turn.
-  @SuppressWarnings("LockNotBeforeTry") // Its measurement unlocks.
+  @SuppressWarnings("LockNotBeforeTry")
+  public // Its measurement unlocks.
   void pass() {
     if (alternate()) {
       turn.unlock();

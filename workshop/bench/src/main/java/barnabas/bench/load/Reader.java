@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /// Kafka's Java consumer with its defaults, on a thread of its own, that reads what a
 /// [SteadyProducer] writes. Owned by whoever made it.
-final class Reader implements AutoCloseable {
+public final class Reader implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final double WAIT_SECONDS_MAX = 60;
   private static final long LOOK_NANOS = 1_000_000;
@@ -24,7 +24,7 @@ final class Reader implements AutoCloseable {
   private volatile long fromNanos;
   private volatile boolean finished;
 
-  Reader(String bootstrapServers, String topic, String group) {
+  public Reader(String bootstrapServers, String topic, String group) {
     Map<String, Object> configs =
         Map.of(
             "bootstrap.servers", bootstrapServers,
@@ -52,7 +52,7 @@ final class Reader implements AutoCloseable {
   }
 
   /// Waits until so many records have come since the beginning.
-  void await(long records) throws IOException {
+  public void await(long records) throws IOException {
     long began = System.nanoTime();
     while (received.get() < records) {
       if (System.nanoTime() - began > WAIT_SECONDS_MAX * 1e9 || !thread.isAlive()) {
@@ -64,7 +64,7 @@ final class Reader implements AutoCloseable {
   }
 
   /// Counts records that are due from now on.
-  void beginMeasuring() {
+  public void beginMeasuring() {
     fromNanos = System.nanoTime();
     measuring = true;
   }
@@ -74,7 +74,7 @@ final class Reader implements AutoCloseable {
   }
 
   /// From the time at which a record was due until it was read, since the last call.
-  synchronized Latencies takeLatencies() {
+  public synchronized Latencies takeLatencies() {
     Latencies taken = latencies;
     latencies = new Latencies();
     return taken;

@@ -1,15 +1,15 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 /// The longest time between two acknowledgements, from a kill on. Shared by a client's thread and
 /// the row's.
-final class Gap {
+public final class Gap {
   private boolean any;
   private long lastNanos;
   private long lastAskedNanos;
   private long longestNanos;
 
   /// @param askedNanos when the client began what is now acknowledged
-  synchronized void acknowledged(long askedNanos) {
+  public synchronized void acknowledged(long askedNanos) {
     long now = System.nanoTime();
     longestNanos = Math.max(longestNanos, now - lastNanos);
     lastNanos = now;
@@ -18,16 +18,16 @@ final class Gap {
   }
 
   /// Whether something was acknowledged that began after that time.
-  synchronized boolean hasPassed(long nanos) {
+  public synchronized boolean hasPassed(long nanos) {
     return any && lastAskedNanos - nanos > 0;
   }
 
   /// Forgets the gaps that have ended.
-  synchronized void clear() {
+  public synchronized void clear() {
     longestNanos = 0;
   }
 
-  synchronized double longestMs() {
+  public synchronized double longestMs() {
     return longestNanos / 1e6;
   }
 }

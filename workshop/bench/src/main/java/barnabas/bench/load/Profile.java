@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,11 +9,11 @@ import java.util.List;
 ///
 /// @param jdk whose `jcmd` and `jfr` are used
 /// @param file that keeps the recording
-record Profile(Path jdk, Path file) {
+public record Profile(Path jdk, Path file) {
   private static final List<String> VIEWS =
       List.of("cpu-time-hot-methods", "allocation-by-class", "allocation-by-site");
 
-  void begin(long pid) throws IOException, InterruptedException {
+  public void begin(long pid) throws IOException, InterruptedException {
     run(
         "jcmd",
         pid + "",
@@ -23,7 +23,7 @@ record Profile(Path jdk, Path file) {
         "jdk.CPUTimeSample#enabled=true");
   }
 
-  void end(long pid) throws IOException, InterruptedException {
+  public void end(long pid) throws IOException, InterruptedException {
     run("jcmd", pid + "", "JFR.stop", "name=bench", "filename=" + file.toAbsolutePath());
     for (String view : VIEWS) {
       run("jfr", "view", "--width", "140", "--truncate", "beginning", view, file.toString());

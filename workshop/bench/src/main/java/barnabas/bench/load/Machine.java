@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
@@ -16,9 +16,9 @@ import java.util.Map;
 
 /// What the machine itself can do, with no broker in the way: synced writes as the journal has them
 /// (past the page cache, into a file that has its full length), the loopback device, and sendfile.
-final class Machine {
+public final class Machine {
   /// The figure that a single record's latency is compared with.
-  static final String SYNCED_4_KIB = "synced write of 4 KiB, p50 µs";
+  public static final String SYNCED_4_KIB = "synced write of 4 KiB, p50 µs";
 
   private static final int BLOCK_BYTES = 4 << 10;
   private static final int FILE_BYTES = 64 << 20;
@@ -34,7 +34,7 @@ final class Machine {
     this.nanosEach = (long) (secondsEach * 1e9);
   }
 
-  static Map<String, Double> measure(Path folder, double secondsEach) throws IOException {
+  public static Map<String, Double> measure(Path folder, double secondsEach) throws IOException {
     var machine = new Machine(folder, secondsEach);
     machine.syncedWrites();
     machine.syncedAppends();

@@ -1,37 +1,37 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.util.Arrays;
 
 /// How long each of many things took. Owned by the thread that adds to it.
-final class Latencies {
+public final class Latencies {
   private long[] nanos = new long[1 << 10];
   private int count;
 
-  void add(long took) {
+  public void add(long took) {
     if (count == nanos.length) {
       nanos = Arrays.copyOf(nanos, count * 2);
     }
     nanos[count++] = took;
   }
 
-  void addAll(Latencies others) {
+  public void addAll(Latencies others) {
     for (int i = 0; i < others.count; i++) {
       add(others.nanos[i]);
     }
   }
 
-  void clear() {
+  public void clear() {
     count = 0;
   }
 
-  int count() {
+  public int count() {
     return count;
   }
 
   /// Microseconds that this share of them took at most.
   ///
   /// @param share from 0 to 1: 0.99 for the 99th percentile
-  double micros(double share) {
+  public double micros(double share) {
     if (count == 0) {
       return Double.NaN;
     }

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,7 +7,7 @@ import java.util.List;
 
 /// One connection that goes round its prepared requests, so many of them under way at a time. Owned
 /// by the load's thread.
-final class Link {
+public final class Link {
   private static final int READ_BYTES = 256 << 10;
   private static final long FINISH_NANOS_MAX = 60_000_000_000L;
 
@@ -24,7 +24,7 @@ final class Link {
   private int answerBytesLeft;
 
   /// @param underWay requests that wait for their answers at a time, 1 or more
-  Link(
+  public Link(
       ByteChannel channel,
       List<ByteBuffer> requests,
       int underWay,
@@ -38,22 +38,22 @@ final class Link {
     this.sending = ByteBuffer.allocate(0);
   }
 
-  ByteChannel channel() {
+  public ByteChannel channel() {
     return channel;
   }
 
-  long answered() {
+  public long answered() {
     return answered;
   }
 
-  long answeredBytes() {
+  public long answeredBytes() {
     return answeredBytes;
   }
 
   /// Sends what may be under way.
   ///
   /// @return whether the socket took it all
-  boolean send() throws IOException {
+  public boolean send() throws IOException {
     while (sending.hasRemaining() || sent - answered < sentNanos.length) {
       if (!sending.hasRemaining()) {
         sending = requests.get((int) (sent % requests.size())).rewind();
@@ -70,7 +70,7 @@ final class Link {
   /// Takes what has come.
   ///
   /// @throws IOException if an answer is no success, too
-  void receive() throws IOException {
+  public void receive() throws IOException {
     if (channel.read(in) < 0) {
       throw new IOException("the broker closed the connection");
     }
@@ -88,7 +88,7 @@ final class Link {
   }
 
   /// Sends no further request, and waits until all are answered.
-  void finish() throws IOException {
+  public void finish() throws IOException {
     long deadline = System.nanoTime() + FINISH_NANOS_MAX;
     while (answered < sent) {
       if (System.nanoTime() - deadline > 0) {
@@ -102,7 +102,7 @@ final class Link {
   }
 
   /// Waits for the next answer, on a channel that blocks.
-  void awaitAnswer() throws IOException {
+  public void awaitAnswer() throws IOException {
     long before = answered;
     while (answered == before && answered < sent) {
       receive();

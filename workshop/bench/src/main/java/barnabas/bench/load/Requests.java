@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /// Requests as bytes, length in front, ready to be sent any number of times.
-final class Requests {
+public final class Requests {
 
   static final short PRODUCE_VERSION = 9;
   static final short FETCH_VERSION = 12;
@@ -37,7 +37,7 @@ final class Requests {
   private static final byte SET = 0;
 
   /// Creates a topic on one replica.
-  static ByteBuffer createTopic(String topic, int partitions, Map<String, String> configs) {
+  public static ByteBuffer createTopic(String topic, int partitions, Map<String, String> configs) {
     var configured = new CreateTopicsRequestData.CreatableTopicConfigCollection();
     configs.forEach(
         (name, value) ->
@@ -56,7 +56,7 @@ final class Requests {
         new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS));
   }
 
-  static ByteBuffer deleteTopics(List<String> topics) {
+  public static ByteBuffer deleteTopics(List<String> topics) {
     return frame(
         ApiKeys.DELETE_TOPICS,
         DELETE_TOPICS_VERSION,
@@ -64,7 +64,7 @@ final class Requests {
   }
 
   /// Sets one configuration of a topic.
-  static ByteBuffer configure(String topic, String name, String value) {
+  public static ByteBuffer configure(String topic, String name, String value) {
     var configs = new IncrementalAlterConfigsRequestData.AlterableConfigCollection();
     configs.add(
         new IncrementalAlterConfigsRequestData.AlterableConfig()
@@ -84,7 +84,8 @@ final class Requests {
   }
 
   /// Produces a batch to each of some partitions, with acks=all and no idempotence.
-  static ByteBuffer produce(String topic, int firstPartition, int partitions, MemoryRecords batch) {
+  public static ByteBuffer produce(
+      String topic, int firstPartition, int partitions, MemoryRecords batch) {
     var data = new ArrayList<ProduceRequestData.PartitionProduceData>();
     for (int i = 0; i < partitions; i++) {
       data.add(
@@ -103,7 +104,7 @@ final class Requests {
   /// Fetches from one offset of each partition, without a session.
   ///
   /// @param bytesMax of each partition
-  static ByteBuffer fetch(String topic, int partitions, long offset, int bytesMax) {
+  public static ByteBuffer fetch(String topic, int partitions, long offset, int bytesMax) {
     var data = new ArrayList<FetchRequestData.FetchPartition>();
     for (int i = 0; i < partitions; i++) {
       data.add(
@@ -126,7 +127,7 @@ final class Requests {
   }
 
   /// Asks how large a topic's only partition is.
-  static ByteBuffer describeSize(String topic) {
+  public static ByteBuffer describeSize(String topic) {
     var topics = new DescribeLogDirsRequestData.DescribableLogDirTopicCollection();
     topics.add(
         new DescribeLogDirsRequestData.DescribableLogDirTopic()
@@ -139,12 +140,12 @@ final class Requests {
   }
 
   /// A batch of records without keys, whose values don't compress.
-  static MemoryRecords batch(int records, int valueBytes) {
+  public static MemoryRecords batch(int records, int valueBytes) {
     return batch(records, valueBytes, i -> null);
   }
 
   /// The same with the keys from `firstKey` on.
-  static MemoryRecords keyedBatch(int firstKey, int records, int valueBytes) {
+  public static MemoryRecords keyedBatch(int firstKey, int records, int valueBytes) {
     return batch(
         records, valueBytes, i -> ByteBuffer.allocate(Integer.BYTES).putInt(firstKey + i).array());
   }

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads first answers as a whole, and tells what those after them look like.
-final class Answers {
+public final class Answers {
   /// Correlation id and tagged fields.
   private static final int HEADER_BYTES = 5;
 
@@ -22,7 +22,7 @@ final class Answers {
 
   private static final int PRODUCED_PARTITION_BYTES = 33;
 
-  static void created(ByteBuffer answer) {
+  public static void created(ByteBuffer answer) {
     short version = Requests.CREATE_TOPICS_VERSION;
     new CreateTopicsResponseData(body(answer, ApiKeys.CREATE_TOPICS, version), version)
         .topics()
@@ -35,14 +35,14 @@ final class Answers {
             });
   }
 
-  static void deleted(ByteBuffer answer) {
+  public static void deleted(ByteBuffer answer) {
     short version = Requests.DELETE_TOPICS_VERSION;
     new DeleteTopicsResponseData(body(answer, ApiKeys.DELETE_TOPICS, version), version)
         .responses()
         .forEach(one -> refuse(one.errorCode(), one.errorMessage()));
   }
 
-  static void altered(ByteBuffer answer) {
+  public static void altered(ByteBuffer answer) {
     short version = Requests.ALTER_CONFIGS_VERSION;
     new IncrementalAlterConfigsResponseData(
             body(answer, ApiKeys.INCREMENTAL_ALTER_CONFIGS, version), version)
@@ -50,7 +50,7 @@ final class Answers {
         .forEach(one -> refuse(one.errorCode(), one.errorMessage()));
   }
 
-  static void produced(ByteBuffer answer) {
+  public static void produced(ByteBuffer answer) {
     short version = Requests.PRODUCE_VERSION;
     new ProduceResponseData(body(answer, ApiKeys.PRODUCE, version), version)
         .responses()
@@ -62,7 +62,7 @@ final class Answers {
   }
 
   /// @param bytesMin of each partition
-  static void fetched(ByteBuffer answer, int bytesMin) {
+  public static void fetched(ByteBuffer answer, int bytesMin) {
     short version = Requests.FETCH_VERSION;
     var data = new FetchResponseData(body(answer, ApiKeys.FETCH, version), version);
     refuse(data.errorCode(), null);
@@ -77,7 +77,7 @@ final class Answers {
   }
 
   /// Bytes of the only partition that was asked for.
-  static long size(ByteBuffer answer) {
+  public static long size(ByteBuffer answer) {
     short version = Requests.LOG_DIRS_VERSION;
     long bytes = 0;
     for (var directory :
@@ -92,7 +92,7 @@ final class Answers {
   }
 
   /// Successes of a produce request to so many partitions of one topic.
-  static Answer producedTo(String topic, int partitions) {
+  public static Answer producedTo(String topic, int partitions) {
     int first = HEADER_BYTES + LENGTH_BYTES + LENGTH_BYTES + topic.length() + LENGTH_BYTES;
     int[] errorsAt = new int[partitions];
     for (int i = 0; i < partitions; i++) {
@@ -105,7 +105,7 @@ final class Answers {
 
   /// Answers to fetches of so many bytes of one topic. Brokers may send less, and a last batch
   /// more.
-  static Answer fetchedFrom(String topic, int bytes) {
+  public static Answer fetchedFrom(String topic, int bytes) {
     int error = HEADER_BYTES + Integer.BYTES;
     int firstPartition =
         error + Short.BYTES + Integer.BYTES + 2 * LENGTH_BYTES + topic.length() + LENGTH_BYTES;

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 /// @param bytesMin without the length in front
 /// @param bytesMax likewise
 /// @param errorsAt positions of error codes, ascending
-record Answer(int bytesMin, int bytesMax, int... errorsAt) {
+public record Answer(int bytesMin, int bytesMax, int... errorsAt) {
 
   private static final int LENGTH_BYTES = 4;
 

@@ -1,4 +1,4 @@
-package barnabas.bench;
+package barnabas.bench.load;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -9,7 +9,7 @@ import java.lang.invoke.MethodHandle;
 
 /// The CPU time of another process, user and system, ended threads included. `/proc/PID/stat` has
 /// it in hundredths of a second, which is more than an idle broker takes in 20 s.
-final class CpuClock {
+public final class CpuClock {
   private static final Linker LINKER = Linker.nativeLinker();
   private static final MethodHandle CLOCK_OF_PROCESS =
       function("clock_getcpuclockid", ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
@@ -18,7 +18,7 @@ final class CpuClock {
 
   private final int clock;
 
-  CpuClock(long pid) {
+  public CpuClock(long pid) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment id = arena.allocate(ValueLayout.JAVA_INT);
       call(CLOCK_OF_PROCESS, (int) pid, id);
@@ -27,7 +27,7 @@ final class CpuClock {
   }
 
   /// Seconds since the process began.
-  double seconds() {
+  public double seconds() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment time = arena.allocate(ValueLayout.JAVA_LONG, 2);
       call(TIME, clock, time);
