@@ -58,7 +58,7 @@ make_cache() {
   record_cache "$lib/broker.aot" "$1" "$java" -XX:AOTCacheOutput="$lib/broker.aot" "${broker_flags[@]}" \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining \
     -Dbarnabas.launcher="$0" -Dbarnabas.connect="$lib/connect" -Dbarnabas.sql="$lib/sql" \
-    -cp "$(class_path)" barnabas.tools.Rehearsal "$scratch/data" || status=$?
+    -cp "$(class_path)" barnabas.tools.TrainingRun "$scratch/data" || status=$?
   rm -rf "$scratch"
   return "$status"
 }
@@ -91,11 +91,11 @@ make_sql_caches() (
   done
   record_cache "$lib/sql/server/server.aot" "$1" \
     "$java" -XX:AOTCacheOutput="$lib/sql/server/server.aot" "${common_flags[@]}" -Xmx512m "${own[@]}" \
-    -cp "$(class_path "$lib/sql/server")" barnabas.sql.server.Rehearsal "$address" &
+    -cp "$(class_path "$lib/sql/server")" barnabas.sql.server.TrainingRun "$address" &
   server=$!
   record_cache "$lib/sql/flink/flink.aot" "$1" \
     "$java" "@$lib/sql/flink/jvm.options" -XX:AOTCacheOutput="$lib/sql/flink/flink.aot" "${own[@]}" \
-    -cp "$(class_path "$lib/sql/flink")" barnabas.sql.flink.Rehearsal "$scratch/flink" "$address" &
+    -cp "$(class_path "$lib/sql/flink")" barnabas.sql.flink.TrainingRun "$scratch/flink" "$address" &
   flink=$!
   wait "$server" || status=1
   wait "$flink" || status=1

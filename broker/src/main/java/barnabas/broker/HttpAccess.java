@@ -8,7 +8,7 @@ import barnabas.auth.Principal;
 import barnabas.auth.PrincipalRules;
 import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerMechanism;
-import barnabas.broker.session.Reception;
+import barnabas.broker.session.AuthenticationContext;
 import barnabas.metadata.acl.Access;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.acl.Operation;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpAccess {
   private final Node node;
   private final Loop loop;
-  private final Reception reception;
+  private final AuthenticationContext reception;
   private final String listener;
   private final ListenerSecurity security;
   private final @Nullable AccessPolicy policy;

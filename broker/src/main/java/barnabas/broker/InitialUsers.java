@@ -34,7 +34,7 @@ final class InitialUsers {
   private static final int NAMES_MAX = 20;
 
   private final Node node;
-  private final World world;
+  private final Ports world;
 
   InitialUsers(Node node) {
     this.node = node;

@@ -16,11 +16,11 @@ final class LoopHealth {
 
   private static final int STUCK_AFTER_BEATS = 40;
 
-  private final World world;
+  private final Ports world;
   private final Set<String> awaited = new TreeSet<>();
   private long beats;
 
-  LoopHealth(World world) {
+  LoopHealth(Ports world) {
     this.world = world;
   }
 

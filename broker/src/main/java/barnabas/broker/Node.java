@@ -3,16 +3,16 @@ package barnabas.broker;
 import barnabas.auth.Audit;
 import barnabas.auth.ScramUsers;
 import barnabas.broker.api.ApiTable;
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.coordination.Coordinators;
 import barnabas.broker.measure.NodeReading;
 import barnabas.broker.measure.Watches;
 import barnabas.broker.quota.Quotas;
 import barnabas.broker.quota.RateWindows;
+import barnabas.broker.session.AuthenticationContext;
 import barnabas.broker.session.BufferPool;
-import barnabas.broker.session.Desk;
 import barnabas.broker.session.Interception;
-import barnabas.broker.session.Reception;
+import barnabas.broker.session.ListenerContext;
 import barnabas.broker.session.Requests;
 import barnabas.broker.session.WriterPool;
 import barnabas.broker.shard.AclAuthorizer;
@@ -62,22 +62,22 @@ import org.slf4j.LoggerFactory;
 public final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-  private final World world;
+  private final Ports world;
   private final NodeSettings settings;
   private final int id;
-  private final Chance chance;
+  private final SeededRandom chance;
   private final Links links;
   private final Quorum quorum;
   private final Metadata metadata;
-  private final ImageFeed feed;
+  private final ImagePublisher feed;
   private final NodeListeners listening;
   private final NodeLogs nodeLogs;
   private final List<Replication> replications = new ArrayList<>();
   private final List<ShardLogs> logs = new ArrayList<>();
   private final List<Shard> shards = new ArrayList<>();
-  private final List<List<Desk>> desks = new ArrayList<>();
+  private final List<List<ListenerContext>> desks = new ArrayList<>();
   private final List<Coordinators> coordinators = new ArrayList<>();
-  private final Map<Loop, Reception> receptions = new LinkedHashMap<>();
+  private final Map<Loop, AuthenticationContext> receptions = new LinkedHashMap<>();
   private final Watches watches;
   private final NodeStart start;
   private final Readiness readiness = new Readiness(this);
@@ -87,30 +87,30 @@ public final class Node {
   private final Consumer<String> failed;
 
   /// @param failed hears, on the quorum's loop, why the node can't go on
-  public Node(World world, NodeSettings settings, Consumer<String> failed) {
+  public Node(Ports world, NodeSettings settings, Consumer<String> failed) {
     this(world, settings, Interception.NONE, failed);
   }
 
   /// @param interception sees each request before it is handled
   /// @param failed hears, on the quorum's loop, why the node can't go on
   public Node(
-      World world, NodeSettings settings, Interception interception, Consumer<String> failed) {
+      Ports world, NodeSettings settings, Interception interception, Consumer<String> failed) {
     this.world = world;
     this.settings = settings;
     this.interception = interception;
     this.failed = failed;
     this.id = settings.configs().nodeId();
-    this.chance = new Chance(world.randomness().nextLong());
+    this.chance = new SeededRandom(world.randomness().nextLong());
     this.links = newLinks(world.quorumLoop(), settings.cluster().votersListener());
     this.quorum =
         new Quorum(
             links,
             world.directories().getFirst().disk(),
-            new Chance(chance.nextLong()),
+            new SeededRandom(chance.nextLong()),
             settings.quorum(),
             new Identity.Wanted(settings.clusterId(), id),
             settings.cluster().discovery());
-    this.feed = new ImageFeed(this);
+    this.feed = new ImagePublisher(this);
     this.listening = new NodeListeners(this);
     this.nodeLogs = new NodeLogs(this);
     this.start = new NodeStart(this);
@@ -119,7 +119,7 @@ public final class Node {
             links,
             quorum,
             settings.configs(),
-            new Chance(chance.nextLong()),
+            new SeededRandom(chance.nextLong()),
             world.metadataWork(),
             new ShardLeaders(world.quorumLoop(), shards),
             feed);
@@ -139,7 +139,11 @@ public final class Node {
       }
       coordinators.add(
           new Coordinators(
-              shard, settings.configs(), new Chance(chance.nextLong()), control, coordinators));
+              shard,
+              settings.configs(),
+              new SeededRandom(chance.nextLong()),
+              control,
+              coordinators));
     }
     List<Quotas> quotas = shards.stream().map(shard -> new Quotas(shard, rateWindows())).toList();
     Quotas.introduce(quotas);
@@ -155,11 +159,12 @@ public final class Node {
 
   private void addReception(Loop loop, Supplier<ScramUsers> users) {
     Audit audit = new Audit(loop, world.meter());
-    receptions.put(loop, new Reception(loop, world.work(), world.randomness(), users, audit));
+    receptions.put(
+        loop, new AuthenticationContext(loop, world.work(), world.randomness(), users, audit));
   }
 
   /// That of a shard's loop, or of the quorum's.
-  Reception reception(Loop loop) {
+  AuthenticationContext reception(Loop loop) {
     return Objects.requireNonNull(receptions.get(loop));
   }
 
@@ -216,24 +221,24 @@ public final class Node {
         bugs);
   }
 
-  private List<Desk> desks(Shard shard, Quotas quotas) {
-    ApiParts parts =
-        new ApiParts(
+  private List<ListenerContext> desks(Shard shard, Quotas quotas) {
+    ApiContext parts =
+        new ApiContext(
             shard,
             id,
             control,
             settings.configs(),
             List.copyOf(coordinators),
-            world.directories().stream().map(World.Directory::disk).toList(),
+            world.directories().stream().map(Ports.Directory::disk).toList(),
             world.logLevels(),
             world.process(),
             this::securityUpdates,
             (int) chance.nextLong());
     Requests requests = interception.before(shard.loop(), new ApiTable(parts));
-    List<Desk> made = new ArrayList<>();
+    List<ListenerContext> made = new ArrayList<>();
     for (NodeSettings.Listener listener : settings.listeners()) {
       made.add(
-          new Desk(
+          new ListenerContext(
               shard.loop(),
               listener.name(),
               listener.security(),
@@ -274,7 +279,7 @@ public final class Node {
   ///
   /// @param done called on the first loop
   public void survey(Consumer<NodeReading> done) {
-    Survey.of(this, done);
+    MetricsCollector.of(this, done);
   }
 
   /// Finds out why the node is not ready, see [Readiness]. Callable anywhere.
@@ -345,7 +350,7 @@ public final class Node {
     return watches;
   }
 
-  World world() {
+  Ports world() {
     return world;
   }
 
@@ -357,7 +362,7 @@ public final class Node {
     return id;
   }
 
-  Chance chance() {
+  SeededRandom chance() {
     return chance;
   }
 
@@ -386,7 +391,7 @@ public final class Node {
         && image().brokers().keySet().stream().allMatch(broker -> broker == id);
   }
 
-  ImageFeed feed() {
+  ImagePublisher feed() {
     return feed;
   }
 
@@ -412,7 +417,7 @@ public final class Node {
   }
 
   /// The desks of a shard, one for each listener.
-  List<Desk> desks(Shard shard) {
+  List<ListenerContext> desks(Shard shard) {
     return desks.get(shard.number());
   }
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// with a quorum, so that TCP probes and load balancers see whether it serves.
 final class NodeListeners {
   private final Node node;
-  private final World world;
-  private @Nullable ControllerDesk tools;
+  private final Ports world;
+  private @Nullable ControllerListener tools;
   private final Map<Integer, Network.Listener> listeners = new TreeMap<>();
   private final List<Network.Listener> controllers = new ArrayList<>();
   private boolean closed;
@@ -54,7 +54,7 @@ final class NodeListeners {
           new Arrivals(
               listener,
               loop -> new Session(node.desks(shard(loop)).get(number)),
-              forBrokers ? new LinkEntrance(node, listener).toShards() : null);
+              forBrokers ? new LinkAcceptor(node, listener).toShards() : null);
       arrivals.listen(
           world.loops(),
           Outcome.of(
@@ -76,11 +76,11 @@ final class NodeListeners {
       opened.run();
       return;
     }
-    ControllerDesk desk = new ControllerDesk(node);
+    ControllerListener desk = new ControllerListener(node);
     tools = desk;
     Countdown all = new Countdown(wanted.size(), opened);
     for (NodeSettings.Listener listener : wanted) {
-      Network.Acceptor nodes = new LinkEntrance(node, listener).toQuorum();
+      Network.Acceptor nodes = new LinkAcceptor(node, listener).toQuorum();
       var arrivals = new Arrivals(listener, _ -> desk.session(listener), nodes);
       arrivals.listen(
           List.of(world.quorumLoop()),

@@ -25,7 +25,7 @@ final class NodeLogs {
 
   private final Node node;
   private final Loop quorumLoop;
-  private final List<World.Directory> places;
+  private final List<Ports.Directory> places;
   private final Map<Integer, LogDirectory> directories = new TreeMap<>();
   private int offlineDirectories;
 
@@ -110,8 +110,8 @@ final class NodeLogs {
   }
 
   private void open(int number, Countdown all, Consumer<IOException> failed) {
-    World.Directory place = places.get(number);
-    Chance chance = new Chance(node.chance().nextLong());
+    Ports.Directory place = places.get(number);
+    SeededRandom chance = new SeededRandom(node.chance().nextLong());
     Outcome<LogDirectory> outcome =
         Outcome.of(
             directory -> shelve(number, directory, all),

@@ -1,6 +1,6 @@
 package barnabas.broker;
 
-import barnabas.broker.session.Desk;
+import barnabas.broker.session.ListenerContext;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.InternalTopics;
@@ -209,7 +209,7 @@ final class NodeStart {
           .loop()
           .post(
               () -> {
-                node.desks(shard).forEach(Desk::open);
+                node.desks(shard).forEach(ListenerContext::open);
                 quorumLoop.post(all::arrived);
               });
     }

@@ -1,6 +1,6 @@
 package barnabas.broker;
 
-import barnabas.broker.session.Desk;
+import barnabas.broker.session.ListenerContext;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.image.Broker;
 import barnabas.world.Countdown;
@@ -64,9 +64,9 @@ final class NodeStop {
 
   /// Lets the requests of a loop end, for a while.
   private void drain(Shard shard, long sinceNanos, Countdown all) {
-    List<Desk> desks = node.desks(shard);
+    List<ListenerContext> desks = node.desks(shard);
     boolean late = shard.loop().nanos() - sinceNanos > DRAIN_NANOS_MAX;
-    if (!late && !desks.stream().allMatch(Desk::isQuiet)) {
+    if (!late && !desks.stream().allMatch(ListenerContext::isQuiet)) {
       shard.loop().after(DRAIN_CHECK_MS, () -> drain(shard, sinceNanos, all));
       return;
     }

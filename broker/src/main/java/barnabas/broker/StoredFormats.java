@@ -16,16 +16,16 @@ final class StoredFormats {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormats.class);
   private static final int LANE = 0;
 
-  private final World world;
+  private final Ports world;
 
-  StoredFormats(World world) {
+  StoredFormats(Ports world) {
     this.world = world;
   }
 
   /// Looks at all log directories.
   ///
   /// @param accepted called once they may be opened; fails if a newer release has written to one
-  void accept(Outcome<World> accepted) {
+  void accept(Outcome<Ports> accepted) {
     inEach(
         folder -> {
           MetadataFormat.check(folder);
@@ -38,9 +38,9 @@ final class StoredFormats {
   /// Does a task in each directory, and goes on when all have done it, or the first has failed.
   ///
   /// @param task says whether it has upgraded the directory
-  private void inEach(Disk.Task<Boolean> task, Outcome<World> outcome) {
+  private void inEach(Disk.Task<Boolean> task, Outcome<Ports> outcome) {
     int[] left = {world.directories().size()};
-    for (World.Directory directory : world.directories()) {
+    for (Ports.Directory directory : world.directories()) {
       Disk disk = directory.disk();
       disk.run(
           world.quorumLoop(),

@@ -114,15 +114,15 @@ public final class Nodes {
   /// Begins a node's start.
   void launch(int id) {
     SimNode machine = machine(id);
-    List<World.Directory> directories =
+    List<Ports.Directory> directories =
         paths.getOrDefault(id, List.of("data")).stream()
             .map(
                 path ->
-                    new World.Directory(
+                    new Ports.Directory(
                         machine.disk(path), machine.blockingLoop("journal-" + path)))
             .toList();
     var ports =
-        new World(
+        new Ports(
             List.of(machine.loop("loop-0"), machine.loop("loop-1")),
             machine.loop("quorum"),
             directories,

@@ -126,12 +126,12 @@ public final class OneNode {
     for (int i = 0; i < loops; i++) {
       shardLoops.add(machine.loop("loop-" + i));
     }
-    World ports =
-        new World(
+    Ports ports =
+        new Ports(
             shardLoops,
             machine.blockingLoop("quorum"),
             List.of(
-                new World.Directory(
+                new Ports.Directory(
                     between.apply(machine.disk("data")), machine.blockingLoop("journal"))),
             machine.network(),
             machine.work(),

@@ -3,7 +3,7 @@ package barnabas.client;
 import barnabas.auth.ListenerSecurity;
 import barnabas.broker.Node;
 import barnabas.broker.NodeSettings;
-import barnabas.broker.World;
+import barnabas.broker.Ports;
 import barnabas.broker.session.SessionLimits;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.config.ConfigCatalogue;
@@ -67,11 +67,11 @@ final class RealBroker {
                 "group.consumer.heartbeat.interval.ms",
                 "500"));
     List<Loop> loops = List.of(machine.loop("loop-0"), machine.loop("loop-1"));
-    World ports =
-        new World(
+    Ports ports =
+        new Ports(
             loops,
             machine.blockingLoop("quorum"),
-            List.of(new World.Directory(machine.disk("data"), machine.blockingLoop("journal"))),
+            List.of(new Ports.Directory(machine.disk("data"), machine.blockingLoop("journal"))),
             machine.network(),
             machine.work(),
             machine.randomness(),

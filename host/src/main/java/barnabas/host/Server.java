@@ -1,7 +1,7 @@
 package barnabas.host;
 
 import barnabas.broker.Node;
-import barnabas.broker.World;
+import barnabas.broker.Ports;
 import barnabas.broker.shard.NodeProcess;
 import barnabas.host.config.GivenSettings;
 import barnabas.host.config.HttpSetting;
@@ -60,7 +60,7 @@ public final class Server {
   private final List<HostLoop> loops = new ArrayList<>();
   private final List<HostLoop> blockingLoops = new ArrayList<>();
   private final List<HostDisk> disks = new ArrayList<>();
-  private final List<World.Directory> directories = new ArrayList<>();
+  private final List<Ports.Directory> directories = new ArrayList<>();
   private final HostWork work = new HostWork(Math.max(1, cores() - 1));
 
   /// One thread decides a command while the other applies an entry.
@@ -100,7 +100,7 @@ public final class Server {
     this.connect = new ConnectSwitch(settings, given, meter);
     this.sql = new SqlSwitch(settings, given, meter);
     var world =
-        new World(
+        new Ports(
             List.copyOf(loops),
             quorumLoop,
             List.copyOf(directories),
@@ -378,7 +378,7 @@ public final class Server {
     try {
       HostDisk disk = HostDisk.open(directory, journalLoop, new NativeFileMeans());
       disks.add(disk);
-      directories.add(new World.Directory(disk, journalLoop));
+      directories.add(new Ports.Directory(disk, journalLoop));
     } catch (IOException e) {
       close();
       throw StartRefused.of("log.dirs", String.valueOf(e.getMessage()));

@@ -2,7 +2,7 @@ package barnabas.log;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.log.file.LogFacts;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.recovery.LogCut;
@@ -33,7 +33,7 @@ final class LogChanges {
   private final Segments segments;
   private final AppendQueue queue;
   private final SegmentRoller roller;
-  private final LogCaptures captures;
+  private final CheckpointSnapshots captures;
   private final SegmentCloser closer;
   private final LogEnvironment environment;
 
@@ -59,7 +59,7 @@ final class LogChanges {
       Segments segments,
       AppendQueue queue,
       SegmentRoller roller,
-      LogCaptures captures,
+      CheckpointSnapshots captures,
       SegmentCloser closer,
       LogEnvironment environment) {
     this.state = state;
@@ -87,7 +87,8 @@ final class LogChanges {
       return;
     }
     long within = Math.min(offset, state.offsets().safe());
-    LogFacts facts = state.facts().withStartOffset(Math.max(within, state.facts().startOffset()));
+    LogMetadata facts =
+        state.facts().withStartOffset(Math.max(within, state.facts().startOffset()));
     environment
         .disk()
         .run(
@@ -128,13 +129,13 @@ final class LogChanges {
   }
 
   private void freeBeforeNow(long offset, Outcome<Boolean> freed) {
-    LogFacts before = state.facts();
+    LogMetadata before = state.facts();
     if (before.cut().segmentBase() >= offset) {
       changed();
       freed.done(true);
       return;
     }
-    LogFacts facts = before.freedBefore(offset);
+    LogMetadata facts = before.freedBefore(offset);
     environment
         .disk()
         .run(

@@ -1,6 +1,6 @@
 package barnabas.log;
 
-import barnabas.log.journal.JournalInlet;
+import barnabas.log.journal.JournalWriter;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
@@ -38,7 +38,7 @@ public final class LogEnvironment {
   public LogEnvironment(
       Loop loop,
       Disk disk,
-      JournalInlet journal,
+      JournalWriter journal,
       Randomness randomness,
       int filesMax,
       long retentionDelayMs,
@@ -86,7 +86,7 @@ public final class LogEnvironment {
     return place.disk;
   }
 
-  public JournalInlet journal() {
+  public JournalWriter journal() {
     return place.journal;
   }
 
@@ -177,7 +177,7 @@ public final class LogEnvironment {
   /// What differs from one directory to another.
   private record Place(
       Disk disk,
-      JournalInlet journal,
+      JournalWriter journal,
       DirectoryListener directory,
       ReadBlocks readBlocks,
       SegmentFiles segmentFiles,

@@ -2,8 +2,8 @@ package barnabas.log;
 
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.wire.ErrorCode;
@@ -24,7 +24,7 @@ final class LogState {
   private final LogOffsets offsets;
   private LogSettings settings;
   private LogListener listener;
-  private LogFacts facts;
+  private LogMetadata facts;
   private EpochHistory epochs;
   private ProducerStates producers;
   private final LogDamages damages;
@@ -84,12 +84,12 @@ final class LogState {
   }
 
   /// What its folder says of it.
-  LogFacts facts() {
+  LogMetadata facts() {
     return facts;
   }
 
   /// Takes facts that are durable.
-  void facts(LogFacts stored) {
+  void facts(LogMetadata stored) {
     if (stored.generation() != facts.generation() || stored.startOffset() < facts.startOffset()) {
       throw new IllegalStateException("log " + id + " goes back from " + facts + " to " + stored);
     }

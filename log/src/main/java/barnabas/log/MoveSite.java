@@ -41,7 +41,7 @@ public final class MoveSite {
   private final Segments segments;
   private final AppendQueue queue;
   private final SegmentRoller roller;
-  private final LogCaptures captures;
+  private final CheckpointSnapshots captures;
   private final LogChanges changes;
   private final LogSweep sweep;
   private final LogEnvironment environment;
@@ -57,7 +57,7 @@ public final class MoveSite {
       Segments segments,
       AppendQueue queue,
       SegmentRoller roller,
-      LogCaptures captures,
+      CheckpointSnapshots captures,
       LogChanges changes,
       LogSweep sweep,
       LogEnvironment environment) {

@@ -2,8 +2,8 @@ package barnabas.log;
 
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentTimes;
 import barnabas.log.producer.AbortedTransaction;
@@ -36,7 +36,7 @@ public final class PartitionLog {
   private final LogReader reader;
   private final AppendQueue queue;
   private final SegmentRoller roller;
-  private final LogCaptures captures;
+  private final CheckpointSnapshots captures;
   private final SegmentCloser closer;
   private final LogChanges changes;
   private final LogSweep sweep;
@@ -55,7 +55,8 @@ public final class PartitionLog {
     this.queue = new AppendQueue(state, segments, environment, new QueueListener());
     this.roller = new SegmentRoller(state, segments, queue, environment, this::advance);
     this.captures =
-        new LogCaptures(state, segments, queue, roller, environment, recovered.checkpoint());
+        new CheckpointSnapshots(
+            state, segments, queue, roller, environment, recovered.checkpoint());
     this.closer = new SegmentCloser(state, segments, queue, roller, captures, environment);
     this.changes = new LogChanges(state, segments, queue, roller, captures, closer, environment);
     this.sweep = new LogSweep(state, segments, queue, roller, closer, changes, environment);
@@ -397,7 +398,7 @@ public final class PartitionLog {
   }
 
   /// What prepares it for checkpoints.
-  public LogCaptures captures() {
+  public CheckpointSnapshots captures() {
     return captures;
   }
 
@@ -423,7 +424,7 @@ public final class PartitionLog {
   }
 
   /// What its folder says of it.
-  public LogFacts facts() {
+  public LogMetadata facts() {
     return state.facts();
   }
 

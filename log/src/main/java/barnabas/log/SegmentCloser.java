@@ -21,7 +21,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
   private final Segments segments;
   private final AppendQueue queue;
   private final SegmentRoller roller;
-  private final LogCaptures captures;
+  private final CheckpointSnapshots captures;
   private final LogEnvironment environment;
 
   SegmentCloser(
@@ -29,7 +29,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
       Segments segments,
       AppendQueue queue,
       SegmentRoller roller,
-      LogCaptures captures,
+      CheckpointSnapshots captures,
       LogEnvironment environment) {
     this.state = state;
     this.segments = segments;

@@ -7,7 +7,7 @@ import barnabas.metadata.command.RegisterBroker;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.controller.ControllerRole;
 import barnabas.metadata.controller.Reply;
-import barnabas.metadata.image.Asker;
+import barnabas.metadata.image.Requester;
 import barnabas.metadata.schema.ForwardAnswered;
 import barnabas.metadata.schema.ForwardFailed;
 import barnabas.metadata.schema.Forwarded;
@@ -33,7 +33,7 @@ final class ForwardedRequests implements Callee {
   }
 
   private <A> void handle(ControllerRequest<A> request, Forwarded forwarded, Answer back) {
-    Asker asker = RequestCodec.decodeAsker(forwarded.asker());
+    Requester asker = RequestCodec.decodeAsker(forwarded.asker());
     Reply<A> reply =
         new Reply<>() {
           @Override

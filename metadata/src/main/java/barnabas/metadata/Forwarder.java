@@ -7,7 +7,7 @@ import barnabas.link.Service;
 import barnabas.metadata.command.ControllerRequest;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.controller.Reply;
-import barnabas.metadata.image.Asker;
+import barnabas.metadata.image.Requester;
 import barnabas.metadata.schema.ForwardAnswered;
 import barnabas.metadata.schema.ForwardFailed;
 import barnabas.metadata.schema.Forwarded;
@@ -24,7 +24,7 @@ final class Forwarder {
   private final Caller caller;
   private final ByteBuffer asker;
 
-  Forwarder(Links links, Peer controller, Asker asker) {
+  Forwarder(Links links, Peer controller, Requester asker) {
     this.caller = new Caller(links, controller, Service.COMMANDS);
     this.asker = RequestCodec.encode(asker);
   }

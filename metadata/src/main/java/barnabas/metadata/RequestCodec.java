@@ -18,13 +18,13 @@ import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.command.QuorumRequest;
 import barnabas.metadata.command.ReadIndex;
 import barnabas.metadata.command.RegisterBroker;
+import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
 import barnabas.metadata.command.SettlePartitions;
-import barnabas.metadata.command.StepAside;
 import barnabas.metadata.command.TakeProducerIds;
 import barnabas.metadata.command.UnregisterBroker;
 import barnabas.metadata.command.UpdateFeatures;
-import barnabas.metadata.image.Asker;
+import barnabas.metadata.image.Requester;
 import barnabas.wire.MalformedMessageException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -51,7 +51,7 @@ final class RequestCodec {
           ReadIndex.class,
           RegisterBroker.class,
           SettlePartitions.class,
-          StepAside.class,
+          ResignFromIsr.class,
           TakeProducerIds.class,
           UnregisterBroker.class,
           UpdateFeatures.class,
@@ -75,8 +75,8 @@ final class RequestCodec {
     return ValueCodec.encode(request.getClass(), request);
   }
 
-  static ByteBuffer encode(Asker asker) {
-    return ValueCodec.encode(Asker.class, asker);
+  static ByteBuffer encode(Requester asker) {
+    return ValueCodec.encode(Requester.class, asker);
   }
 
   static ControllerRequest<?> decode(short id, ByteBuffer bytes) {
@@ -86,8 +86,8 @@ final class RequestCodec {
     return (ControllerRequest<?>) ValueCodec.decode(KINDS.get(id), bytes);
   }
 
-  static Asker decodeAsker(ByteBuffer bytes) {
-    return (Asker) ValueCodec.decode(Asker.class, bytes);
+  static Requester decodeAsker(ByteBuffer bytes) {
+    return (Requester) ValueCodec.decode(Requester.class, bytes);
   }
 
   static <A> ByteBuffer encodeAnswer(ControllerRequest<A> request, A answer) {

@@ -5,7 +5,7 @@ import barnabas.link.Peer;
 import barnabas.metadata.command.AlterIsr;
 import barnabas.metadata.command.ChangeBrokerState;
 import barnabas.metadata.command.ControllerRequest;
-import barnabas.metadata.command.StepAside;
+import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.controller.ControllerRole;
 import barnabas.metadata.controller.Reply;
@@ -58,7 +58,7 @@ final class Requests {
     // Clients can fill all places; brokers have few requests of their own under way.
     boolean ofBroker =
         request instanceof AlterIsr
-            || request instanceof StepAside
+            || request instanceof ResignFromIsr
             || request instanceof ChangeBrokerState;
     if (stopped) {
       answer.accept(request.refused(stopping()));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import barnabas.metadata.command.ControllerRequest;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.Asker;
+import barnabas.metadata.image.Requester;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.MalformedMessageException;
@@ -85,7 +85,7 @@ class RequestCodecTest {
   /// Lines may be added at the end of the file. None that was released may change.
   @Test
   void theShapesAreThoseThatOtherReleasesKnow() throws IOException {
-    List<String> lines = new ArrayList<>(List.of("Asker " + shape(Asker.class)));
+    List<String> lines = new ArrayList<>(List.of("Asker " + shape(Requester.class)));
     for (Class<?> kind : RequestCodec.KINDS) {
       lines.add(
           kind.getSimpleName() + " " + shape(kind) + " -> " + shape(RequestCodec.answerType(kind)));
@@ -97,7 +97,7 @@ class RequestCodecTest {
   private static List<Type> types() {
     List<Type> types = new ArrayList<>(RequestCodec.KINDS);
     RequestCodec.KINDS.forEach(kind -> types.add(RequestCodec.answerType(kind)));
-    types.add(Asker.class);
+    types.add(Requester.class);
     return types;
   }
 

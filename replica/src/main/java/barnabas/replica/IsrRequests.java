@@ -2,7 +2,7 @@ package barnabas.replica;
 
 import barnabas.metadata.command.AlterIsr;
 import barnabas.metadata.command.Command;
-import barnabas.metadata.command.StepAside;
+import barnabas.metadata.command.ResignFromIsr;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,8 +73,8 @@ final class IsrRequests {
         });
   }
 
-  private @Nullable StepAside nextStepAside() {
-    List<StepAside.Replica> replicas = new ArrayList<>();
+  private @Nullable ResignFromIsr nextStepAside() {
+    List<ResignFromIsr.Replica> replicas = new ArrayList<>();
     Set<String> reasons = new LinkedHashSet<>();
     while (!leaving.isEmpty() && replicas.size() < PARTITIONS_MAX) {
       ReplicaHealth health = leaving.removeFirst();
@@ -86,7 +86,7 @@ final class IsrRequests {
     }
     return replicas.isEmpty()
         ? null
-        : new StepAside(
+        : new ResignFromIsr(
             cluster.links().nodeId(),
             partitions.brokerEpoch(),
             replicas,

@@ -1,7 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
-import barnabas.metadata.command.StepAside;
+import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.image.PartitionState;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,7 @@ final class ReplicaHealth {
   }
 
   /// Notes that the controller is being asked, and gives its entry for that.
-  StepAside.Replica stepAside(String reason) {
+  ResignFromIsr.Replica stepAside(String reason) {
     Leadership leadership = replica.leadership();
     if (isElected() && yieldedEpoch != leadership.leaderEpoch()) {
       long nowNanos = replicator.loop().nanos();
@@ -98,7 +98,7 @@ final class ReplicaHealth {
       loggedPartitionEpoch = leadership.partitionEpoch();
       replicator.news().add("stepping aside (" + reason + ")", replica);
     }
-    return new StepAside.Replica(replica.id(), leadership.leaderEpoch());
+    return new ResignFromIsr.Replica(replica.id(), leadership.leaderEpoch());
   }
 
   private void act() {

@@ -5,7 +5,7 @@ import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
@@ -85,7 +85,7 @@ final class LedLog {
 
   private PartitionLog open() {
     SimLoop journalLoop = node.blockingLoop("journal");
-    @Nullable LogShelf[] shelf = new LogShelf[1];
+    @Nullable LogRegistry[] shelf = new LogRegistry[1];
     @Nullable PartitionLog[] created = new PartitionLog[1];
     journalLoop.post(
         () ->

@@ -1,11 +1,11 @@
 package barnabas.sim;
 
-import barnabas.sim.broken.KillTable;
-import barnabas.sim.generator.StoryDraw;
+import barnabas.sim.generator.ScenarioGenerator;
 import barnabas.sim.history.LogLines;
+import barnabas.sim.mutant.KillTable;
 import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Seeds;
-import barnabas.sim.scenario.Story;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -111,7 +111,7 @@ public final class Main {
     out.println("seed " + seed);
     Tally tally = new Tally();
     long beganNanos = System.nanoTime();
-    Verdict verdict = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
+    Verdict verdict = Run.play(ScenarioGenerator.draw(seed), Build.SOUND, 0);
     tally.add(verdict);
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(out::println);
     out.printf("trace %016x%n", verdict.hash());
@@ -126,7 +126,7 @@ public final class Main {
   /// Tells a failing story in the shortest form that still fails.
   private void explain(Verdict failed) {
     out.println("FAILED: " + failed.words());
-    Story shortest = Shrink.of(failed, Build.SOUND, SHRINK_PLAYS_MAX);
+    Scenario shortest = Shrink.of(failed, Build.SOUND, SHRINK_PLAYS_MAX);
     Verdict told = Run.play(shortest, Build.SOUND, LINES_MAX);
     out.printf(
         "%nIt fails with %d of its %d acts too:%n",
@@ -143,7 +143,7 @@ public final class Main {
     LogLines logs = LogLines.capture();
     Verdict verdict;
     try {
-      verdict = Run.play(StoryDraw.draw(seed), ALL_LINES, logs);
+      verdict = Run.play(ScenarioGenerator.draw(seed), ALL_LINES, logs);
     } finally {
       System.setErr(errors);
     }
@@ -173,7 +173,7 @@ public final class Main {
     long beganNanos = System.nanoTime();
     seeds
         .parallel()
-        .mapToObj(seed -> Run.play(StoryDraw.draw(seed), Build.SOUND, 0))
+        .mapToObj(seed -> Run.play(ScenarioGenerator.draw(seed), Build.SOUND, 0))
         .peek(this::tellFailure)
         .forEachOrdered(tally::add);
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(out::println);

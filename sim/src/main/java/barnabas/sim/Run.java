@@ -17,12 +17,12 @@ import barnabas.sim.operation.PlannedChanges;
 import barnabas.sim.ports.SimFailure;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Operation;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.workload.Cast;
 import barnabas.sim.workload.GroupCrowd;
 import barnabas.sim.workload.InventoryTaker;
@@ -50,7 +50,7 @@ public final class Run {
   /// A batch or two.
   private static final int SOME_BYTES = 150;
 
-  private final Story story;
+  private final Scenario story;
   private final SimWorld world;
   private final Chronicle chronicle;
   private final History history;
@@ -61,7 +61,7 @@ public final class Run {
   private final Convergence convergence;
   private final @Nullable Operations operations;
 
-  private Run(Story story, Build build, int linesMax) {
+  private Run(Scenario story, Build build, int linesMax) {
     this.story = story;
     this.world = new SimWorld(story.seed(), story.tuning());
     this.chronicle = new Chronicle(world, linesMax);
@@ -79,12 +79,12 @@ public final class Run {
   ///
   /// @param build what it is played with
   /// @param linesMax how many of the last events are told in words
-  public static Verdict play(Story story, Build build, int linesMax) {
+  public static Verdict play(Scenario story, Build build, int linesMax) {
     return play(new Run(story, build, linesMax));
   }
 
   /// The same with the log lines of all processes among the events.
-  static Verdict play(Story story, int linesMax, LogLines logs) {
+  static Verdict play(Scenario story, int linesMax, LogLines logs) {
     Run run = new Run(story, Build.SOUND, linesMax);
     logs.tell(run.world, run.chronicle);
     return play(run);
@@ -113,7 +113,7 @@ public final class Run {
     if (story.brokers().getFirst().isSecured()) {
       director.soon(new Visitors(stage)::come);
     }
-    for (Story.Timed timed : story.acts()) {
+    for (Scenario.Timed timed : story.acts()) {
       director.later(timed.atMs(), () -> perform(timed.act()));
     }
     world.runFor(story.safetyMs());
@@ -157,7 +157,7 @@ public final class Run {
     if (!story.transactional() && world.chance().chance(50)) {
       new PlannedChanges(stage, story.topics().getFirst().name()).run(story.writers().size());
     }
-    for (Act.Aimed outage : story.outages()) {
+    for (Event.Aimed outage : story.outages()) {
       new Outages(stage, story.topics().getFirst().name()).bear(outage);
       awaitStart("a start after " + outage);
     }
@@ -193,13 +193,13 @@ public final class Run {
     }
   }
 
-  private void perform(Act act) {
+  private void perform(Event act) {
     switch (act) {
-      case Act.Fault fault -> cluster.befall(fault);
-      case Act.Aimed aimed -> cluster.aiming().arm(aimed);
-      case Act.Operate(Operation operation) ->
+      case Event.Fault fault -> cluster.befall(fault);
+      case Event.Aimed aimed -> cluster.aiming().arm(aimed);
+      case Event.Operate(Operation operation) ->
           Objects.requireNonNull(operations).perform(operation);
-      case Act.Deed deed -> cast.act(deed);
+      case Event.Deed deed -> cast.act(deed);
     }
   }
 

@@ -1,7 +1,7 @@
 package barnabas.sim;
 
 import barnabas.sim.scenario.Build;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,9 +14,9 @@ public final class Shrink {
   private final Build build;
   private final String promise;
   private int playsLeft;
-  private Story shortest;
+  private Scenario shortest;
 
-  private Shrink(Story story, Build build, String promise, int playsMax) {
+  private Shrink(Scenario story, Build build, String promise, int playsMax) {
     this.shortest = story;
     this.build = build;
     this.promise = promise;
@@ -27,7 +27,7 @@ public final class Shrink {
   ///
   /// @param failed the verdict over the whole story
   /// @param playsMax how many stories are tried
-  public static Story of(Verdict failed, Build build, int playsMax) {
+  public static Scenario of(Verdict failed, Build build, int playsMax) {
     String promise = failed.promise();
     if (promise == null) {
       throw new IllegalArgumentException("a story that holds is not shrunk");
@@ -39,8 +39,8 @@ public final class Shrink {
   }
 
   private void leaveOutTheEnd(long failedMs) {
-    List<Story.Timed> before = new ArrayList<>();
-    for (Story.Timed timed : shortest.acts()) {
+    List<Scenario.Timed> before = new ArrayList<>();
+    for (Scenario.Timed timed : shortest.acts()) {
       if (timed.atMs() <= failedMs) {
         before.add(timed);
       }
@@ -53,7 +53,7 @@ public final class Shrink {
     for (int piece = shortest.acts().size() / 2; piece > 0 && playsLeft > 0; piece /= 2) {
       int from = 0;
       while (from < shortest.acts().size() && playsLeft > 0) {
-        List<Story.Timed> rest = new ArrayList<>(shortest.acts());
+        List<Scenario.Timed> rest = new ArrayList<>(shortest.acts());
         rest.subList(from, Math.min(from + piece, rest.size())).clear();
         if (!keepIfFailing(rest)) {
           from += piece;
@@ -62,8 +62,8 @@ public final class Shrink {
     }
   }
 
-  private boolean keepIfFailing(List<Story.Timed> acts) {
-    Story tried = shortest.withActs(acts);
+  private boolean keepIfFailing(List<Scenario.Timed> acts) {
+    Scenario tried = shortest.withActs(acts);
     playsLeft--;
     boolean fails = promise.equals(Run.play(tried, build, 0).promise());
     if (fails) {

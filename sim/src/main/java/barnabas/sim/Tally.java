@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Seeds;
 import barnabas.sim.scenario.Sometimes;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class Tally {
   /// What never happened, faults among it, of all that a range of seeds has to meet.
   public List<String> unmet(Seeds range) {
     Stream<String> faults =
-        Act.Fault.labels(range).stream()
+        Event.Fault.labels(range).stream()
             .map(label -> "fault " + label)
             .filter(each -> !counts.containsKey(each));
     return Stream.concat(Sometimes.missing(counts, range).stream().map(Sometimes::words), faults)

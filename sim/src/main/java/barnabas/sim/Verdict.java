@@ -1,6 +1,6 @@
 package barnabas.sim;
 
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param counts what happened how often, faults among it
 /// @param lines the last events in words, if they were asked for
 public record Verdict(
-    Story story,
+    Scenario story,
     @Nullable String promise,
     String words,
     long hash,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenery;
 import java.util.EnumSet;
 import java.util.Set;
@@ -41,14 +41,14 @@ class CrashSceneTest {
   @Test
   void aRetryOfWhatWasSyncedAndNotAnsweredGetsItsFirstOffset() {
     Scene scene = Scene.begin();
-    scene.have(new Act.Send(0, false));
+    scene.have(new Event.Send(0, false));
     boolean[] synced = {false};
     scene.trouble(
         op -> {
           synced[0] |= JOURNAL.test(op);
           return Fault.NONE;
         });
-    scene.begin(new Act.Send(0, false));
+    scene.begin(new Event.Send(0, false));
     scene.await("the sync", () -> synced[0]);
 
     scene.restart(scene.machine()::kill);
@@ -77,7 +77,7 @@ class CrashSceneTest {
             changesOf(".*\\.0|.*\\.0/.*(facts|log|blocks|producers)"),
             scene -> {
               scene.writeBatches(10);
-              scene.have(new Act.Trim(0, TOPIC, 0, 70));
+              scene.have(new Event.Trim(0, TOPIC, 0, 70));
               scene.run(2_000);
             });
 
@@ -126,9 +126,9 @@ class CrashSceneTest {
             changesOf("metadata.*"),
             scene -> {
               for (int i = 0; i < 9; i++) {
-                scene.have(new Act.Configure(0, TOPIC, "retention.ms", "" + (1L << 40) + i));
+                scene.have(new Event.Configure(0, TOPIC, "retention.ms", "" + (1L << 40) + i));
               }
-              scene.have(new Act.Grow(0, TOPIC, 4));
+              scene.have(new Event.Grow(0, TOPIC, 4));
             });
 
     assertThat(steps).isGreaterThan(30);
@@ -150,9 +150,9 @@ class CrashSceneTest {
   void afterAStormOfRestartsItServesAtOnce() {
     Scene scene = Scene.begin();
     for (int i = 0; i < 200; i++) {
-      scene.begin(new Act.Write(0, TOPIC, 3, 100, true));
+      scene.begin(new Event.Write(0, TOPIC, 3, 100, true));
       scene.run(30 + i % 7 * 50L);
-      scene.befall(i % 3 == 0 ? new Act.CutPower(0, 50) : new Act.Kill(0, 50));
+      scene.befall(i % 3 == 0 ? new Event.CutPower(0, 50) : new Event.Kill(0, 50));
     }
 
     scene.serves();
@@ -184,10 +184,10 @@ class CrashSceneTest {
   void aStopUnderLoadCostsAClientThatTriesAgainNothing() {
     Scene scene = Scene.begin();
     for (int i = 0; i < 10; i++) {
-      scene.begin(new Act.Write(0, TOPIC, 20, 100, true));
-      scene.begin(new Act.Send(0, false));
+      scene.begin(new Event.Write(0, TOPIC, 20, 100, true));
+      scene.begin(new Event.Send(0, false));
       scene.run(i % 4);
-      scene.befall(new Act.Stop(0, 100));
+      scene.befall(new Event.Stop(0, 100));
       scene.run(3_000);
     }
 
@@ -209,7 +209,7 @@ class CrashSceneTest {
             },
             changesOf("clean-shutdown|journal.ring"),
             scene -> {
-              scene.befall(new Act.Stop(0, 100));
+              scene.befall(new Event.Stop(0, 100));
               scene.await("the next life", () -> scene.starts() >= 2);
               scene.writeBatches(2);
             });

@@ -8,7 +8,7 @@ import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenery;
 import barnabas.wire.ErrorCode;
 import java.util.EnumSet;
@@ -38,10 +38,10 @@ class DiskSceneTest {
     for (int ms = 0; ms < 40; ms++) {
       Scene scene = Scene.begin();
       scene.writeBatches(2);
-      scene.begin(new Act.Write(0, TOPIC, 20, 300, true));
-      scene.begin(new Act.Send(0, false));
+      scene.begin(new Event.Write(0, TOPIC, 20, 300, true));
+      scene.begin(new Event.Send(0, false));
       scene.run(ms);
-      scene.befall(new Act.CutPowerMidway(0, 1 + ms, 100));
+      scene.befall(new Event.CutPowerMidway(0, 1 + ms, 100));
       scene.settled();
       scene.end();
     }
@@ -55,7 +55,7 @@ class DiskSceneTest {
             op -> op.kind() == Kind.RENAME || op.kind() == Kind.FOLDER_SYNC,
             scene -> {
               scene.writeBatches(6);
-              scene.have(new Act.Grow(0, TOPIC, 3));
+              scene.have(new Event.Grow(0, TOPIC, 3));
               scene.run(6_000);
             });
 
@@ -79,8 +79,8 @@ class DiskSceneTest {
             failed[0] |= fault != Fault.NONE;
             return fault;
           });
-      scene.begin(new Act.Write(0, TOPIC, 8, 100, true));
-      scene.begin(new Act.Configure(0, TOPIC, "retention.ms", "86400000"));
+      scene.begin(new Event.Write(0, TOPIC, 8, 100, true));
+      scene.begin(new Event.Configure(0, TOPIC, "retention.ms", "86400000"));
       scene.await("the failure", () -> failed[0]);
       scene.await("the end of this life", () -> !scene.broker().serves());
       assertThat(behind[0]).as(file).isZero();
@@ -113,8 +113,8 @@ class DiskSceneTest {
           });
 
       for (int i = 0; i < 8; i++) {
-        scene.begin(new Act.Write(0, TOPIC, 4, 100, true));
-        scene.begin(new Act.Configure(0, TOPIC, "retention.ms", "8640000" + i));
+        scene.begin(new Event.Write(0, TOPIC, 4, 100, true));
+        scene.begin(new Event.Configure(0, TOPIC, "retention.ms", "8640000" + i));
         scene.run(1_000);
       }
 
@@ -134,13 +134,13 @@ class DiskSceneTest {
     scene.writeBatches(10);
     scene.trouble(1, op -> CHANGES.contains(op.kind()) ? Fault.readOnly() : Fault.NONE);
 
-    scene.begin(new Act.Write(0, TOPIC, 30, 100, true));
+    scene.begin(new Event.Write(0, TOPIC, 30, 100, true));
     scene.run(5_000);
 
     int gone = scene.offline();
     assertThat(gone).isPositive().isLessThan(6);
     assertThat(scene.starts()).isEqualTo(1);
-    scene.have(new Act.CreateTopic(Scenery.topic("t1", 6)));
+    scene.have(new Event.CreateTopic(Scenery.topic("t1", 6)));
     scene.run(1_000);
     for (int partition = 0; partition < 6; partition++) {
       assertThat(scene.asking().error("t1", partition, 0)).isEqualTo(ErrorCode.NONE);
@@ -197,8 +197,8 @@ class DiskSceneTest {
     Scene scene = Scene.begin();
     scene.writeBatches(2);
 
-    scene.befall(new Act.FailDisk(0, DiskFaults.Kind.MAKE_FOLDERS, 1, 100));
-    scene.have(new Act.CreateTopic(Scenery.topic("new", 1)));
+    scene.befall(new Event.FailDisk(0, DiskFaults.Kind.MAKE_FOLDERS, 1, 100));
+    scene.have(new Event.CreateTopic(Scenery.topic("new", 1)));
     scene.run(5_000);
 
     assertThat(scene.starts()).isEqualTo(2);

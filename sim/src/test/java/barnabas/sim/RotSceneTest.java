@@ -4,7 +4,7 @@ import static barnabas.sim.Scene.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.SimMedium;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenery;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;
@@ -60,12 +60,12 @@ class RotSceneTest {
 
   @Test
   void aBitInTheMiddleOfTheActiveSegmentCutsNothingOff() throws IOException {
-    scene.have(new Act.Configure(0, TOPIC, "segment.bytes", "10000000"));
+    scene.have(new Event.Configure(0, TOPIC, "segment.bytes", "10000000"));
     for (int i = 0; i < 5; i++) {
-      scene.have(new Act.Write(0, TOPIC, 1, 20_000, true));
+      scene.have(new Event.Write(0, TOPIC, 1, 20_000, true));
     }
     scene.run(10_000);
-    scene.have(new Act.Write(0, TOPIC, 1, 20_000, true));
+    scene.have(new Event.Write(0, TOPIC, 1, 20_000, true));
     String first = folder() + "/00000000000000000000.log";
 
     flipWhileDown(first, medium.size(first) / 2);
@@ -73,14 +73,14 @@ class RotSceneTest {
     assertThat(scene.asking().end(TOPIC, 0)).isEqualTo(6);
     List<Long> refused = scene.asking().refused(TOPIC, 0, 6);
     assertThat(refused).isNotEmpty().doesNotContain(0L, 5L);
-    scene.have(new Act.Write(0, TOPIC, 1, 100, true));
+    scene.have(new Event.Write(0, TOPIC, 1, 100, true));
     assertThat(scene.asking().end(TOPIC, 0)).isEqualTo(7);
   }
 
   @Test
   void metadataThatRottedKeepsTheOnlyVoterFromStartingInClearWords() throws IOException {
     for (int i = 0; i < 30; i++) {
-      scene.have(new Act.Configure(0, TOPIC, "retention.ms", "" + (8_640_000 + i)));
+      scene.have(new Event.Configure(0, TOPIC, "retention.ms", "" + (8_640_000 + i)));
     }
     for (String kind : List.of(".snapshot", ".log")) {
       String path =

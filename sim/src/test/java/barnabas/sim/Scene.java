@@ -16,11 +16,11 @@ import barnabas.sim.ports.DiskFaults.Operation;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Chronicle;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Scenery;
-import barnabas.sim.scenario.Story;
 import barnabas.sim.workload.Asking;
 import barnabas.sim.workload.Cast;
 import barnabas.sim.workload.InventoryTaker;
@@ -47,7 +47,7 @@ public final class Scene {
   private static final long RESTART_MS = 100;
   private static final long TELLING_MS = 5;
 
-  private final Story story;
+  private final Scenario story;
   private final SimWorld world;
   private final Cluster cluster;
   private final History history;
@@ -77,7 +77,7 @@ public final class Scene {
     await("the first start", cluster::serves);
     await("the topics", cast::adminsIdle);
     cast.enter(story);
-    cast.act(new Act.Join(0));
+    cast.act(new Event.Join(0));
   }
 
   /// With one topic of two partitions and segments that hold a dozen records.
@@ -156,7 +156,7 @@ public final class Scene {
 
   /// Has the writer send records, and waits until all are acknowledged.
   void write(int count) {
-    have(new Act.Write(0, TOPIC, count, 100, true));
+    have(new Event.Write(0, TOPIC, count, 100, true));
   }
 
   /// Has the writer send records in batches of a few, one after the other.
@@ -167,18 +167,18 @@ public final class Scene {
   }
 
   /// Tells somebody to do something.
-  void begin(Act.Deed deed) {
+  void begin(Event.Deed deed) {
     cast.act(deed);
   }
 
   /// Has somebody do something, and waits until it is done.
-  void have(Act.Deed deed) {
+  void have(Event.Deed deed) {
     begin(deed);
     settled();
   }
 
   /// Lets something go wrong.
-  void befall(Act.Fault fault) {
+  void befall(Event.Fault fault) {
     cluster.befall(fault);
   }
 

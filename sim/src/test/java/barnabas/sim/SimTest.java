@@ -2,9 +2,9 @@ package barnabas.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.sim.generator.StoryDraw;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.generator.ScenarioGenerator;
 import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Seeds;
 import barnabas.sim.scenario.Sometimes;
 import java.io.IOException;
@@ -76,14 +76,14 @@ final class SimTest {
 
   @Test
   void aCoordinatorDoesNotSpinWhenATransactionTimesOutOnAFullDisk() {
-    assertThat(Run.play(StoryDraw.draw(2888724725L), Build.SOUND, 0).held()).isTrue();
+    assertThat(Run.play(ScenarioGenerator.draw(2888724725L), Build.SOUND, 0).held()).isTrue();
   }
 
   @Test
   void theSameSeedGivesTheSameTrace() {
     for (long seed : oneOfEachKind(100)) {
-      Verdict first = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
-      Verdict second = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
+      Verdict first = Run.play(ScenarioGenerator.draw(seed), Build.SOUND, 0);
+      Verdict second = Run.play(ScenarioGenerator.draw(seed), Build.SOUND, 0);
       assertThat(second.hash()).isEqualTo(first.hash());
     }
   }
@@ -91,7 +91,7 @@ final class SimTest {
   @Test
   void theSameSeedGivesTheSameTraceInAnotherProcess() throws IOException {
     for (long seed : oneOfEachKind(105)) {
-      Verdict here = Run.play(StoryDraw.draw(seed), Build.SOUND, 0);
+      Verdict here = Run.play(ScenarioGenerator.draw(seed), Build.SOUND, 0);
       assertThat(elsewhere(seed)).contains("trace %016x".formatted(here.hash()));
     }
   }
@@ -102,7 +102,7 @@ final class SimTest {
     for (Verdict verdict :
         seeds
             .parallel()
-            .mapToObj(seed -> Run.play(StoryDraw.draw(seed), Build.SOUND, 0))
+            .mapToObj(seed -> Run.play(ScenarioGenerator.draw(seed), Build.SOUND, 0))
             .toList()) {
       assertThat(verdict.words()).as("seed %d", verdict.story().seed()).isEmpty();
       tally.add(verdict);
@@ -122,8 +122,8 @@ final class SimTest {
     return LongStream.iterate(FIRST_SEEDS, seed -> seed + 1)
         .filter(
             seed ->
-                StoryDraw.draw(seed).acts().stream()
-                    .anyMatch(each -> each.act() instanceof Act.SwapDisk swap && !swap.older()))
+                ScenarioGenerator.draw(seed).acts().stream()
+                    .anyMatch(each -> each.act() instanceof Event.SwapDisk swap && !swap.older()))
         .limit(EMPTY_DISKS);
   }
 

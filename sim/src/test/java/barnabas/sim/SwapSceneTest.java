@@ -6,7 +6,7 @@ import barnabas.sim.check.Inventory;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMedium.Image;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenery;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -98,7 +98,7 @@ class SwapSceneTest {
   void metadataOfAnEarlierDayIsRefused() {
     Image own = first().image();
     scene.restart(scene.machine()::kill);
-    scene.have(new Act.CreateTopic(Scenery.topic("t1", 6)));
+    scene.have(new Event.CreateTopic(Scenery.topic("t1", 6)));
     List<String> logs = logs(second());
     Image newest = first().image();
 

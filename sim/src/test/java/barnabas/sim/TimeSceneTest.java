@@ -4,7 +4,7 @@ import static barnabas.sim.Scene.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.check.Inventory;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenery;
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +26,13 @@ class TimeSceneTest {
     long rebalances = scene.joins();
 
     for (long jumpMs : new long[] {HOUR_MS, -2 * HOUR_MS, YEAR_MS, -2 * YEAR_MS, 2 * YEAR_MS}) {
-      scene.befall(new Act.JumpClock(0, jumpMs));
+      scene.befall(new Event.JumpClock(0, jumpMs));
       scene.run(60_000);
     }
 
     assertThat(scene.look()).isEqualTo(before);
     assertThat(scene.joins()).isEqualTo(rebalances);
-    scene.befall(new Act.JumpClock(0, -YEAR_MS + HOUR_MS));
+    scene.befall(new Event.JumpClock(0, -YEAR_MS + HOUR_MS));
     scene.end();
   }
 
@@ -43,8 +43,8 @@ class TimeSceneTest {
     scene.run(5_000);
     long rebalances = scene.joins();
 
-    scene.befall(new Act.Pause(0, 60_000));
-    scene.begin(new Act.Write(0, TOPIC, 10, 100, true));
+    scene.befall(new Event.Pause(0, 60_000));
+    scene.begin(new Event.Write(0, TOPIC, 10, 100, true));
     scene.run(120_000);
 
     assertThat(scene.joins()).isEqualTo(rebalances);

@@ -3,10 +3,10 @@ package barnabas.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Scenery;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,8 +28,8 @@ final class TransactionSceneTest {
     Scene scene = begin(version2Percent);
 
     for (int step = 1; step <= STEPS; step++) {
-      scene.befall(new Act.EndAtMarker(0, step, Act.Ending.POWER_CUT, 100));
-      scene.have(new Act.Transact(0, BOTH, true, 0, Act.Finish.COMMIT_TWICE));
+      scene.befall(new Event.EndAtMarker(0, step, Event.Ending.POWER_CUT, 100));
+      scene.have(new Event.Transact(0, BOTH, true, 0, Event.Finish.COMMIT_TWICE));
     }
 
     assertThat(scene.starts()).isEqualTo(1 + STEPS);
@@ -42,7 +42,7 @@ final class TransactionSceneTest {
   @ValueSource(ints = {0, 100})
   void anOpenTransactionHoldsReadersBackAcrossAPowerCutAndThenCommits(int version2Percent) {
     Scene scene = begin(version2Percent);
-    scene.begin(new Act.Transact(0, BOTH, true, 10_000, Act.Finish.COMMIT));
+    scene.begin(new Event.Transact(0, BOTH, true, 10_000, Event.Finish.COMMIT));
     scene.run(5_000);
 
     scene.restart(scene.machine()::cutPower);
@@ -58,16 +58,17 @@ final class TransactionSceneTest {
   void manyTransactionsBehindAnAbandonedOneAreReadOnceItTimesOut() {
     Scene scene = begin(100);
     List<TopicPartition> one = BOTH.subList(0, 1);
-    scene.have(new Act.Transact(0, one, false, 0, Act.Finish.ABANDON));
+    scene.have(new Event.Transact(0, one, false, 0, Event.Finish.ABANDON));
     for (int i = 0; i < 1_500; i++) {
       scene.begin(
-          new Act.Transact(0, one, false, 0, i % 5 == 0 ? Act.Finish.COMMIT : Act.Finish.ABORT));
+          new Event.Transact(
+              0, one, false, 0, i % 5 == 0 ? Event.Finish.COMMIT : Event.Finish.ABORT));
     }
     scene.settled();
     assertThat(stableOffset(scene)).isZero();
 
     scene.run(TIMEOUT_MS);
-    scene.befall(new Act.RotFiles(0, 200, 100));
+    scene.befall(new Event.RotFiles(0, 200, 100));
     scene.serves();
 
     assertThat(scene.look().partition(one.getFirst()).values()).hasSize(300);
@@ -82,7 +83,7 @@ final class TransactionSceneTest {
     Scenery scenery = new Scenery();
     scenery.keys.put("transaction.state.log.num.partitions", "1");
     scenery.keys.put("log.segment.bytes", "50000");
-    scenery.transactors.add(new Story.Transactor(0, BOTH, TIMEOUT_MS, version2Percent));
+    scenery.transactors.add(new Scenario.Transactor(0, BOTH, TIMEOUT_MS, version2Percent));
     return new Scene(scenery);
   }
 }

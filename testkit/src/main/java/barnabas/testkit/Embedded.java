@@ -2,7 +2,7 @@ package barnabas.testkit;
 
 import barnabas.broker.Node;
 import barnabas.broker.NodeSettings;
-import barnabas.broker.World;
+import barnabas.broker.Ports;
 import barnabas.broker.session.Interception;
 import barnabas.host.LiveSettings;
 import barnabas.host.config.NodeConfiguration;
@@ -90,20 +90,20 @@ final class Embedded {
         alone && folder == null
             ? loop
             : kept(HostLoop.selecting(name + "-quorum", meter, quorumClock, this::escaped));
-    World.Directory directory;
+    Ports.Directory directory;
     if (folder == null) {
       wanted = wanted.withLogs(wanted.logs().withJournal(NO_JOURNAL));
       disk = null;
-      directory = new World.Directory(memory, loop);
+      directory = new Ports.Directory(memory, loop);
     } else {
       HostLoop journalLoop =
           kept(HostLoop.blocking(name + "-journal", meter, clock, this::escaped));
       disk = openDisk(folder, journalLoop);
-      directory = new World.Directory(disk, journalLoop);
+      directory = new Ports.Directory(disk, journalLoop);
     }
 
-    World world =
-        new World(
+    Ports world =
+        new Ports(
             List.of(loop),
             quorumLoop,
             List.of(directory),

@@ -22,8 +22,8 @@ import barnabas.broker.api.cluster.RemoveRaftVoterHandler;
 import barnabas.broker.api.cluster.RestartNodeHandler;
 import barnabas.broker.api.cluster.UnregisterBrokerHandler;
 import barnabas.broker.api.cluster.UpdateFeaturesHandler;
-import barnabas.broker.api.common.AdminParts;
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.AdminContext;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.QuorumCalls;
 import barnabas.broker.api.config.AlterClientQuotasHandler;
@@ -115,7 +115,7 @@ public final class ApiTable implements Requests {
   private final @Nullable CatchUp catchUp;
 
   /// @param parts what the handlers work with
-  public ApiTable(ApiParts parts) {
+  public ApiTable(ApiContext parts) {
     bugs = parts.shard().bugs();
     catalogue = parts.configs().catalogue();
     quorum = parts.quorum();
@@ -167,7 +167,7 @@ public final class ApiTable implements Requests {
   }
 
   /// The APIs of a controller listener, on the quorum's loop (KIP-919).
-  public ApiTable(AdminParts parts, Metadata metadata, Bugs bugs) {
+  public ApiTable(AdminContext parts, Metadata metadata, Bugs bugs) {
     this.bugs = bugs;
     catalogue = parts.configs().catalogue();
     catchUp = null;
@@ -184,7 +184,7 @@ public final class ApiTable implements Requests {
   }
 
   /// The APIs that are the same on the listeners of brokers and controllers.
-  private void serveAdministration(AdminParts parts) {
+  private void serveAdministration(AdminContext parts) {
     QuorumCalls calls = parts.quorum();
     handlers.put(ApiKey.SASL_HANDSHAKE, new SaslHandshakeHandler(catchUp));
     handlers.put(ApiKey.SASL_AUTHENTICATE, new SaslAuthenticateHandler());

@@ -78,7 +78,7 @@ final class Inquiries {
   }
 
   private void answer(Shard shard, BrokerMessage question, Consumer<BrokerMessage> back) {
-    if (question instanceof FindLags wanted && wanted.questions().size() <= LagLook.LAGS_MAX) {
+    if (question instanceof FindLags wanted && wanted.questions().size() <= LagPoll.LAGS_MAX) {
       LagQuestions.ask(shard, wanted, back);
     } else if (question instanceof FindHolders wanted) {
       askLoops(shard, each -> holders(each, wanted), all -> back.accept(Holders.sum(all)));

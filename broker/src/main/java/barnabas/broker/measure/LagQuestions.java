@@ -31,7 +31,7 @@ final class LagQuestions {
   private LagQuestions(Shard owner, FindLags wanted) {
     this.owner = owner;
     this.sinceNanos = wanted.sinceNanos();
-    this.readsMax = Math.min(wanted.readsMax(), LagLook.READS_MAX);
+    this.readsMax = Math.min(wanted.readsMax(), LagPoll.READS_MAX);
   }
 
   /// Asks the loops of this broker.

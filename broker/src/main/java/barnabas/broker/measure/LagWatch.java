@@ -24,7 +24,7 @@ public final class LagWatch {
   private final Inquiries inquiries;
   private final List<Consumer<LagReport>> waiting = new ArrayList<>();
   private final LagWarnings warnings = new LagWarnings(LOG::warn);
-  private @Nullable LagLook looking;
+  private @Nullable LagPoll looking;
   private long beganNanos;
 
   /// @param shard the first one
@@ -44,12 +44,12 @@ public final class LagWatch {
       return;
     }
     beganNanos = loop.nanos();
-    LagLook begun = new LagLook(shard, coordinators, inquiries, warnings.last(), this::looked);
+    LagPoll begun = new LagPoll(shard, coordinators, inquiries, warnings.last(), this::looked);
     looking = begun;
     begun.go();
   }
 
-  private void looked(LagLook look, LagReport found) {
+  private void looked(LagPoll look, LagReport found) {
     if (looking != look) {
       return;
     }

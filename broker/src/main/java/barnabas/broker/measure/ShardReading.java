@@ -2,7 +2,7 @@ package barnabas.broker.measure;
 
 import barnabas.broker.counters.ApiReading;
 import barnabas.broker.counters.TopicReads;
-import barnabas.broker.session.Desk;
+import barnabas.broker.session.ListenerContext;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
@@ -30,7 +30,7 @@ public record ShardReading(
     SortedMap<String, TopicReads.Read> read) {
 
   /// Reads a shard. On its loop.
-  public static ShardReading of(Shard shard, List<Desk> desks, Configs configs) {
+  public static ShardReading of(Shard shard, List<ListenerContext> desks, Configs configs) {
     SortedMap<String, Integer> connections = new TreeMap<>();
     desks.forEach(desk -> connections.merge(desk.listener(), desk.connections(), Integer::sum));
     SortedMap<String, TopicReads.Read> read = new TreeMap<>();

@@ -3,8 +3,8 @@
 /// over transactions that hold readers back.
 ///
 /// Counting costs a few plain additions on the loop where something happens. Nothing here is shared
-/// between loops: [barnabas.broker.Survey] asks each loop by a message, and each answers with
-/// records that never change. How they are named and shown is for the host to know.
+/// between loops: [barnabas.broker.MetricsCollector] asks each loop by a message, and each answers
+/// with records that never change. How they are named and shown is for the host to know.
 @NullMarked
 package barnabas.broker.measure;
 

@@ -10,14 +10,14 @@ import org.slf4j.LoggerFactory;
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-  private final Desk desk;
+  private final ListenerContext desk;
   private final Session session;
   private boolean arriving = true;
   private boolean closed;
   private Loop.@Nullable Timer muted;
   private long mutedUntilNanos;
 
-  Admission(Desk desk, Session session) {
+  Admission(ListenerContext desk, Session session) {
     this.desk = desk;
     this.session = session;
   }

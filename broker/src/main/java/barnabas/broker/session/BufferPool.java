@@ -24,7 +24,7 @@ public final class BufferPool {
   private static final int SIZES = 5;
   private static final long BYTES_PER_REQUEST = 8 << 10;
 
-  private final BufferShelf shelf;
+  private final BufferCache shelf;
   private final ArrayDeque<Growth> waiting = new ArrayDeque<>();
   private final long budgetBytes;
   private long takenBytes;
@@ -35,7 +35,7 @@ public final class BufferPool {
   /// @param budgetBytes how much all requests of this loop may occupy at one time
   public BufferPool(long budgetBytes) {
     this.budgetBytes = budgetBytes;
-    this.shelf = new BufferShelf(SMALL_BYTES, 2, SIZES, budgetBytes / 2);
+    this.shelf = new BufferCache(SMALL_BYTES, 2, SIZES, budgetBytes / 2);
   }
 
   /// The chunk that a connection begins to read into.

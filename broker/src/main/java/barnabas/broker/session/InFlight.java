@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The requests that are under way on one connection, in the order in which they came, and the
 /// answers to them that have not left. Owned by the connection's session.
 final class InFlight {
-  private final Desk desk;
+  private final ListenerContext desk;
   private final ArrayDeque<RequestContext> requests = new ArrayDeque<>();
 
   /// Bytes of answers that wait for the answers to earlier requests.
@@ -21,7 +21,7 @@ final class InFlight {
   /// Memory of answers that were made for this client and have not left.
   private long unsentMemoryBytes;
 
-  InFlight(Desk desk) {
+  InFlight(ListenerContext desk) {
     this.desk = desk;
   }
 

@@ -13,12 +13,12 @@ final class Pace {
 
   private static final long PRESSED_FRAME_MS = 5_000;
 
-  private final Desk desk;
+  private final ListenerContext desk;
   private long heardNanos;
   private long frameBeganNanos;
   private long frameBytes;
 
-  Pace(Desk desk) {
+  Pace(ListenerContext desk) {
     this.desk = desk;
     this.heardNanos = desk.loop().nanos();
   }

@@ -76,7 +76,7 @@ public final class RequestContext implements Consumer<ByteBuffer> {
     this.frame = frame;
     this.body = body;
     this.bodyBytes = body.remaining();
-    Desk desk = session.desk();
+    ListenerContext desk = session.desk();
     this.counts = desk.counts().of(key);
     this.timeline = new Timeline(desk.loop(), counts, session.heardNanos(), beganNanos);
   }

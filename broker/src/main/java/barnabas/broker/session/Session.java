@@ -32,7 +32,7 @@ public final class Session implements ConnectionHandler {
 
   private static final long BEGINNING_NANOS_MAX = 100_000;
 
-  private final Desk desk;
+  private final ListenerContext desk;
   private final FrameReader frames;
   private final Admission admission;
   private final Pace pace;
@@ -51,7 +51,7 @@ public final class Session implements ConnectionHandler {
   private boolean fetchRefused;
 
   /// @param desk what all sessions of a listener on this loop have in common
-  public Session(Desk desk) {
+  public Session(ListenerContext desk) {
     this.desk = desk;
     this.frames =
         new FrameReader(
@@ -113,7 +113,7 @@ public final class Session implements ConnectionHandler {
     return login != null && !login.isGranted();
   }
 
-  public Reception reception() {
+  public AuthenticationContext reception() {
     return desk.reception();
   }
 
@@ -248,7 +248,7 @@ public final class Session implements ConnectionHandler {
     admission.mute(ms);
   }
 
-  Desk desk() {
+  ListenerContext desk() {
     return desk;
   }
 

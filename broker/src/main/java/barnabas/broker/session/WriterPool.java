@@ -15,14 +15,14 @@ public final class WriterPool {
   private static final int BYTES = 2 << 10;
   private static final int SIZES = 13;
 
-  private final BufferShelf shelf;
+  private final BufferCache shelf;
   private final long bytesMax;
   private long lentBytes;
 
   /// @param bytesMax what all answers that have not left may occupy
   public WriterPool(long bytesMax) {
     this.bytesMax = bytesMax;
-    this.shelf = new BufferShelf(BYTES, 1, SIZES, bytesMax / 4);
+    this.shelf = new BufferCache(BYTES, 1, SIZES, bytesMax / 4);
   }
 
   /// The frame of a response.

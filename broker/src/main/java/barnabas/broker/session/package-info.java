@@ -8,10 +8,10 @@
 /// A session's parts are what cuts frames ([barnabas.broker.session.FrameReader]), whether requests
 /// may begin ([barnabas.broker.session.Admission]), for how long the client is waited for
 /// ([barnabas.broker.session.Pace]), and what is under way ([barnabas.broker.session.InFlight]).
-/// What all sessions of a listener share is at their [barnabas.broker.session.Desk]. A request and
-/// all that its handler may do with it is a [barnabas.broker.session.RequestContext], and its time
-/// a [barnabas.broker.session.Timeline]. Who its client is follows from a certificate or a
-/// [barnabas.broker.session.Login]. What its client may do is decided by the
+/// What all sessions of a listener share is at their [barnabas.broker.session.ListenerContext]. A
+/// request and all that its handler may do with it is a [barnabas.broker.session.RequestContext],
+/// and its time a [barnabas.broker.session.Timeline]. Who its client is follows from a certificate
+/// or a [barnabas.broker.session.Login]. What its client may do is decided by the
 /// [barnabas.broker.session.Authorizer].
 @org.jspecify.annotations.NullMarked
 package barnabas.broker.session;

@@ -3,7 +3,7 @@ package barnabas.broker.shard;
 import barnabas.log.PartitionLog;
 import barnabas.log.directory.FutureLog;
 import barnabas.log.directory.LogMove;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
@@ -73,8 +73,8 @@ public final class DirectoryMoves {
   }
 
   private void requestNow(LogId log, String path, Consumer<ErrorCode> answer) {
-    LogShelf target = logs.shelf(path);
-    LogShelf home = logs.homeOf(log);
+    LogRegistry target = logs.shelf(path);
+    LogRegistry home = logs.homeOf(log);
     FutureLog before = futures.get(log);
     if (target == null) {
       answer.accept(ErrorCode.LOG_DIR_NOT_FOUND);
@@ -174,7 +174,7 @@ public final class DirectoryMoves {
       return;
     }
     for (FutureLog future : List.copyOf(ready.values())) {
-      LogShelf home = logs.homeOf(future.log());
+      LogRegistry home = logs.homeOf(future.log());
       PartitionLog log = home == null ? null : home.find(future.log());
       if (home == null || logs.isOffline(future.log())) {
         giveUp(future, "the log is offline or gone");
@@ -185,7 +185,7 @@ public final class DirectoryMoves {
     }
   }
 
-  private void begin(PartitionLog log, LogShelf home, FutureLog future) {
+  private void begin(PartitionLog log, LogRegistry home, FutureLog future) {
     LOG.info(
         "{}: moves from {} to {} with {} bytes, as a client asked",
         log.name(),

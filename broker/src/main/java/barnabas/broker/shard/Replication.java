@@ -1,6 +1,6 @@
 package barnabas.broker.shard;
 
-import barnabas.broker.session.BufferShelf;
+import barnabas.broker.session.BufferCache;
 import barnabas.link.Links;
 import barnabas.link.Peer;
 import barnabas.metadata.command.Command;
@@ -27,14 +27,14 @@ public final class Replication implements ClusterAccess {
 
   private final Shard shard;
   private final Control control;
-  private final BufferShelf shelf;
+  private final BufferCache shelf;
   private Loop.@Nullable Timer trim;
 
   public Replication(Shard shard, Control control) {
     this.shard = shard;
     this.control = control;
     this.shelf =
-        new BufferShelf(SMALLEST_BYTES, 1, SIZES, Math.max(KEPT_BYTES_MIN, 2 * memoryBytesMax()));
+        new BufferCache(SMALLEST_BYTES, 1, SIZES, Math.max(KEPT_BYTES_MIN, 2 * memoryBytesMax()));
     shard.partitions().replicate(this);
   }
 

@@ -7,7 +7,7 @@ import barnabas.broker.session.RefusalLog;
 import barnabas.broker.session.WriterPool;
 import barnabas.link.Links;
 import barnabas.link.Peer;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
@@ -162,13 +162,13 @@ public final class Shard {
 
   /// The path of the directory that holds a log, empty if none does.
   public String directoryOf(LogId log) {
-    LogShelf home = logs.homeOf(log);
+    LogRegistry home = logs.homeOf(log);
     return home == null ? "" : home.disk().path();
   }
 
   /// Whether the log directory with that path has failed.
   public boolean isOffline(String directory) {
-    LogShelf shelf = logs.shelf(directory);
+    LogRegistry shelf = logs.shelf(directory);
     return shelf != null && shelf.offline() != null;
   }
 

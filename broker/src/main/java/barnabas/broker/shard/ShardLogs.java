@@ -4,7 +4,7 @@ import barnabas.log.LogListener;
 import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
 import barnabas.log.directory.LogDirectory;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.replica.Logs;
 import barnabas.wire.Payload;
@@ -36,10 +36,10 @@ public final class ShardLogs implements Logs {
   private static final Logger LOG = LoggerFactory.getLogger(ShardLogs.class);
 
   private final Loop loop;
-  private final List<LogShelf> shelves = new ArrayList<>();
-  private final Map<LogShelf, LogDirectory> directoryOf = new HashMap<>();
-  private final Map<LogId, LogShelf> homeOf = new HashMap<>();
-  private final Map<LogId, LogShelf> preferred = new LinkedHashMap<>();
+  private final List<LogRegistry> shelves = new ArrayList<>();
+  private final Map<LogRegistry, LogDirectory> directoryOf = new HashMap<>();
+  private final Map<LogId, LogRegistry> homeOf = new HashMap<>();
+  private final Map<LogId, LogRegistry> preferred = new LinkedHashMap<>();
   private final Set<LogId> keptOffline = new HashSet<>();
   private final StaleFolders stale = new StaleFolders();
   private Predicate<String> cordoned = _ -> false;
@@ -51,11 +51,11 @@ public final class ShardLogs implements Logs {
 
   /// Adds a directory, with the logs that recovery found there, on whatever loop they belong. All
   /// are added before the first log is opened.
-  public void add(LogDirectory directory, LogShelf shelf) {
+  public void add(LogDirectory directory, LogRegistry shelf) {
     shelves.add(shelf);
     directoryOf.put(shelf, directory);
     for (LogId log : directory.logs()) {
-      LogShelf other = homeOf.putIfAbsent(log, shelf);
+      LogRegistry other = homeOf.putIfAbsent(log, shelf);
       if (other != null) {
         boolean ahead = directory.isAheadOf(Objects.requireNonNull(directoryOf.get(other)), log);
         homeOf.put(log, ahead ? shelf : other);
@@ -75,7 +75,7 @@ public final class ShardLogs implements Logs {
   }
 
   /// The shelf of the directory with that path, null if there is none.
-  @Nullable LogShelf shelf(String path) {
+  @Nullable LogRegistry shelf(String path) {
     return shelves.stream()
         .filter(each -> each.disk().path().equals(path))
         .findFirst()
@@ -83,13 +83,13 @@ public final class ShardLogs implements Logs {
   }
 
   /// Where a log is, null if nowhere.
-  @Nullable LogShelf homeOf(LogId log) {
+  @Nullable LogRegistry homeOf(LogId log) {
     return homeOf.get(log);
   }
 
   /// Whether a log can't be used before the next start.
   boolean isOffline(LogId id) {
-    LogShelf home = homeOf.get(id);
+    LogRegistry home = homeOf.get(id);
     if (home == null) {
       return keptOffline.contains(id) || stale.isStuck(id);
     }
@@ -98,7 +98,7 @@ public final class ShardLogs implements Logs {
   }
 
   /// Names the directory for a log that is still to be made.
-  void prefer(LogId log, LogShelf shelf) {
+  void prefer(LogId log, LogRegistry shelf) {
     preferred.put(log, shelf);
   }
 
@@ -115,12 +115,12 @@ public final class ShardLogs implements Logs {
     return moves;
   }
 
-  void moved(LogId log, LogShelf target) {
+  void moved(LogId log, LogRegistry target) {
     homeOf.put(log, target);
   }
 
   /// An offline log may have a second folder, which has to go when it is deleted.
-  void stranded(LogId log, LogShelf target) {
+  void stranded(LogId log, LogRegistry target) {
     stale.add(log, target);
   }
 
@@ -140,7 +140,7 @@ public final class ShardLogs implements Logs {
     afterSwitch(
         id,
         () -> {
-          LogShelf home = homeOf.get(id);
+          LogRegistry home = homeOf.get(id);
           if (home != null && stale.has(id)) {
             LOG.warn(
                 "{}: is in two log directories; the folder in {} lacks nothing, the other one is deleted",
@@ -154,7 +154,7 @@ public final class ShardLogs implements Logs {
 
   private void openOnly(
       LogId id, LogSettings settings, LogListener listener, Outcome<PartitionLog> outcome) {
-    LogShelf home = homeOf.get(id);
+    LogRegistry home = homeOf.get(id);
     if (home != null) {
       home.open(id, settings, listener, outcome);
       return;
@@ -163,7 +163,7 @@ public final class ShardLogs implements Logs {
       outcome.failed(new IOException("it was in a log directory that is gone"));
       return;
     }
-    LogShelf picked = pick(id);
+    LogRegistry picked = pick(id);
     homeOf.put(id, picked);
     picked.create(
         id,
@@ -185,16 +185,16 @@ public final class ShardLogs implements Logs {
 
   /// The directory that was named or that a log's identity picks, or the next one that is neither
   /// offline nor cordoned. A cordoned one is better than none.
-  private LogShelf pick(LogId id) {
+  private LogRegistry pick(LogId id) {
     if (shelves.size() == 1) {
       return shelves.getFirst();
     }
-    LogShelf named = preferred.get(id);
+    LogRegistry named = preferred.get(id);
     int first =
         named != null ? shelves.indexOf(named) : Math.floorMod(id.hashCode(), shelves.size());
-    LogShelf fallback = shelves.get(first);
+    LogRegistry fallback = shelves.get(first);
     for (int i = 0; i < shelves.size(); i++) {
-      LogShelf shelf = shelves.get((first + i) % shelves.size());
+      LogRegistry shelf = shelves.get((first + i) % shelves.size());
       if (shelf.offline() == null && !cordoned.test(shelf.disk().path())) {
         return shelf;
       }
@@ -217,7 +217,7 @@ public final class ShardLogs implements Logs {
   }
 
   private void read(LogId id, FileSlice slice, Outcome<ByteBuffer> outcome) {
-    LogShelf home = homeOf.get(id);
+    LogRegistry home = homeOf.get(id);
     if (home == null) {
       slice.release();
       outcome.failed(new IOException("log " + id + " is nowhere"));
@@ -251,7 +251,7 @@ public final class ShardLogs implements Logs {
     if (moves != null) {
       moves.cancel(id, "the replica is deleted");
     }
-    LogShelf home = homeOf.remove(id);
+    LogRegistry home = homeOf.remove(id);
     if (home != null) {
       stale.add(id, home);
     }

@@ -1,6 +1,6 @@
 package barnabas.broker.shard;
 
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.Map;
 final class StaleFolders {
   private final Map<LogId, Stale> all = new HashMap<>();
 
-  void add(LogId log, LogShelf shelf) {
+  void add(LogId log, LogRegistry shelf) {
     all.computeIfAbsent(log, _ -> new Stale()).shelves.addLast(shelf);
   }
 
@@ -44,7 +44,7 @@ final class StaleFolders {
   }
 
   private void deleteNext(LogId log, Stale stale) {
-    LogShelf shelf = stale.shelves.peekFirst();
+    LogRegistry shelf = stale.shelves.peekFirst();
     if (shelf == null) {
       all.remove(log);
       stale.waiting.forEach(outcome -> outcome.done(log));
@@ -66,7 +66,7 @@ final class StaleFolders {
   }
 
   private static final class Stale {
-    private final ArrayDeque<LogShelf> shelves = new ArrayDeque<>(1);
+    private final ArrayDeque<LogRegistry> shelves = new ArrayDeque<>(1);
     private final List<Outcome<LogId>> waiting = new ArrayList<>(1);
   }
 }

@@ -19,7 +19,7 @@ final class ChildRun implements Child.Listener {
   private final Loop loop;
   private final Role role;
   private final Logger log;
-  private final Upkeep.Owner owner;
+  private final RestartPolicy.Owner owner;
   private final Runnable changed;
   private final Consumer<End> ended;
   private @Nullable Child child;
@@ -41,7 +41,7 @@ final class ChildRun implements Child.Listener {
   record End(boolean asked, long readyMs, String reason) {}
 
   private ChildRun(
-      Loop loop, Role role, Upkeep.Owner owner, Runnable changed, Consumer<End> ended) {
+      Loop loop, Role role, RestartPolicy.Owner owner, Runnable changed, Consumer<End> ended) {
     this.loop = loop;
     this.role = role;
     this.log = role.log();
@@ -55,13 +55,13 @@ final class ChildRun implements Child.Listener {
       Loop loop,
       Role role,
       Child.Starter starter,
-      Upkeep.Owner owner,
+      RestartPolicy.Owner owner,
       Runnable changed,
       Consumer<End> ended)
       throws IOException {
     var run = new ChildRun(loop, role, owner, changed, ended);
     run.child = starter.start(run);
-    run.killAfter(Upkeep.START_MS_MAX, role.notReady());
+    run.killAfter(RestartPolicy.START_MS_MAX, role.notReady());
     role.log().info("{} starts as process {}", role.name(), run.pid());
     return run;
   }
@@ -90,7 +90,7 @@ final class ChildRun implements Child.Listener {
       log.info("{} stops, since {}", role.name(), why);
       owner.gone();
       child().stop();
-      killAfter(Upkeep.STOP_MS_MAX, "it did not stop");
+      killAfter(RestartPolicy.STOP_MS_MAX, "it did not stop");
     }
   }
 
@@ -165,10 +165,10 @@ final class ChildRun implements Child.Listener {
     problem = "";
     silent = false;
     if (!stopping) {
-      killAfter(Upkeep.SILENCE_MS_MAX, "it gave no sign of life");
+      killAfter(RestartPolicy.SILENCE_MS_MAX, "it gave no sign of life");
       silence =
           loop.after(
-              Upkeep.DOWN_AFTER_MS,
+              RestartPolicy.DOWN_AFTER_MS,
               () -> {
                 silent = true;
                 changed.run();

@@ -39,7 +39,7 @@ public final class SupervisorLoop {
   /// @param stop runs on the loop, and is given what to run once no process is left
   public void stop(Consumer<Runnable> stop) {
     loop.post(() -> stop.accept(() -> stopped.complete(true)));
-    stopped.completeOnTimeout(false, 2 * Upkeep.STOP_MS_MAX, TimeUnit.MILLISECONDS).join();
+    stopped.completeOnTimeout(false, 2 * RestartPolicy.STOP_MS_MAX, TimeUnit.MILLISECONDS).join();
     loop.stop();
   }
 }

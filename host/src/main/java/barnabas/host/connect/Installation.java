@@ -2,7 +2,7 @@ package barnabas.host.connect;
 
 import barnabas.connect.Message;
 import barnabas.connect.Plugin;
-import barnabas.host.child.Upkeep;
+import barnabas.host.child.RestartPolicy;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +35,8 @@ final class Installation {
 
   void failed(String plugin, String reason) {
     outcomes.put(
-        plugin, ConnectPlugin.DEFAULT.withPlugin(plugin).withReason(Upkeep.shortened(reason)));
+        plugin,
+        ConnectPlugin.DEFAULT.withPlugin(plugin).withReason(RestartPolicy.shortened(reason)));
   }
 
   /// The installer has ended. A plugin that it did not come to stays as it was, or has failed.

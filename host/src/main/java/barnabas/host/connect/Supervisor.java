@@ -4,8 +4,8 @@ import barnabas.connect.Backoff;
 import barnabas.connect.Message;
 import barnabas.connect.WorkerState;
 import barnabas.host.child.Child;
+import barnabas.host.child.RestartPolicy;
 import barnabas.host.child.Role;
-import barnabas.host.child.Upkeep;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.wire.DescribeNodeResponse.ConnectPlugin;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
@@ -40,7 +40,7 @@ final class Supervisor {
   private final boolean always;
   private final Consumer<Status> publish;
   private final Backoff installPauses = new Backoff();
-  private final Upkeep worker;
+  private final RestartPolicy worker;
 
   private List<String> wanted = List.of();
   private @Nullable Child installer;
@@ -64,7 +64,7 @@ final class Supervisor {
     this.loop = loop;
     this.programs = programs;
     this.always = always;
-    this.worker = new Upkeep(loop, WORKER, meter, new Working());
+    this.worker = new RestartPolicy(loop, WORKER, meter, new Working());
     this.publish = publish;
   }
 
@@ -197,7 +197,7 @@ final class Supervisor {
     return null;
   }
 
-  private final class Working implements Upkeep.Owner {
+  private final class Working implements RestartPolicy.Owner {
     @Override
     public void ready(Message ready) {
       programs.route(Integer.parseInt(ready.field(0)));

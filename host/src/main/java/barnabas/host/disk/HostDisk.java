@@ -57,7 +57,7 @@ public final class HostDisk implements Disk {
   private final Closeable lock;
   private final HostLoop journal;
   private final HostFolder folder;
-  private final Warmth.Clock clock;
+  private final PageCacheEstimate.Clock clock;
   private final ThreadGroup group;
   private final ThreadPoolExecutor threads;
 
@@ -81,7 +81,7 @@ public final class HostDisk implements Disk {
     this.lock = lock;
     this.journal = journal;
     this.folder = new HostFolder(this, directory, means);
-    this.clock = new Warmth.Clock(PageCache.trustedBytes());
+    this.clock = new PageCacheEstimate.Clock(PageCache.trustedBytes());
     this.group = new ThreadGroup("disk " + directory.getFileName());
     ThreadFactory factory = named(group);
     this.threads = pool(THREADS, factory);
@@ -317,7 +317,7 @@ public final class HostDisk implements Disk {
   }
 
   HostFile file(String path, FileChannel channel) {
-    return new HostFile(this, path, channel, new Warmth(clock));
+    return new HostFile(this, path, channel, new PageCacheEstimate(clock));
   }
 
   void execute(Runnable piece) {

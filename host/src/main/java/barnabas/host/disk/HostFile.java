@@ -31,7 +31,7 @@ final class HostFile implements LeasedFile, SendableFile {
   private final HostDisk disk;
   private final String path;
   private final FileChannel channel;
-  private final Warmth warmth;
+  private final PageCacheEstimate warmth;
   private final AtomicInteger leases = new AtomicInteger(1);
   private final ArrayDeque<AfterWrites> afterWrites = new ArrayDeque<>(0);
   private List<Outcome<Long>> syncsWaiting = new ArrayList<>();
@@ -56,7 +56,7 @@ final class HostFile implements LeasedFile, SendableFile {
   /// An operation that has to follow the writes issued before it.
   private record AfterWrites(long writes, Runnable begin) {}
 
-  HostFile(HostDisk disk, String path, FileChannel channel, Warmth warmth) {
+  HostFile(HostDisk disk, String path, FileChannel channel, PageCacheEstimate warmth) {
     this.disk = disk;
     this.path = path;
     this.channel = channel;
@@ -251,10 +251,12 @@ final class HostFile implements LeasedFile, SendableFile {
   }
 
   private int readIn(long position, int size) throws IOException {
-    long from = position - position % Warmth.PART_BYTES;
+    long from = position - position % PageCacheEstimate.PART_BYTES;
     long end = position + size;
-    end += (Warmth.PART_BYTES - end % Warmth.PART_BYTES) % Warmth.PART_BYTES;
-    ByteBuffer part = ByteBuffer.allocate(Warmth.PART_BYTES);
+    end +=
+        (PageCacheEstimate.PART_BYTES - end % PageCacheEstimate.PART_BYTES)
+            % PageCacheEstimate.PART_BYTES;
+    ByteBuffer part = ByteBuffer.allocate(PageCacheEstimate.PART_BYTES);
     for (long at = from; at < end; at += part.capacity()) {
       int count = read(at, part.clear());
       if (count < part.capacity() && at + count < position + size) {

@@ -3,8 +3,8 @@ package barnabas.host.sql;
 import barnabas.connect.Message;
 import barnabas.connect.WorkerState;
 import barnabas.host.child.Child;
+import barnabas.host.child.RestartPolicy;
 import barnabas.host.child.Role;
-import barnabas.host.child.Upkeep;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.wire.DescribeNodeResponse.SqlServer;
 import barnabas.world.Loop;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the SQL server running while `sql.node` names this broker. Owned by its loop.
-final class SqlSupervisor implements Upkeep.Owner {
+final class SqlSupervisor implements RestartPolicy.Owner {
   private static final Logger LOG = LoggerFactory.getLogger("barnabas.host.sql.Sql");
   private static final Role SERVER =
       new Role(
@@ -30,7 +30,7 @@ final class SqlSupervisor implements Upkeep.Owner {
   private final Loop loop;
   private final Program program;
   private final Consumer<Status> publish;
-  private final Upkeep server;
+  private final RestartPolicy server;
   private boolean wanted;
   private Program.Places places = Program.Places.NONE;
   private @Nullable Runnable stopped;
@@ -42,7 +42,7 @@ final class SqlSupervisor implements Upkeep.Owner {
     this.loop = loop;
     this.program = program;
     this.publish = publish;
-    this.server = new Upkeep(loop, SERVER, meter, this);
+    this.server = new RestartPolicy(loop, SERVER, meter, this);
   }
 
   void want(boolean here) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.connect.Message;
 import barnabas.connect.Message.Kind;
 import barnabas.host.child.Child;
-import barnabas.host.child.Upkeep;
+import barnabas.host.child.RestartPolicy;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.world.Loop;
@@ -181,9 +181,9 @@ class SupervisorTest {
   @Test
   void aSilentWorkerIsKilled() {
     running(A);
-    world.runFor(Upkeep.SILENCE_MS_MAX - 1_000);
+    world.runFor(RestartPolicy.SILENCE_MS_MAX - 1_000);
     workers.getLast().say(Kind.HEARTBEAT);
-    world.runFor(Upkeep.SILENCE_MS_MAX - 1_000);
+    world.runFor(RestartPolicy.SILENCE_MS_MAX - 1_000);
     assertThat(workers.getLast().killed).isFalse();
 
     world.runFor(2_000);
@@ -198,7 +198,7 @@ class SupervisorTest {
 
     on(() -> supervisor.stop(() -> stopped.set(true)));
     workers.getLast().say(Kind.HEARTBEAT);
-    world.runFor(Upkeep.STOP_MS_MAX);
+    world.runFor(RestartPolicy.STOP_MS_MAX);
     assertThat(workers.getLast().killed).isTrue();
     assertThat(stopped).isFalse();
     workers.getLast().end(137);

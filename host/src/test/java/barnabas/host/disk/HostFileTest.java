@@ -161,7 +161,7 @@ class HostFileTest {
 
   @Test
   void whatIsAppendedToAColdPartIsWarmByItself() {
-    var reopened = new Warmth(new Warmth.Clock(1 << 20));
+    var reopened = new PageCacheEstimate(new PageCacheEstimate.Clock(1 << 20));
     reopened.written(500, 100);
     reopened.written(600, 100);
     assertThat(reopened.isWarm(500, 200)).isTrue();

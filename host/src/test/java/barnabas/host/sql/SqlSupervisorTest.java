@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.connect.Message;
 import barnabas.connect.Message.Kind;
 import barnabas.host.child.Child;
-import barnabas.host.child.Upkeep;
+import barnabas.host.child.RestartPolicy;
 import barnabas.host.os.HostMeter.CounterReading;
 import barnabas.sim.ports.SimWorld;
 import barnabas.world.Loop;
@@ -114,7 +114,7 @@ class SqlSupervisorTest {
   void aFrozenServerCountsAsDownUntilItsNextHeartbeat() {
     running();
 
-    world.runFor(Upkeep.DOWN_AFTER_MS + 1_000);
+    world.runFor(RestartPolicy.DOWN_AFTER_MS + 1_000);
     assertThat(told.metrics()).contains(new CounterReading("sql_server_up", List.of(), 0));
 
     servers.getLast().say(Kind.HEARTBEAT);
@@ -125,7 +125,7 @@ class SqlSupervisorTest {
   void aSilentServerIsKilled() {
     running();
 
-    world.runFor(Upkeep.SILENCE_MS_MAX + 1_000);
+    world.runFor(RestartPolicy.SILENCE_MS_MAX + 1_000);
 
     assertThat(servers.getLast().killed).isTrue();
   }

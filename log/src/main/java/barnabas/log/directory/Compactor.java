@@ -20,14 +20,14 @@ final class Compactor {
 
   private final Loop loop;
   private CompactorSettings settings;
-  private final Supplier<List<LogShelf>> shelves;
+  private final Supplier<List<LogRegistry>> shelves;
   private final Meter.Counter passes;
   private final Meter.Counter bytesRead;
   private final Meter.Counter bytesSaved;
   private final Meter.Timing durations;
   private int unanswered;
   private @Nullable Candidate best;
-  private @Nullable LogShelf busy;
+  private @Nullable LogRegistry busy;
   private Loop.@Nullable Timer next;
   private boolean soon;
   private @Nullable Runnable stopped;
@@ -37,7 +37,7 @@ final class Compactor {
   Compactor(
       Loop loop,
       CompactorSettings settings,
-      Supplier<List<LogShelf>> shelves,
+      Supplier<List<LogRegistry>> shelves,
       Meter meter,
       String directory) {
     this.loop = loop;
@@ -53,7 +53,7 @@ final class Compactor {
   }
 
   /// A log with reason to be compacted.
-  record Candidate(LogShelf shelf, LogId log, LogCompaction.Scope scope) {
+  record Candidate(LogRegistry shelf, LogId log, LogCompaction.Scope scope) {
 
     boolean precedes(@Nullable Candidate other) {
       return other == null || scope.precedes(other.scope);
@@ -63,7 +63,7 @@ final class Compactor {
   /// Begins nothing more, ends what is under way and calls `then`.
   void stop(Runnable then) {
     stopping = true;
-    LogShelf working = busy;
+    LogRegistry working = busy;
     if (working == null) {
       then.run();
     } else {
@@ -85,7 +85,7 @@ final class Compactor {
   /// Goes on in another way. A pass that is under way ends, and is begun anew.
   void change(CompactorSettings changed) {
     settings = changed;
-    LogShelf working = busy;
+    LogRegistry working = busy;
     Loop.Timer later = next;
     if (working != null) {
       working.loop().post(working::stopCompaction);
@@ -103,7 +103,7 @@ final class Compactor {
   private void look() {
     next = null;
     soon = false;
-    List<LogShelf> asked = shelves.get();
+    List<LogRegistry> asked = shelves.get();
     if (stopping) {
       return;
     }
@@ -113,7 +113,7 @@ final class Compactor {
     }
     unanswered = asked.size();
     best = null;
-    for (LogShelf shelf : asked) {
+    for (LogRegistry shelf : asked) {
       shelf
           .loop()
           .post(

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// one begins the move anew. Used on the shelf's loop.
 ///
 /// @param shelf where the log is to go
-public record FutureLog(LogId log, LogShelf shelf) {
+public record FutureLog(LogId log, LogRegistry shelf) {
   private static final Logger LOG = LoggerFactory.getLogger(FutureLog.class);
 
   /// The path of the directory.

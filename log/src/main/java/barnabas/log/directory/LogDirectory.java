@@ -5,7 +5,7 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.log.journal.Journal;
-import barnabas.log.journal.JournalInlet;
+import barnabas.log.journal.JournalWriter;
 import barnabas.log.recovery.DirectoryRecovery;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.world.Disk;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A folder full of logs with one journal. Owned by the directory's journal loop, which may block;
-/// what is callable elsewhere says so. The loops that own the logs have a [LogShelf] each.
+/// what is callable elsewhere says so. The loops that own the logs have a [LogRegistry] each.
 ///
 /// The first error of the disk that isn't want of space takes the whole directory offline: nothing
 /// of it is believed, served or tried again before the next start.
@@ -59,7 +59,7 @@ public final class LogDirectory {
   private final Vacancies vacancies;
   private final List<LogId> shortened = new ArrayList<>();
   private final TreeMap<LogId, Checkpoint.Entry> checkpoint = new TreeMap<>();
-  private final List<LogShelf> shelves = new ArrayList<>();
+  private final List<LogRegistry> shelves = new ArrayList<>();
   private final List<Consumer<IOException>> listeners = new ArrayList<>();
   private @Nullable IOException failure;
   private boolean changed;
@@ -184,19 +184,19 @@ public final class LogDirectory {
   /// Makes the shelf of a loop: once for each loop.
   ///
   /// @param made called on that loop
-  public void shelf(Loop owner, Consumer<LogShelf> made) {
-    JournalInlet inlet = journal.inlet(owner);
+  public void shelf(Loop owner, Consumer<LogRegistry> made) {
+    JournalWriter inlet = journal.inlet(owner);
     long seed = randomness.nextLong();
     owner.post(
         () -> {
-          LogShelf shelf =
-              new LogShelf(new Inbox(), owner, disk, inlet, new Jitter(seed), meter, settings);
+          LogRegistry shelf =
+              new LogRegistry(new Inbox(), owner, disk, inlet, new Jitter(seed), meter, settings);
           loop.post(() -> keep(shelf));
           made.accept(shelf);
         });
   }
 
-  private void keep(LogShelf shelf) {
+  private void keep(LogRegistry shelf) {
     shelves.add(shelf);
     if (failure != null) {
       tell(shelf, failure);
@@ -272,7 +272,7 @@ public final class LogDirectory {
     if (shelves.isEmpty()) {
       store(waiting);
     }
-    for (LogShelf shelf : List.copyOf(shelves)) {
+    for (LogRegistry shelf : List.copyOf(shelves)) {
       shelf
           .loop()
           .post(
@@ -353,14 +353,14 @@ public final class LogDirectory {
     }
   }
 
-  private static void tell(LogShelf shelf, IOException cause) {
+  private static void tell(LogRegistry shelf, IOException cause) {
     shelf.loop().post(() -> shelf.offline(cause));
   }
 
   private record Found(long endOffset, int generation) {}
 
   /// Brings the messages of shelves to the directory's loop.
-  private final class Inbox implements ShelfListener {
+  private final class Inbox implements RegistryListener {
     @Override
     public void take(LogId log, Loop owner, Outcome<RecoveredLog> outcome) {
       loop.post(

@@ -41,7 +41,7 @@ public final class LogMove {
   private static final int STALLED_TICKS_MAX = 10;
 
   private final PartitionLog log;
-  private final LogShelf source;
+  private final LogRegistry source;
   private final FutureLog future;
   private final Pace pace;
   private final Consumer<End> ended;
@@ -55,7 +55,7 @@ public final class LogMove {
   /// @param future prepared; the caller's to discard if the log stays
   /// @param ended hears once, unless the move is cancelled
   public LogMove(
-      PartitionLog log, LogShelf source, FutureLog future, Pace pace, Consumer<End> ended) {
+      PartitionLog log, LogRegistry source, FutureLog future, Pace pace, Consumer<End> ended) {
     this.log = log;
     this.source = source;
     this.future = future;

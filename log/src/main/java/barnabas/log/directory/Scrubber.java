@@ -23,7 +23,7 @@ final class Scrubber {
 
   private static final long NANOS_PER_MS = 1_000_000;
 
-  private final LogShelf shelf;
+  private final LogRegistry shelf;
   private final ScrubSettings settings;
   private final Meter.Counter passes;
   private final Meter.Counter bytesRead;
@@ -38,7 +38,7 @@ final class Scrubber {
 
   private @Nullable LogId last;
 
-  Scrubber(LogShelf shelf, ScrubSettings settings, Meter meter) {
+  Scrubber(LogRegistry shelf, ScrubSettings settings, Meter meter) {
     this.shelf = shelf;
     this.settings = settings;
     this.passes = meter.counter("log_scrub_passes");

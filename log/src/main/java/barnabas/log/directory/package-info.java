@@ -3,7 +3,7 @@
 ///
 /// Begin with [barnabas.log.directory.LogDirectory#open]. The directory is owned by its journal
 /// loop, which may block. Each loop that owns logs opens, makes and deletes them through its
-/// [barnabas.log.directory.LogShelf].
+/// [barnabas.log.directory.LogRegistry].
 ///
 /// Never: a directory that is used after an error of its disk, before the next start.
 @org.jspecify.annotations.NullMarked

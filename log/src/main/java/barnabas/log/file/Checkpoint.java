@@ -29,7 +29,7 @@ public final class Checkpoint {
 
   /// What a directory knew of a log.
   ///
-  /// @param generation that of the log's [LogFacts] at that time
+  /// @param generation that of the log's [LogMetadata] at that time
   /// @param startOffset the first offset that may be read
   /// @param durableEnd all before it is synced: the point's offset, or one behind it if a start has
   ///   found out how far the log goes and stored no more than that
@@ -79,7 +79,7 @@ public final class Checkpoint {
     }
 
     /// Whether the log's facts were durable as they are when this entry was made.
-    public boolean agreesWith(LogFacts facts) {
+    public boolean agreesWith(LogMetadata facts) {
       return generation == facts.generation() && startOffset == facts.startOffset();
     }
 

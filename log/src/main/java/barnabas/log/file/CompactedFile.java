@@ -18,7 +18,7 @@ public final class CompactedFile {
 
   /// How far a log is compacted.
   ///
-  /// @param generation that of the log's [LogFacts] at that time; in another one it says nothing
+  /// @param generation that of the log's [LogMetadata] at that time; in another one it says nothing
   /// @param compactedTo records before it were compacted
   /// @param tombstonesGoMs when the first of the tombstones before `compactedTo` may go; the
   ///   largest time if there are none

@@ -19,7 +19,7 @@ public final class EpochFile {
 
   /// What the file says.
   ///
-  /// @param generation that of the log's [LogFacts] when it was written
+  /// @param generation that of the log's [LogMetadata] when it was written
   /// @param upTo the entries tell who wrote the records before this offset
   /// @param tags what a later release says besides
   public record Content(
@@ -30,7 +30,7 @@ public final class EpochFile {
     }
 
     /// Up to which offset this can be believed of a log with such facts, 0 if not at all.
-    public long believedUpTo(LogFacts facts) {
+    public long believedUpTo(LogMetadata facts) {
       if (generation == facts.generation()) {
         return upTo;
       }

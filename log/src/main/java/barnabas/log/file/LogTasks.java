@@ -20,7 +20,7 @@ public final class LogTasks {
   /// Stores facts with a later cut, if the stored checkpoint is that far.
   ///
   /// @return false if it isn't, and nothing has changed
-  public static boolean storeCut(Folder folder, LogId log, LogFacts facts) throws IOException {
+  public static boolean storeCut(Folder folder, LogId log, LogMetadata facts) throws IOException {
     Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     folder.sync("");
     Checkpoint.Entry entry = stored == null ? null : stored.get(log);
@@ -37,7 +37,7 @@ public final class LogTasks {
   /// Carries over a cut how far the log is compacted, if all of that has stayed.
   ///
   /// @param facts those after the cut
-  public static void keepCompacted(Folder folder, LogId log, LogFacts facts) throws IOException {
+  public static void keepCompacted(Folder folder, LogId log, LogMetadata facts) throws IOException {
     try {
       CompactedFile.Content before = CompactedFile.read(folder, log, facts.generation() - 1);
       if (before.compactedTo() > 0 && before.compactedTo() <= facts.cut().offset()) {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes the small batches of a log directory's partitions durable, many with one write. Owned by
-/// the directory's journal loop, which may block; other loops reach it through a [JournalInlet].
+/// the directory's journal loop, which may block; other loops reach it through a [JournalWriter].
 ///
 /// While one group is being written the next one gathers, so that group commit needs no timer.
 /// Every batch lies in its partition's file too, written but not synced: a checkpoint has the
@@ -75,8 +75,8 @@ public final class Journal {
 
   /// A way into this journal for a partition loop, which owns it from then on. Callable on any
   /// loop.
-  public JournalInlet inlet(Loop partitionLoop) {
-    JournalInlet inlet = new JournalInlet(new Inbox(), settings, disk, partitionLoop);
+  public JournalWriter inlet(Loop partitionLoop) {
+    JournalWriter inlet = new JournalWriter(new Inbox(), settings, disk, partitionLoop);
     loop.post(() -> queue.open(inlet));
     return inlet;
   }
@@ -185,9 +185,9 @@ public final class Journal {
 
   private void beginCheckpoint() {
     if (checkpoint == null && failure == null) {
-      List<JournalInlet> inlets = queue.inlets();
+      List<JournalWriter> inlets = queue.inlets();
       checkpoint = new TailMove(ring.nextGroup(), ring.endPosition(), inlets.size());
-      for (JournalInlet inlet : inlets) {
+      for (JournalWriter inlet : inlets) {
         inlet.loop().post(inlet::syncFiles);
       }
       if (inlets.isEmpty()) {
@@ -340,9 +340,9 @@ public final class Journal {
   }
 
   /// Brings the messages of inlets to the journal's loop.
-  private final class Inbox implements JournalInlet.Receiver {
+  private final class Inbox implements JournalWriter.Receiver {
     @Override
-    public void handOver(JournalInlet inlet, List<JournalEntry> entries) {
+    public void handOver(JournalWriter inlet, List<JournalEntry> entries) {
       onLoop(
           () -> {
             queue.add(inlet, entries);

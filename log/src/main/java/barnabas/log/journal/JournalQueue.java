@@ -15,7 +15,7 @@ final class JournalQueue {
   private @Nullable IOException failure;
 
   /// The inlets that lead here.
-  List<JournalInlet> inlets() {
+  List<JournalWriter> inlets() {
     return ports.stream().map(port -> port.inlet).toList();
   }
 
@@ -24,12 +24,12 @@ final class JournalQueue {
   }
 
   /// Makes an inlet known. Its first entries may come before the message that it was opened.
-  void open(JournalInlet inlet) {
+  void open(JournalWriter inlet) {
     port(inlet);
   }
 
   /// Adds the entries of one turn of one loop. After a failure nobody waits for them any more.
-  void add(JournalInlet inlet, List<JournalEntry> entries) {
+  void add(JournalWriter inlet, List<JournalEntry> entries) {
     Port port = port(inlet);
     if (failure == null) {
       items.add(new HandedOver(port, entries));
@@ -93,7 +93,7 @@ final class JournalQueue {
     items.clear();
   }
 
-  private Port port(JournalInlet inlet) {
+  private Port port(JournalWriter inlet) {
     for (Port port : ports) {
       if (port.inlet == inlet) {
         return port;
@@ -145,10 +145,10 @@ final class JournalQueue {
 
   /// The journal's side of an inlet.
   private static final class Port {
-    private final JournalInlet inlet;
+    private final JournalWriter inlet;
     private int inGroup;
 
-    Port(JournalInlet inlet) {
+    Port(JournalWriter inlet) {
       this.inlet = inlet;
     }
 

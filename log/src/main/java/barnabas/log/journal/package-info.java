@@ -1,7 +1,7 @@
 /// The journal of a log directory: a ring that makes small batches of all logs durable with one
 /// write. `docs/format/journal.md` draws its bytes.
 ///
-/// Begin with [barnabas.log.journal.JournalInlet], through which a loop hands its batches over,
+/// Begin with [barnabas.log.journal.JournalWriter], through which a loop hands its batches over,
 /// then [barnabas.log.journal.Journal], which writes them and is owned by the journal loop of the
 /// directory. [barnabas.log.journal.JournalReplay] reads the ring at a start.
 ///

@@ -2,9 +2,9 @@ package barnabas.log.recovery;
 
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.FutureFolder;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentSwap;
@@ -155,7 +155,7 @@ public final class DirectoryRecovery {
 
   /// What a log's facts and the checkpoint say of it.
   private Known known(LogId log) throws IOException {
-    LogFacts.@Nullable Stored facts = LogFacts.read(folder, log);
+    LogMetadata.@Nullable Stored facts = LogMetadata.read(folder, log);
     Checkpoint.@Nullable Entry entry = checkpoint.get(log);
     if (facts == null) {
       return new Known(null, 0, entry != null ? entry.point() : RecoveryPoint.start(0));
@@ -191,7 +191,7 @@ public final class DirectoryRecovery {
 
   /// What is known of a log before it is recovered.
   private static final class Known {
-    private final LogFacts.@Nullable Stored facts;
+    private final LogMetadata.@Nullable Stored facts;
 
     /// Entries of earlier journal groups don't count for it.
     private final long journalFloor;
@@ -201,7 +201,7 @@ public final class DirectoryRecovery {
 
     private long durableEnd;
 
-    Known(LogFacts.@Nullable Stored facts, long journalFloor, RecoveryPoint point) {
+    Known(LogMetadata.@Nullable Stored facts, long journalFloor, RecoveryPoint point) {
       this.facts = facts;
       this.journalFloor = journalFloor;
       this.point = point;

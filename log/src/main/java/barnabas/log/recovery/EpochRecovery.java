@@ -5,9 +5,9 @@ import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.file.SegmentScan;
@@ -55,7 +55,7 @@ final class EpochRecovery {
   /// @param checkpointed whether a checkpoint vouches for what is stored, up to the offset
   /// @param segments what lies before the offset
   EpochHistory at(
-      long offset, @Nullable LogFacts facts, boolean checkpointed, List<SegmentFacts> segments)
+      long offset, @Nullable LogMetadata facts, boolean checkpointed, List<SegmentFacts> segments)
       throws IOException {
     stored = EpochFile.read(folder, log);
     if (given != null) {

@@ -2,9 +2,9 @@ package barnabas.log.recovery;
 
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentFacts;
@@ -26,7 +26,7 @@ public final class LogCreation {
     if (folder.exists(path + "/" + LogFiles.FACTS)) {
       throw new LogExists(log);
     }
-    LogFacts facts = new LogFacts(0, 0, journalFloor, RecoveryPoint.start(0));
+    LogMetadata facts = new LogMetadata(0, 0, journalFloor, RecoveryPoint.start(0));
     try {
       folder.makeFolders(path);
       folder.open(LogFiles.segment(log, 0)).close();

@@ -2,9 +2,9 @@ package barnabas.log.recovery;
 
 import barnabas.log.file.BlockFile;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.world.DiskFile;
@@ -24,7 +24,7 @@ import java.util.List;
 /// @param epochs those that wrote the log
 public record LogCut(
     LogId log,
-    LogFacts facts,
+    LogMetadata facts,
     RecoveryPoint point,
     long syncedBefore,
     long journalFloor,
@@ -37,8 +37,8 @@ public record LogCut(
   }
 
   /// Gives the facts after the cut.
-  LogFacts cutFiles(Folder folder) throws IOException {
-    LogFacts after = facts.truncated(journalFloor, point);
+  LogMetadata cutFiles(Folder folder) throws IOException {
+    LogMetadata after = facts.truncated(journalFloor, point);
     List<Long> gone = new ArrayList<>();
     for (String name : folder.list(log.folderName())) {
       long base = LogFiles.segmentBase(name);

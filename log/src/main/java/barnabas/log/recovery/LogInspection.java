@@ -8,9 +8,9 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
@@ -81,7 +81,7 @@ public final class LogInspection {
 
   /// The first offset of a log that may be read.
   public long startOffset(LogId log) throws IOException {
-    LogFacts.Stored stored = LogFacts.read(folder, log);
+    LogMetadata.Stored stored = LogMetadata.read(folder, log);
     List<SegmentFile> segments = segments(log);
     if (stored != null) {
       return stored.facts().startOffset();
@@ -101,14 +101,14 @@ public final class LogInspection {
 
   /// The offset below which everything is known to have been written and synced.
   private long knownEnd(LogId log) throws IOException {
-    LogFacts.Stored stored = LogFacts.read(folder, log);
+    LogMetadata.Stored stored = LogMetadata.read(folder, log);
     if (stored == null) {
       return 0;
     }
     if (checkpoint == null) {
       checkpoint = Objects.requireNonNullElse(Checkpoint.read(folder), Map.of());
     }
-    LogFacts facts = stored.facts();
+    LogMetadata facts = stored.facts();
     Checkpoint.Entry known = checkpoint.get(log);
     RecoveryPoint point =
         known != null && known.generation() == facts.generation() ? known.point() : facts.cut();
@@ -118,7 +118,7 @@ public final class LogInspection {
   /// What is wrong with the small files of a log; a start makes them good.
   public List<String> faults(LogId log) throws IOException {
     var faults = new ArrayList<String>();
-    LogFacts.Stored stored = LogFacts.read(folder, log);
+    LogMetadata.Stored stored = LogMetadata.read(folder, log);
     if (stored == null) {
       faults.add("facts: both copies are damaged, or the file is missing");
     } else if (!stored.whole()) {
@@ -222,7 +222,7 @@ public final class LogInspection {
   }
 
   private SegmentEpochs epochs(LogId log) throws IOException {
-    LogFacts.Stored stored = LogFacts.read(folder, log);
+    LogMetadata.Stored stored = LogMetadata.read(folder, log);
     EpochFile.@Nullable Content content = EpochFile.read(folder, log);
     if (stored == null || content == null) {
       return new SegmentEpochs(folder, log, new EpochHistory(List.of()), 0);

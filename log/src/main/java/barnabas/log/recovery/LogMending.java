@@ -1,8 +1,8 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.CompactedFile;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RepairSwap;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// where it finds no room, the same object is run again.
 public final class LogMending {
   private RepairSwap swap;
-  private @Nullable LogFacts facts;
+  private @Nullable LogMetadata facts;
   private boolean decided;
 
   public LogMending(RepairSwap swap) {

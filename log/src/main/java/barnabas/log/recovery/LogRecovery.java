@@ -9,9 +9,9 @@ import barnabas.log.file.Damage;
 import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.FileWindow;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.PurgedFile;
 import barnabas.log.file.RecoveryPoint;
@@ -80,7 +80,7 @@ public final class LogRecovery {
   /// @param epochs those that wrote it, possibly also what doesn't belong to it any more; null if
   ///   its batches have to tell
   public static RecoveredLog of(
-      Folder folder, LogId log, LogFacts facts, @Nullable List<EpochHistory.Entry> epochs)
+      Folder folder, LogId log, LogMetadata facts, @Nullable List<EpochHistory.Entry> epochs)
       throws IOException {
     try (SyncBatch syncs = new SyncBatch(folder)) {
       LogRecovery recovery = new LogRecovery(folder, log, syncs);
@@ -88,7 +88,7 @@ public final class LogRecovery {
       RecoveredLog recovered =
           recovery.run(
               folder.list(log.folderName()),
-              new LogFacts.Stored(facts, true),
+              new LogMetadata.Stored(facts, true),
               null,
               Evidence.CLEAN);
       syncs.sync();
@@ -101,12 +101,12 @@ public final class LogRecovery {
   /// @param known what the last checkpoint said, if it spoke of this log
   RecoveredLog run(
       List<String> names,
-      LogFacts.@Nullable Stored found,
+      LogMetadata.@Nullable Stored found,
       Checkpoint.@Nullable Entry known,
       Evidence evidence)
       throws IOException {
     sortFiles(names);
-    LogFacts facts = found != null ? found.facts().upTo(known) : guessFacts(known);
+    LogMetadata facts = found != null ? found.facts().upTo(known) : guessFacts(known);
     boolean proven = evidence.clean() || known != null && known.agreesWith(facts);
     if (!proven || found == null || !found.whole()) {
       facts.store(folder, log);
@@ -163,7 +163,10 @@ public final class LogRecovery {
 
   /// The offset below which everything is known to have been acknowledged.
   private long committed(
-      RecoveryPoint point, Checkpoint.@Nullable Entry current, LogFacts facts, Evidence evidence) {
+      RecoveryPoint point,
+      Checkpoint.@Nullable Entry current,
+      LogMetadata facts,
+      Evidence evidence) {
     long stored = current == null ? point.offset() : current.durableEnd();
     long durableEnd = evidence.clean() && !bases.isEmpty() ? bases.last() : evidence.durableEnd();
     return Math.max(Math.max(stored, durableEnd), facts.startOffset());
@@ -176,7 +179,7 @@ public final class LogRecovery {
   /// @param current what the last one said, null if that is void
   private Checkpoint.Entry checkpoint(
       Checkpoint.@Nullable Entry current,
-      LogFacts facts,
+      LogMetadata facts,
       RecoveryPoint end,
       EpochHistory epochs,
       ProducerStates producers)
@@ -246,12 +249,12 @@ public final class LogRecovery {
     }
   }
 
-  private LogFacts guessFacts(Checkpoint.@Nullable Entry known) {
+  private LogMetadata guessFacts(Checkpoint.@Nullable Entry known) {
     long first = bases.isEmpty() ? 0 : bases.first();
-    LogFacts facts =
+    LogMetadata facts =
         known == null
-            ? new LogFacts(0, first, 0, RecoveryPoint.start(first))
-            : new LogFacts(
+            ? new LogMetadata(0, first, 0, RecoveryPoint.start(first))
+            : new LogMetadata(
                 known.generation(), Math.max(known.startOffset(), first), 0, known.point());
     LOG.error("log {}: its facts are damaged; going on with {}", log, facts);
     return facts;

@@ -1,8 +1,8 @@
 package barnabas.log.recovery;
 
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.world.Folder;
@@ -13,7 +13,7 @@ import java.util.List;
 /// with its leader.
 ///
 /// @param journalFloor the first journal group that counts for the log afterwards
-public record LogRestart(LogId log, LogFacts facts, long offset, long journalFloor)
+public record LogRestart(LogId log, LogMetadata facts, long offset, long journalFloor)
     implements LogRebuild {
   @Override
   public RecoveredLog run(Folder folder) throws IOException {

@@ -5,9 +5,9 @@ import barnabas.log.file.BlockTable;
 import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.FileWindow;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentFacts;
@@ -46,7 +46,7 @@ public final class LogTruncation implements LogRebuild {
 
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
-    LogFacts after = cutFiles(folder);
+    LogMetadata after = cutFiles(folder);
     LogTasks.keepCompacted(folder, log, after);
     return LogRecovery.of(folder, log, after, epochs());
   }
@@ -57,7 +57,7 @@ public final class LogTruncation implements LogRebuild {
   }
 
   /// Gives the facts after the cut.
-  LogFacts cutFiles(Folder folder) throws IOException {
+  LogMetadata cutFiles(Folder folder) throws IOException {
     if (place == null) {
       place = place(folder);
     }

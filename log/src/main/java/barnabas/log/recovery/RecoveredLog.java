@@ -3,8 +3,8 @@ package barnabas.log.recovery;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFacts;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentFacts;
 import barnabas.log.producer.ProducerStates;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.List;
 /// @param purgedOffset tombstones and markers before it may have been removed
 public record RecoveredLog(
     LogId log,
-    LogFacts facts,
+    LogMetadata facts,
     List<SegmentFacts> segments,
     long endOffset,
     Checkpoint.Entry checkpoint,

@@ -9,7 +9,7 @@ import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.directory.ScrubSettings;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
@@ -63,7 +63,7 @@ final class CompactionRig {
   final TreeMap<Long, RecordBatch> batches = new TreeMap<>();
 
   LogDirectory directory;
-  LogShelf shelf;
+  LogRegistry shelf;
   PartitionLog log;
 
   /// Up to where appends were acknowledged, which is how far compaction may go.

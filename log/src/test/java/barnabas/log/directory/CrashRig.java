@@ -74,7 +74,7 @@ final class CrashRig {
   final CrashStory story;
 
   LogDirectory directory;
-  private final List<LogShelf> shelves = new ArrayList<>();
+  private final List<LogRegistry> shelves = new ArrayList<>();
 
   CrashRig(long seed, CrashStory story) {
     this.story = story;
@@ -173,7 +173,7 @@ final class CrashRig {
     loop(log)
         .post(
             () -> {
-              LogShelf shelf =
+              LogRegistry shelf =
                   shelves.stream().filter(s -> s.loop() == loop(log)).findFirst().orElseThrow();
               if (found) {
                 shelf.open(log.id, log.settings, new Listener(log), outcome);

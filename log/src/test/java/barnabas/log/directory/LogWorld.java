@@ -53,7 +53,7 @@ public final class LogWorld {
   public boolean replicated;
 
   public LogDirectory directory;
-  public LogShelf shelf;
+  public LogRegistry shelf;
   public PartitionLog log;
 
   public LogWorld(long seed, SimTuning tuning) {

@@ -80,8 +80,9 @@ class FormatTest {
     entries.replaceAll((_, entry) -> entry.withTags(TAGS));
     Checkpoint.store(folder, entries);
 
-    LogFacts facts = LogFacts.read(folder, LOG).facts();
-    new LogFacts(facts.generation(), facts.startOffset(), facts.journalFloor(), facts.cut(), TAGS)
+    LogMetadata facts = LogMetadata.read(folder, LOG).facts();
+    new LogMetadata(
+            facts.generation(), facts.startOffset(), facts.journalFloor(), facts.cut(), TAGS)
         .store(folder, LOG);
 
     EpochFile.Content epochs = EpochFile.read(folder, LOG);
@@ -127,7 +128,7 @@ class FormatTest {
     Map<String, List<UnknownTag>> tags = new TreeMap<>();
     tags.put("checkpoint", Checkpoint.read(folder).get(LOG).tags());
     tags.put("clean-shutdown", Checkpoint.CleanMark.read(folder).tags());
-    tags.put("facts", LogFacts.read(folder, LOG).facts().tags());
+    tags.put("facts", LogMetadata.read(folder, LOG).facts().tags());
     tags.put("epochs", EpochFile.read(folder, LOG).tags());
     tags.put("compacted", CompactedFile.read(folder, LOG, 0).tags());
     tags.put("producers", producers(folder).entries().iterator().next().tags);

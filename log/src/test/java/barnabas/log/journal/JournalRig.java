@@ -34,7 +34,7 @@ public final class JournalRig {
   boolean clean;
   Journal journal;
   List<DiskFile> files;
-  List<JournalInlet> inlets;
+  List<JournalWriter> inlets;
   private final int[] ends;
 
   public JournalRig(long seed, SimTuning tuning, JournalSettings settings, int fileCount) {

@@ -10,13 +10,13 @@ import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigType;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.Asker;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.Requester;
 import barnabas.metadata.image.Topic;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
@@ -306,7 +306,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   /// The static configuration of the broker that is altered, which is not the controller's. Clients
   /// send such a request to that broker; of any other, only the dynamic configs are known.
   private static Configs configsOf(Situation situation, ConfigResource broker) {
-    Asker asker = situation.asker();
+    Requester asker = situation.asker();
     int id = broker.name().isEmpty() ? asker.nodeId() : Integer.parseInt(broker.name());
     return new Configs(
         situation.configs().catalogue(),

@@ -1,8 +1,8 @@
 package barnabas.metadata.command;
 
-import barnabas.metadata.image.Asker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Requester;
 import barnabas.metadata.schema.Event;
 import barnabas.quorum.Identity;
 import barnabas.wire.Uuid;
@@ -32,7 +32,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
         RegisterBroker,
         ReturnLeaders,
         SettlePartitions,
-        StepAside,
+        ResignFromIsr,
         TakeProducerIds,
         UnregisterBroker,
         UpdateFeatures {
@@ -89,7 +89,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
   record Situation(
       ClusterImage image,
       Configs configs,
-      Asker asker,
+      Requester asker,
       int controllerId,
       Randomness randomness,
       Drained drained,

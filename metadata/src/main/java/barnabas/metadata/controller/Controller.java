@@ -9,7 +9,6 @@ import barnabas.metadata.command.Drained;
 import barnabas.metadata.command.Handover;
 import barnabas.metadata.command.ReadIndex;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.Asker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.ClusterListener;
 import barnabas.metadata.image.Configs;
@@ -19,6 +18,7 @@ import barnabas.metadata.image.ImageFollower;
 import barnabas.metadata.image.Offload;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.Requester;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.quorum.Consensus;
@@ -119,12 +119,12 @@ public final class Controller {
   }
 
   /// Decides on a command. The reply may come before this returns.
-  <A> void submit(Command<A> command, Asker asker, Reply<A> reply) {
+  <A> void submit(Command<A> command, Requester asker, Reply<A> reply) {
     submit(command, asker, Drained.NONE, reply);
   }
 
   /// The same for a command that may take the lead from the leaders of `drained`.
-  <A> void submit(Command<A> command, Asker asker, Drained drained, Reply<A> reply) {
+  <A> void submit(Command<A> command, Requester asker, Drained drained, Reply<A> reply) {
     List<Integer> voters = consensus.membership().voters();
     Undecided next =
         new Undecided(
@@ -140,12 +140,12 @@ public final class Controller {
   }
 
   /// Finds the leader changes that a command would make if all leaders were drained.
-  void preview(Command<?> command, Asker asker, Reply<List<Handover>> reply) {
+  void preview(Command<?> command, Requester asker, Reply<List<Handover>> reply) {
     enqueue(new Undecided(reply, image -> findHandovers(command, image, asker, reply)), undecided);
   }
 
   private Runnable findHandovers(
-      Command<?> command, ClusterImage image, Asker asker, Reply<List<Handover>> reply) {
+      Command<?> command, ClusterImage image, Requester asker, Reply<List<Handover>> reply) {
     try {
       Decision<?> decision = command.decide(situation(image, asker, Drained.ALL, List.of()));
       List<Handover> handovers = handovers(image, decision.events());
@@ -196,7 +196,7 @@ public final class Controller {
   }
 
   private Situation situation(
-      ClusterImage image, Asker asker, Drained drained, List<Integer> voters) {
+      ClusterImage image, Requester asker, Drained drained, List<Integer> voters) {
     return new Situation(
         image, configs.askedBy(asker), asker, configs.nodeId(), randomness, drained, voters);
   }

@@ -13,13 +13,13 @@ import barnabas.metadata.command.RegisterBroker;
 import barnabas.metadata.command.SettlePartitions;
 import barnabas.metadata.command.UpdateFeatures;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.Asker;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.ImageFollower;
+import barnabas.metadata.image.Requester;
 import barnabas.quorum.Consensus;
 import barnabas.quorum.QuorumStatus;
 import barnabas.wire.ErrorCode;
@@ -48,7 +48,7 @@ public final class ControllerRole {
   private final ImageFollower committed;
   private final Controller controller;
   private final Configs configs;
-  private final Asker self;
+  private final Requester self;
   private final NodeLevels levels;
   private final DrainRequests drains;
   private @Nullable BrokerSessions sessions;
@@ -70,12 +70,12 @@ public final class ControllerRole {
     this.committed = committed;
     this.controller = controller;
     this.configs = configs;
-    this.self = Asker.of(configs);
+    this.self = Requester.of(configs);
     this.levels = new NodeLevels(links, consensus, self);
   }
 
   /// This node, as the source of requests.
-  public Asker self() {
+  public Requester self() {
     return self;
   }
 
@@ -176,7 +176,8 @@ public final class ControllerRole {
   /// Handles a request of this node or another. The reply may come before this returns.
   ///
   /// @param timeoutMs how long the asker will go on trying
-  public <A> void handle(ControllerRequest<A> request, Asker asker, int timeoutMs, Reply<A> reply) {
+  public <A> void handle(
+      ControllerRequest<A> request, Requester asker, int timeoutMs, Reply<A> reply) {
     if (!controller.isActive()) {
       reply.failed("node " + self.nodeId() + " is not the active controller", false);
     } else if (!begin(asker.nodeId() != self.nodeId() || request instanceof ChangeBrokerState)) {
@@ -188,7 +189,7 @@ public final class ControllerRole {
     }
   }
 
-  private <A> void admit(Command<A> command, Asker asker, int timeoutMs, Reply<A> reply) {
+  private <A> void admit(Command<A> command, Requester asker, int timeoutMs, Reply<A> reply) {
     Verdict refusal =
         command instanceof UpdateFeatures update
             ? levels.check(update, controller.newest())
@@ -214,7 +215,7 @@ public final class ControllerRole {
     }
   }
 
-  private <A> void drainAndSubmit(Command<A> command, Asker asker, Reply<A> reply) {
+  private <A> void drainAndSubmit(Command<A> command, Requester asker, Reply<A> reply) {
     long term = term();
     controller.preview(
         command,

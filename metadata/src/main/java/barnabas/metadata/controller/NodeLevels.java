@@ -3,9 +3,9 @@ package barnabas.metadata.controller;
 import barnabas.link.Links;
 import barnabas.metadata.command.UpdateFeatures;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.Asker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.Requester;
 import barnabas.quorum.Consensus;
 import barnabas.quorum.QuorumStatus;
 import java.util.Map;
@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
 final class NodeLevels {
   private final Links links;
   private final Consensus consensus;
-  private final Asker self;
+  private final Requester self;
 
-  NodeLevels(Links links, Consensus consensus, Asker self) {
+  NodeLevels(Links links, Consensus consensus, Requester self) {
     this.links = links;
     this.consensus = consensus;
     this.self = self;
   }
 
   /// This node, knowing no more than every running node does.
-  Asker common() {
+  Requester common() {
     short lowest = Features.highestLevel(self.features());
     for (short level : links.levels().values()) {
       lowest = (short) Math.min(lowest, level);
     }
-    return new Asker(self.nodeId(), self.settings(), Features.upTo(lowest));
+    return new Requester(self.nodeId(), self.settings(), Features.upTo(lowest));
   }
 
   /// Whether the level is to be raised without being asked for.

@@ -83,7 +83,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   }
 
   /// What counts for a node's request: its static configuration in front of this one.
-  public Configs askedBy(Asker asker) {
+  public Configs askedBy(Requester asker) {
     SortedMap<String, String> both = new TreeMap<>(fixed);
     both.putAll(asker.settings());
     return new Configs(catalogue, asker.nodeId(), both);

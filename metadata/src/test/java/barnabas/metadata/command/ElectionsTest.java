@@ -120,7 +120,8 @@ class ElectionsTest {
   void aLeaderStepsAsideOnlyForACompleteReplica() {
     rulings.set(FENCED, 2, 3);
     rulings.set(ACTIVE, 2);
-    StepAside aside = new StepAside(1, 1, List.of(new StepAside.Replica(id, 0)), "a test");
+    ResignFromIsr aside =
+        new ResignFromIsr(1, 1, List.of(new ResignFromIsr.Replica(id, 0)), "a test");
 
     rulings.decide(aside);
     assertThat(state().leader()).isEqualTo(1);

@@ -223,10 +223,10 @@ class EligibilityTest {
 
       void stepAside() {
         underWay.add(
-            new StepAside(
+            new ResignFromIsr(
                 id,
                 epoch(),
-                List.of(new StepAside.Replica(partition, view().leaderEpoch())),
+                List.of(new ResignFromIsr.Replica(partition, view().leaderEpoch())),
                 "a test"));
       }
 

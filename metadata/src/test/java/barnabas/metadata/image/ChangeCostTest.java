@@ -6,8 +6,8 @@ import barnabas.metadata.House;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.command.MovePartitions;
+import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
-import barnabas.metadata.command.StepAside;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.wire.Uuid;
 import com.sun.management.ThreadMXBean;
@@ -70,11 +70,11 @@ class ChangeCostTest {
 
   private static Map<String, Long> costs(Rulings rulings) {
     PartitionId id = rulings.assigned("one", 1, 2, 3);
-    var leaving = List.of(new StepAside.Replica(id, 0));
+    var leaving = List.of(new ResignFromIsr.Replica(id, 0));
     long epoch = House.epoch(rulings.image, 1);
     var moving = List.of(new MovePartitions.Wanted("one", 0, List.of(4, 2, 3)));
     Map<String, Runnable> changes = new LinkedHashMap<>();
-    changes.put("election", () -> rulings.decide(new StepAside(1, epoch, leaving, "a test")));
+    changes.put("election", () -> rulings.decide(new ResignFromIsr(1, epoch, leaving, "a test")));
     changes.put("ISR", () -> rulings.decide(rulings.alterIsr(id, 1, 2, 3)));
     changes.put("return", () -> rulings.decide(new ReturnLeaders(List.of(id))));
     changes.put("move", () -> rulings.decide(new MovePartitions(moving, true, "")));

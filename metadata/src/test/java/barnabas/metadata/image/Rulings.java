@@ -62,7 +62,7 @@ public final class Rulings {
     Decision<A> decision =
         command.decide(
             new Situation(
-                image, configs, Asker.of(configs), 1, randomness, drained, List.of(1, 9)));
+                image, configs, Requester.of(configs), 1, randomness, drained, List.of(1, 9)));
     last = decision.events();
     lines = decision.notes().stream().map(Command.Note::text).toList();
     warnings =

@@ -9,14 +9,14 @@ import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMeter;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Installation;
 import barnabas.sim.scenario.Outfit;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ public final class BrokerMachine {
   private static final long CLOCK_OFF_MS_MAX = 5 * 24 * 3_600_000L;
 
   private final SimNode machine;
-  private final Story.Broker shape;
+  private final Scenario.Broker shape;
   private final Installation installation;
   private final Build build;
   private final Director director;
@@ -67,7 +67,7 @@ public final class BrokerMachine {
 
   public BrokerMachine(
       SimWorld world,
-      Story.Broker shape,
+      Scenario.Broker shape,
       int number,
       Build build,
       Chronicle chronicle,
@@ -118,7 +118,7 @@ public final class BrokerMachine {
   }
 
   /// As the story has drawn it.
-  public Story.Broker shape() {
+  public Scenario.Broker shape() {
     return shape;
   }
 
@@ -227,7 +227,7 @@ public final class BrokerMachine {
   }
 
   /// Ends this life in one of several ways.
-  public void end(Act.Ending how, long restartMs) {
+  public void end(Event.Ending how, long restartMs) {
     switch (how) {
       case KILLED -> end(machine::kill, restartMs);
       case POWER_CUT -> end(machine::cutPower, restartMs);

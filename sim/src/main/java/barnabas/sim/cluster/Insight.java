@@ -14,9 +14,9 @@ import barnabas.sim.check.NoElectionWithoutFault;
 import barnabas.sim.check.OneLeader;
 import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Sometimes;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class Insight {
   private final NoElectionWithoutFault calm = new NoElectionWithoutFault();
   private final Replicas replicas;
   private final Configs configs;
-  private ObjIntConsumer<Act.Moment> moments = (_, _) -> {};
+  private ObjIntConsumer<Event.Moment> moments = (_, _) -> {};
   private BiConsumer<ClusterImage, ClusterImage> onImage = (_, _) -> {};
   private QuorumStatus quorum = new QuorumStatus(-1, -1, -1, List.of(), List.of());
   private ClusterImage image = ClusterImage.EMPTY;
@@ -59,11 +59,11 @@ public final class Insight {
   /// Watches every process from now on.
   ///
   /// @param listener hears of each moment with its node's id
-  public void begin(ObjIntConsumer<Act.Moment> listener) {
+  public void begin(ObjIntConsumer<Event.Moment> listener) {
     moments = listener;
     watchPace(world.events());
     for (BrokerMachine machine : nodes) {
-      machine.onCut(() -> moments.accept(Act.Moment.TRUNCATING, machine.id()));
+      machine.onCut(() -> moments.accept(Event.Moment.TRUNCATING, machine.id()));
       machine.onStart(
           node -> {
             String process = machine.process();
@@ -162,7 +162,7 @@ public final class Insight {
       chronicle.say(() -> "%s is the controller in term %d".formatted(process, status.term()));
       world.count(Sometimes.CONTROLLER_ELECTED.words());
       calm.happened(process + " is elected controller");
-      moments.accept(Act.Moment.CONTROLLER_ELECTED, nodeId);
+      moments.accept(Event.Moment.CONTROLLER_ELECTED, nodeId);
     }
   }
 
@@ -203,13 +203,13 @@ public final class Insight {
       if (was.elr().contains(is.leader())) {
         world.count(Sometimes.ELIGIBLE_ELECTED.words());
       }
-      moments.accept(Act.Moment.LEADER_ELECTED, is.leader());
+      moments.accept(Event.Moment.LEADER_ELECTED, is.leader());
     }
     if (is.isr().size() < was.isr().size()) {
       world.count(Sometimes.ISR_SHRUNK.words());
       int minimum = inSyncMin(topic);
       if (is.isr().size() == minimum) {
-        moments.accept(Act.Moment.ISR_AT_MINIMUM, is.leader());
+        moments.accept(Event.Moment.ISR_AT_MINIMUM, is.leader());
       } else if (is.isr().size() < minimum && was.isr().size() >= minimum) {
         world.count(Sometimes.ISR_BELOW_MINIMUM.words());
       }
@@ -217,7 +217,7 @@ public final class Insight {
     for (int member : is.isr()) {
       if (!was.isr().contains(member)) {
         world.count(Sometimes.ISR_GROWN.words());
-        moments.accept(Act.Moment.ISR_GROWN, member);
+        moments.accept(Event.Moment.ISR_GROWN, member);
       }
     }
   }

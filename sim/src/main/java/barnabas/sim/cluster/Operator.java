@@ -7,8 +7,8 @@ import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.quorum.QuorumStatus;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Chronicle;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Outfit;
 import barnabas.sim.scenario.Sometimes;
 import barnabas.wire.Refusal;
@@ -32,10 +32,10 @@ public final class Operator {
     this.insight = insight;
   }
 
-  public void act(Act.OfOperator act, BrokerMachine subject) {
+  public void act(Event.OfOperator act, BrokerMachine subject) {
     switch (act) {
-      case Act.ChangeVoter _ -> changeVoter(subject.id());
-      case Act.ElectPreferred _ -> submit(new ElectLeaders(false, null), _ -> {});
+      case Event.ChangeVoter _ -> changeVoter(subject.id());
+      case Event.ElectPreferred _ -> submit(new ElectLeaders(false, null), _ -> {});
     }
   }
 

@@ -7,8 +7,8 @@ import barnabas.replica.Marker;
 import barnabas.replica.Verified;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Sometimes;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// machine.
 public final class TransactionWeather {
   private final SimWorld world;
-  private Act.@Nullable UnsteadyTransactionLink unsteady;
+  private Event.@Nullable UnsteadyTransactionLink unsteady;
   private long steadyFromNanos;
   private int stepsLeft;
   private Runnable atLastStep = () -> {};
@@ -28,13 +28,13 @@ public final class TransactionWeather {
     this.world = world;
   }
 
-  public void befall(Act.OfTransactions fault, BrokerMachine broker) {
+  public void befall(Event.OfTransactions fault, BrokerMachine broker) {
     switch (fault) {
-      case Act.UnsteadyTransactionLink link -> {
+      case Event.UnsteadyTransactionLink link -> {
         unsteady = link;
         steadyFromNanos = world.nanos() + link.ms() * 1_000_000;
       }
-      case Act.EndAtMarker(int _, int steps, Act.Ending ending, long downMs) -> {
+      case Event.EndAtMarker(int _, int steps, Event.Ending ending, long downMs) -> {
         stepsLeft = steps;
         atLastStep = () -> broker.end(ending, downMs);
       }

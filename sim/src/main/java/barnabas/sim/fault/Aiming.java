@@ -5,8 +5,8 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.ClusterRoutes;
 import barnabas.sim.cluster.Insight;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,14 +21,17 @@ public final class Aiming {
   private final Director director;
   private final Insight insight;
   private final String topic;
-  private final BiConsumer<Act.Fault, BrokerMachine> strike;
-  private final List<Act.Aimed> armed = new ArrayList<>();
+  private final BiConsumer<Event.Fault, BrokerMachine> strike;
+  private final List<Event.Aimed> armed = new ArrayList<>();
   private int lastId = 1;
   private boolean disarmed;
 
   /// @param topic whose leaders and followers are aimed at
   Aiming(
-      SimWorld world, Insight insight, String topic, BiConsumer<Act.Fault, BrokerMachine> strike) {
+      SimWorld world,
+      Insight insight,
+      String topic,
+      BiConsumer<Event.Fault, BrokerMachine> strike) {
     this.world = world;
     this.director = new Director(world);
     this.insight = insight;
@@ -36,8 +39,8 @@ public final class Aiming {
     this.strike = strike;
   }
 
-  public void arm(Act.Aimed aimed) {
-    if (aimed.moment() == Act.Moment.NOW) {
+  public void arm(Event.Aimed aimed) {
+    if (aimed.moment() == Event.Moment.NOW) {
       fire(aimed, lastId);
     } else {
       armed.add(aimed);
@@ -47,14 +50,15 @@ public final class Aiming {
 
   /// Called in the midst of a node's work. A fault that counts disk operations begins to count
   /// there; others come right after it.
-  public void happened(Act.Moment moment, int nodeId) {
-    Act.Aimed due = armed.stream().filter(each -> each.moment() == moment).findFirst().orElse(null);
+  public void happened(Event.Moment moment, int nodeId) {
+    Event.Aimed due =
+        armed.stream().filter(each -> each.moment() == moment).findFirst().orElse(null);
     if (due == null) {
       return;
     }
     armed.remove(due);
     world.count("a fault comes at " + moment);
-    if (due.fault() instanceof Act.CutPowerMidway || due.fault() instanceof Act.KillMidway) {
+    if (due.fault() instanceof Event.CutPowerMidway || due.fault() instanceof Event.KillMidway) {
       fire(due, nodeId);
     } else {
       director.soon(() -> fire(due, nodeId));
@@ -66,7 +70,7 @@ public final class Aiming {
     armed.clear();
   }
 
-  private void fire(Act.Aimed aimed, int sameId) {
+  private void fire(Event.Aimed aimed, int sameId) {
     if (disarmed) {
       return;
     }
@@ -78,9 +82,9 @@ public final class Aiming {
   }
 
   /// Who has that role now; any node if nobody has.
-  public List<BrokerMachine> victims(Act.Aimed aimed) {
+  public List<BrokerMachine> victims(Event.Aimed aimed) {
     List<BrokerMachine> all = insight.nodes();
-    if (aimed.aim() == Act.Aim.EVERY_NODE) {
+    if (aimed.aim() == Event.Aim.EVERY_NODE) {
       return all;
     }
     List<Integer> ids = candidates(aimed.aim(), aimed.choice()).filter(id -> id > 0).toList();
@@ -90,7 +94,7 @@ public final class Aiming {
             : insight.node(ids.get(aimed.choice() % ids.size())));
   }
 
-  private Stream<Integer> candidates(Act.Aim aim, int choice) {
+  private Stream<Integer> candidates(Event.Aim aim, int choice) {
     return switch (aim) {
       case ANY_NODE, EVERY_NODE -> Stream.empty();
       case SAME -> Stream.of(lastId);

@@ -8,11 +8,11 @@ import barnabas.sim.cluster.Routes;
 import barnabas.sim.history.History;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +36,8 @@ public final class Cluster {
   private final boolean shared;
   private boolean healed;
 
-  public Cluster(SimWorld world, Story story, Build build, Chronicle chronicle, History history) {
+  public Cluster(
+      SimWorld world, Scenario story, Build build, Chronicle chronicle, History history) {
     this.world = world;
     this.director = new Director(world);
     this.chronicle = chronicle;
@@ -46,7 +47,7 @@ public final class Cluster {
     this.machines = story.machines();
     this.links = new LinkTrouble(world, machines);
     this.swaps = new Swapping(world, chronicle, links);
-    for (Story.Broker shape : story.brokers()) {
+    for (Scenario.Broker shape : story.brokers()) {
       brokers.add(
           new BrokerMachine(world, shape, brokers.size(), build, chronicle, history.topics()));
     }
@@ -115,33 +116,33 @@ public final class Cluster {
   }
 
   /// Lets a fault happen.
-  public void befall(Act.Fault fault) {
+  public void befall(Event.Fault fault) {
     if (!healed) {
       strike(fault, brokers.get(fault.broker()));
     }
   }
 
   /// Lets a fault befall a node, also after all others have ended.
-  public void strike(Act.Fault fault, BrokerMachine broker) {
+  public void strike(Event.Fault fault, BrokerMachine broker) {
     if (!broker.installation().present()) {
       return;
     }
     chronicle.say(() -> "FAULT of %s: %s".formatted(broker.machine().name(), fault));
     world.count("fault " + fault.label());
-    if (!(fault instanceof Act.OfClock)) {
+    if (!(fault instanceof Event.OfClock)) {
       insight.expectCalm(false);
     }
     switch (fault) {
-      case Act.OfPeers of -> peers.befall(of, broker);
-      case Act.Loss of -> losses.befall(of, broker);
-      case Act.OfOperator of -> operator.act(of, broker);
-      case Act.OfProcess of -> processes.befall(of, broker);
-      case Act.OfDisk of -> disks.befall(of, broker);
-      case Act.OfLink of -> links.befall(of, broker);
-      case Act.OfClock of -> befall(of, broker);
-      case Act.OfTransactions of -> broker.transactions().befall(of, broker);
-      case Act.SwapDisk swap -> swaps.befall(swap, broker);
-      case Act.Rot of -> {
+      case Event.OfPeers of -> peers.befall(of, broker);
+      case Event.Loss of -> losses.befall(of, broker);
+      case Event.OfOperator of -> operator.act(of, broker);
+      case Event.OfProcess of -> processes.befall(of, broker);
+      case Event.OfDisk of -> disks.befall(of, broker);
+      case Event.OfLink of -> links.befall(of, broker);
+      case Event.OfClock of -> befall(of, broker);
+      case Event.OfTransactions of -> broker.transactions().befall(of, broker);
+      case Event.SwapDisk swap -> swaps.befall(swap, broker);
+      case Event.Rot of -> {
         if (!swaps.underWay()) {
           rot.befall(of, broker);
         }
@@ -149,12 +150,12 @@ public final class Cluster {
     }
   }
 
-  private void befall(Act.OfClock fault, BrokerMachine broker) {
+  private void befall(Event.OfClock fault, BrokerMachine broker) {
     switch (fault) {
-      case Act.JumpClock(int _, long ms) -> broker.machine().jumpWall(ms);
-      case Act.StrobeClock(int _, long jumpMs, long everyMs, int times) ->
+      case Event.JumpClock(int _, long ms) -> broker.machine().jumpWall(ms);
+      case Event.StrobeClock(int _, long jumpMs, long everyMs, int times) ->
           strobe(broker, jumpMs, everyMs, times);
-      case Act.JumpClientClock(int _, String client, long ms) -> {
+      case Event.JumpClientClock(int _, String client, long ms) -> {
         world.node(client).jumpWall(ms);
         broker.stampsAreWrong(world.node(client));
       }

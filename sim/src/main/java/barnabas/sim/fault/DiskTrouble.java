@@ -4,9 +4,9 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.DiskWeather;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -27,38 +27,38 @@ final class DiskTrouble {
     this.chronicle = chronicle;
   }
 
-  void befall(Act.OfDisk fault, BrokerMachine broker) {
+  void befall(Event.OfDisk fault, BrokerMachine broker) {
     DiskWeather weather = broker.weather();
     switch (fault) {
-      case Act.FailDisk f -> {
+      case Event.FailDisk f -> {
         broker.downNextMs(f.downMs());
         weather.fail(f.kind(), f.times());
       }
-      case Act.FillDisk(int _, long leftBytes, long ms) -> {
+      case Event.FillDisk(int _, long leftBytes, long ms) -> {
         weather.filled();
         for (SimMedium medium : broker.media()) {
           medium.capacity(medium.usedBytes() + leftBytes);
           director.later(ms, () -> medium.capacity(SimMedium.ROOMY_BYTES));
         }
       }
-      case Act.ReadOnlyDisk(int _, long ms) -> {
+      case Event.ReadOnlyDisk(int _, long ms) -> {
         weather.readOnly(true);
         director.later(ms, () -> weather.readOnly(false));
       }
-      case Act.BadSector(int _, int bytes, long ms) -> badSector(broker, bytes, ms);
-      case Act.UnreadableFiles(int _, String files, long ms) -> {
+      case Event.BadSector(int _, int bytes, long ms) -> badSector(broker, bytes, ms);
+      case Event.UnreadableFiles(int _, String files, long ms) -> {
         weather.unreadable(Pattern.compile(files));
         director.later(ms, () -> weather.unreadable(null));
       }
-      case Act.SlowDisk(int _, long nanosMax, long ms) -> {
+      case Event.SlowDisk(int _, long nanosMax, long ms) -> {
         weather.slow(nanosMax);
         director.later(ms, () -> weather.slow(0));
       }
-      case Act.StallDisk(int _, long ms) ->
+      case Event.StallDisk(int _, long ms) ->
           weather.stall(world.nanos() + ms * NANOS_PER_MS, world::nanos);
-      case Act.FreezeDisk(int _, long ms) ->
+      case Event.FreezeDisk(int _, long ms) ->
           broker.media().forEach(medium -> medium.freezeUntil(world.nanos() + ms * NANOS_PER_MS));
-      case Act.HangDisk(int _, long ms) -> {
+      case Event.HangDisk(int _, long ms) -> {
         weather.hang();
         int life = broker.machine().lives();
         director.later(

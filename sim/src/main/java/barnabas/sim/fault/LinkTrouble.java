@@ -4,8 +4,8 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWires;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import java.util.List;
 
 /// Cuts, slows and forgets what lies between brokers and others, and holds up clients. Owned by the
@@ -24,11 +24,11 @@ final class LinkTrouble {
     this.everybody = everybody;
   }
 
-  void befall(Act.OfLink fault, BrokerMachine broker) {
+  void befall(Event.OfLink fault, BrokerMachine broker) {
     String name = broker.machine().name();
     SimWires wires = world.wires();
     switch (fault) {
-      case Act.SlowLink(int _, String peer, long nanos, long ms) -> {
+      case Event.SlowLink(int _, String peer, long nanos, long ms) -> {
         wires.slow(name, peer, nanos);
         wires.slow(peer, name, nanos);
         director.later(
@@ -38,17 +38,17 @@ final class LinkTrouble {
               wires.slow(peer, name, 0);
             });
       }
-      case Act.CutLink(int _, String peer, Act.Direction direction, long ms) ->
+      case Event.CutLink(int _, String peer, Event.Direction direction, long ms) ->
           cut(name, peer, direction, ms);
-      case Act.Isolate(int _, Act.Direction direction, long ms) -> {
+      case Event.Isolate(int _, Event.Direction direction, long ms) -> {
         for (String peer : others(name)) {
           cut(name, peer, direction, ms);
         }
       }
-      case Act.ResetConnections _ -> broker.machine().resetConnections();
-      case Act.ForgetConnections _ -> broker.machine().forgetConnections(FORGOTTEN_PERCENT);
-      case Act.PauseClient(int _, String client, long ms) -> world.node(client).pause(ms);
-      case Act.ReadSlowly(int _, String client, int bytes, long everyMs, long ms) -> {
+      case Event.ResetConnections _ -> broker.machine().resetConnections();
+      case Event.ForgetConnections _ -> broker.machine().forgetConnections(FORGOTTEN_PERCENT);
+      case Event.PauseClient(int _, String client, long ms) -> world.node(client).pause(ms);
+      case Event.ReadSlowly(int _, String client, int bytes, long everyMs, long ms) -> {
         world.node(client).reads(new SimNode.Reading(bytes, everyMs * 1_000_000));
         director.later(ms, () -> world.node(client).reads(SimNode.Reading.AT_ONCE));
       }
@@ -75,12 +75,12 @@ final class LinkTrouble {
     everybody.forEach(name -> world.node(name).reads(SimNode.Reading.AT_ONCE));
   }
 
-  private void cut(String broker, String peer, Act.Direction direction, long ms) {
+  private void cut(String broker, String peer, Event.Direction direction, long ms) {
     SimWires wires = world.wires();
-    if (direction != Act.Direction.FROM_BROKER) {
+    if (direction != Event.Direction.FROM_BROKER) {
       wires.cutDirection(peer, broker);
     }
-    if (direction != Act.Direction.TO_BROKER) {
+    if (direction != Event.Direction.TO_BROKER) {
       wires.cutDirection(broker, peer);
     }
     director.later(ms, () -> wires.heal(broker, peer));

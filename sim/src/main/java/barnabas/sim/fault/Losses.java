@@ -8,9 +8,9 @@ import barnabas.sim.cluster.Insight;
 import barnabas.sim.history.History;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Sometimes;
 import java.util.Collections;
 import java.util.List;
@@ -45,11 +45,11 @@ final class Losses {
     this.convergence = new Convergence(world, insight);
   }
 
-  void befall(Act.Loss fault, BrokerMachine node) {
+  void befall(Event.Loss fault, BrokerMachine node) {
     switch (fault) {
-      case Act.RotReplica rot -> damage(rot, loser == null ? node : loser);
-      case Act.DestroyDisk destroy when destroy.older() -> outdate(destroy, node);
-      case Act.DestroyDisk destroy ->
+      case Event.RotReplica rot -> damage(rot, loser == null ? node : loser);
+      case Event.DestroyDisk destroy when destroy.older() -> outdate(destroy, node);
+      case Event.DestroyDisk destroy ->
           replace(destroy, node, Collections.nCopies(node.media().size(), SimMedium.Image.EMPTY));
     }
   }
@@ -59,7 +59,7 @@ final class Losses {
   }
 
   /// A copy is told from the original by a later start that the others know of.
-  private void outdate(Act.DestroyDisk fault, BrokerMachine node) {
+  private void outdate(Event.DestroyDisk fault, BrokerMachine node) {
     if (node.serves()) {
       List<SimMedium.Image> copies = node.media().stream().map(SimMedium::image).toList();
       node.end(node.machine()::kill, 0);
@@ -75,7 +75,7 @@ final class Losses {
     }
   }
 
-  private void replace(Act.DestroyDisk fault, BrokerMachine node, List<SimMedium.Image> disks) {
+  private void replace(Event.DestroyDisk fault, BrokerMachine node, List<SimMedium.Image> disks) {
     node.end(node.machine()::kill, fault.downMs());
     if (loser != null || !isRedundant(node) || node.refusesToStart()) {
       chronicle.say(() -> node.machine().name() + " keeps its disks");
@@ -116,7 +116,7 @@ final class Losses {
   }
 
   /// After an unclean end, damage near a log's end would look like a write that never ended.
-  private void damage(Act.RotReplica fault, BrokerMachine node) {
+  private void damage(Event.RotReplica fault, BrokerMachine node) {
     loser = node;
     node.stop(fault.downMs());
     node.whenDown(

@@ -3,8 +3,8 @@ package barnabas.sim.fault;
 import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.ports.SimWires;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Outfit;
 import java.util.HashSet;
 import java.util.List;
@@ -29,17 +29,17 @@ final class PeerTrouble {
     this.everybody = everybody;
   }
 
-  void befall(Act.OfPeers fault, BrokerMachine node) {
+  void befall(Event.OfPeers fault, BrokerMachine node) {
     String name = node.machine().name();
     switch (fault) {
-      case Act.CutPeers cut -> cut(name, cut);
-      case Act.FlapPeers flap -> flap(name, flap, flap.times());
-      case Act.Split(int _, int peers, long ms) -> split(name, peers, ms);
-      case Act.SlowPeers(int _, int peers, long nanos, long ms) -> {
+      case Event.CutPeers cut -> cut(name, cut);
+      case Event.FlapPeers flap -> flap(name, flap, flap.times());
+      case Event.Split(int _, int peers, long ms) -> split(name, peers, ms);
+      case Event.SlowPeers(int _, int peers, long nanos, long ms) -> {
         slow(name, peers, nanos);
         director.later(ms, () -> slow(name, peers, 0));
       }
-      case Act.DelayConnections(int _, int percent, long msMax) -> {
+      case Event.DelayConnections(int _, int percent, long msMax) -> {
         node.machine().delayConnections(percent, msMax);
         lateUntilNanos = Math.max(lateUntilNanos, world.nanos() + msMax * 1_000_000);
       }
@@ -56,29 +56,29 @@ final class PeerTrouble {
     healed = true;
   }
 
-  private void cut(String name, Act.CutPeers cut) {
+  private void cut(String name, Event.CutPeers cut) {
     for (String peer : peers(name, cut.peers())) {
-      if (cut.direction() != Act.Direction.FROM_BROKER) {
+      if (cut.direction() != Event.Direction.FROM_BROKER) {
         cut(peer, name, cut.traffic());
       }
-      if (cut.direction() != Act.Direction.TO_BROKER) {
+      if (cut.direction() != Event.Direction.TO_BROKER) {
         cut(name, peer, cut.traffic());
       }
       director.later(cut.ms(), () -> wires.heal(name, peer));
     }
   }
 
-  private void cut(String from, String to, Act.Traffic traffic) {
-    if (traffic != Act.Traffic.BETWEEN_BROKERS) {
+  private void cut(String from, String to, Event.Traffic traffic) {
+    if (traffic != Event.Traffic.BETWEEN_BROKERS) {
       wires.cutDirection(from, to, Outfit.CONTROLLER_PORT);
     }
-    if (traffic != Act.Traffic.TO_CONTROLLERS) {
+    if (traffic != Event.Traffic.TO_CONTROLLERS) {
       wires.cutDirection(from, to, Outfit.PORT);
       wires.cutDirection(from, to, Outfit.INTER_BROKER_PORT);
     }
   }
 
-  private void flap(String name, Act.FlapPeers flap, int times) {
+  private void flap(String name, Event.FlapPeers flap, int times) {
     if (times > 0 && !healed) {
       cut(name, flap.cut());
       director.later(flap.cut().ms() + flap.pauseMs(), () -> flap(name, flap, times - 1));

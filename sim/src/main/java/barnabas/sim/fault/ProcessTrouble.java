@@ -3,8 +3,8 @@ package barnabas.sim.fault;
 import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 
 /// Ends brokers' processes in all the ways there are. Owned by the cluster.
 final class ProcessTrouble {
@@ -15,34 +15,34 @@ final class ProcessTrouble {
     this.director = new Director(world);
   }
 
-  void befall(Act.OfProcess fault, BrokerMachine broker) {
+  void befall(Event.OfProcess fault, BrokerMachine broker) {
     SimNode machine = broker.machine();
     switch (fault) {
-      case Act.Kill(int _, long downMs) -> broker.end(machine::kill, downMs);
-      case Act.CutPower(int _, long downMs) -> broker.end(machine::cutPower, downMs);
-      case Act.CutPowerMidway(int _, int operations, long downMs) -> {
+      case Event.Kill(int _, long downMs) -> broker.end(machine::kill, downMs);
+      case Event.CutPower(int _, long downMs) -> broker.end(machine::cutPower, downMs);
+      case Event.CutPowerMidway(int _, int operations, long downMs) -> {
         broker.downNextMs(downMs);
         machine.cutPowerAfter(operations);
       }
-      case Act.CutPowerAt(int _, String files, int operations, long downMs) -> {
+      case Event.CutPowerAt(int _, String files, int operations, long downMs) -> {
         broker.downNextMs(downMs);
         broker.weather().await(files, () -> machine.cutPowerAfter(operations));
       }
-      case Act.KillMidway(int _, int operations, long downMs) -> {
+      case Event.KillMidway(int _, int operations, long downMs) -> {
         broker.downNextMs(downMs);
         machine.killAfter(operations);
       }
-      case Act.KillStarts(int _, var operations) -> {
+      case Event.KillStarts(int _, var operations) -> {
         operations.forEach(broker::killNextStartAfter);
         broker.end(machine::kill, 0);
       }
-      case Act.KillTwice(int _, long gapMs) -> {
+      case Event.KillTwice(int _, long gapMs) -> {
         broker.end(machine::kill, 0);
         later(gapMs, () -> broker.end(machine::kill, 0));
       }
-      case Act.Storm(int _, int kills, long everyMs) -> storm(broker, kills, everyMs);
-      case Act.Stop(int _, long downMs) -> broker.stop(downMs);
-      case Act.EndStopping(int _, int operations, boolean power, long downMs) -> {
+      case Event.Storm(int _, int kills, long everyMs) -> storm(broker, kills, everyMs);
+      case Event.Stop(int _, long downMs) -> broker.stop(downMs);
+      case Event.EndStopping(int _, int operations, boolean power, long downMs) -> {
         if (broker.serves()) {
           broker.stop(downMs);
           broker.downNextMs(downMs);
@@ -53,8 +53,8 @@ final class ProcessTrouble {
           }
         }
       }
-      case Act.Pause(int _, long ms) -> machine.pause(ms);
-      case Act.Starve(int _, long taskNanosMax, long ms) -> machine.starve(taskNanosMax, ms);
+      case Event.Pause(int _, long ms) -> machine.pause(ms);
+      case Event.Starve(int _, long taskNanosMax, long ms) -> machine.starve(taskNanosMax, ms);
     }
   }
 

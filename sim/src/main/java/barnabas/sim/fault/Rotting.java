@@ -4,9 +4,9 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.history.History;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -56,26 +56,26 @@ final class Rotting {
   }
 
   /// Damages what a broker stores, if it has served since it was damaged last.
-  void befall(Act.Rot fault, BrokerMachine broker) {
+  void befall(Event.Rot fault, BrokerMachine broker) {
     if (Integer.valueOf(broker.starts()).equals(startsBefore.get(broker))) {
       chronicle.say(() -> "nothing rots: " + broker.machine().name() + " has not served since");
       return;
     }
     startsBefore.put(broker, broker.starts());
     switch (fault) {
-      case Act.RotFiles(int _, int bits, long downMs) -> {
+      case Event.RotFiles(int _, int bits, long downMs) -> {
         // A torn end is told from damage by the checkpoint alone: no start is under way.
         if (broker.serves()) {
           broker.end(broker.machine()::kill, downMs);
           rots(broker).forEach(rot -> rot.flipAnywhere(Rot.MADE_ANEW, bits));
         }
       }
-      case Act.RotRecords(int _, Act.Ending ending, int bits, long downMs) -> {
+      case Event.RotRecords(int _, Event.Ending ending, int bits, long downMs) -> {
         broker.end(ending, downMs);
         broker.whenDown(() -> records(broker, bits));
       }
-      case Act.RotJournal(int _, int bits, long downMs) -> journal(broker, bits, downMs);
-      case Act.RotMetadata(int _, long ms) -> metadata(broker, ms);
+      case Event.RotJournal(int _, int bits, long downMs) -> journal(broker, bits, downMs);
+      case Event.RotMetadata(int _, long ms) -> metadata(broker, ms);
     }
   }
 

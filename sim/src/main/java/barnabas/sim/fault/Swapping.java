@@ -4,9 +4,9 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMedium.Image;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
 import java.util.List;
 
 /// Puts other disks in the place of a broker's own for a while: empty ones, and copies of an
@@ -34,7 +34,7 @@ final class Swapping {
     this.links = links;
   }
 
-  void befall(Act.SwapDisk fault, BrokerMachine broker) {
+  void befall(Event.SwapDisk fault, BrokerMachine broker) {
     List<SimMedium> media = broker.media();
     boolean tells = broker.serves() && !broker.weather().wasFilled();
     if (media.size() < 2 || !tells || repairs.areDue()) {

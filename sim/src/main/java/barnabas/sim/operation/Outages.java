@@ -5,7 +5,7 @@ import barnabas.sim.check.Violation;
 import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.Convergence;
 import barnabas.sim.cluster.Insight;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Sometimes;
 import barnabas.sim.workload.ProbeClient;
 import barnabas.sim.workload.Stage;
@@ -45,7 +45,7 @@ public final class Outages {
   }
 
   /// Does nothing where the cluster needs that node.
-  public void bear(Act.Aimed outage) {
+  public void bear(Event.Aimed outage) {
     BrokerMachine victim = stage.cluster().aiming().victims(outage).getFirst();
     if (!canSpare(victim.id())) {
       return;
@@ -92,11 +92,11 @@ public final class Outages {
             .allMatch(each -> each.replicas().size() > insight.inSyncMin(topic));
   }
 
-  private static long boundMs(Act.Fault fault) {
+  private static long boundMs(Event.Fault fault) {
     return switch (fault) {
-      case Act.Kill _, Act.Stop _ -> DEAD_MS_MAX;
-      case Act.OfDisk _ -> AILING_MS_MAX;
-      case Act.CutPeers cut when cut.traffic() != Act.Traffic.ALL -> AILING_MS_MAX;
+      case Event.Kill _, Event.Stop _ -> DEAD_MS_MAX;
+      case Event.OfDisk _ -> AILING_MS_MAX;
+      case Event.CutPeers cut when cut.traffic() != Event.Traffic.ALL -> AILING_MS_MAX;
       default -> SILENT_MS_MAX;
     };
   }

@@ -15,7 +15,7 @@ import barnabas.sim.check.Violation;
 import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.ClusterRoutes;
 import barnabas.sim.cluster.Insight;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Sometimes;
 import barnabas.sim.workload.Stage;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class Oversight {
       }
     }
     stage.world().count(Sometimes.LEVEL_RAISED.words());
-    stage.cluster().aiming().happened(Act.Moment.LEVEL_RAISED, insight.quorum().leaderId());
+    stage.cluster().aiming().happened(Event.Moment.LEVEL_RAISED, insight.quorum().leaderId());
   }
 
   private void created(
@@ -132,13 +132,13 @@ final class Oversight {
     }
     for (int replica : is.replicas()) {
       if (!was.replicas().contains(replica)) {
-        stage.cluster().aiming().happened(Act.Moment.REPLICA_ADDED, replica);
+        stage.cluster().aiming().happened(Event.Moment.REPLICA_ADDED, replica);
       }
     }
     for (int replica : was.replicas()) {
       if (!is.replicas().contains(replica)) {
         stage.world().count(Sometimes.REPLICA_REMOVED.words());
-        stage.cluster().aiming().happened(Act.Moment.REPLICA_REMOVED, replica);
+        stage.cluster().aiming().happened(Event.Moment.REPLICA_REMOVED, replica);
       }
     }
   }

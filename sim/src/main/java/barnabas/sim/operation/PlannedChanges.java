@@ -6,9 +6,9 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.Convergence;
 import barnabas.sim.cluster.Insight;
 import barnabas.sim.ports.SimWorld;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.sim.stock.Library;
 import barnabas.sim.workload.Stage;
 import barnabas.sim.workload.WriterClient;
@@ -56,7 +56,8 @@ public final class PlannedChanges {
     var settings =
         new TreeMap<>(Map.of("enable.idempotence", "false", "acks", "1", "linger.ms", "0"));
     WriterClient writer =
-        new WriterClient(stage, writerNumber, new Story.Writer(0, settings, Library.KAFKA_CLIENTS));
+        new WriterClient(
+            stage, writerNumber, new Scenario.Writer(0, settings, Library.KAFKA_CLIENTS));
     writer.promiseAll();
     during(writer, () -> leader.stop(0));
     during(writer, () -> stage.cluster().operator().submit(new ElectLeaders(false, null), _ -> {}));
@@ -68,7 +69,7 @@ public final class PlannedChanges {
   private void during(WriterClient writer, Runnable change) {
     delayLinks(LINK_NANOS);
     for (int i = 0; i < WRITES; i++) {
-      writer.write(new Act.Write(0, topic, 3, 8, true));
+      writer.write(new Event.Write(0, topic, 3, 8, true));
       if (i == WRITES / 5) {
         change.run();
       }

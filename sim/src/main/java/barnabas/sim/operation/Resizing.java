@@ -8,8 +8,8 @@ import barnabas.sim.cluster.BrokerMachine;
 import barnabas.sim.cluster.ClusterRoutes;
 import barnabas.sim.cluster.Insight;
 import barnabas.sim.cluster.Operator;
-import barnabas.sim.scenario.Act;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.workload.Stage;
 import java.util.List;
 import java.util.Objects;
@@ -42,8 +42,8 @@ final class Resizing {
 
   /// Whether it has registered, and got the vote that its settings give it.
   boolean hasJoined(BrokerMachine node) {
-    Story.Roles roles = Objects.requireNonNull(node.shape().roles());
-    boolean invited = roles.entry() == Story.Entry.LATER && node.id() <= roles.voters();
+    Scenario.Roles roles = Objects.requireNonNull(node.shape().roles());
+    boolean invited = roles.entry() == Scenario.Entry.LATER && node.id() <= roles.voters();
     return (!roles.broker() || isRegistered(node.id()))
         && (!invited || insight.voters().contains(node.id()));
   }
@@ -93,7 +93,7 @@ final class Resizing {
   /// Ends its process for good.
   void retire(BrokerMachine node) {
     node.installation().present(false);
-    node.end(Act.Ending.KILLED, 0);
+    node.end(Event.Ending.KILLED, 0);
   }
 
   private boolean drain(int id) {

@@ -1,6 +1,6 @@
 package barnabas.sim.scenario;
 
-import barnabas.broker.World;
+import barnabas.broker.Ports;
 import barnabas.sim.ports.DiskFaults;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 ///
 /// @param lies disk operations that are left out though they are said to be done
 /// @param ports puts something between a node and its ports
-public record Build(Predicate<DiskFaults.Operation> lies, UnaryOperator<World> ports) {
+public record Build(Predicate<DiskFaults.Operation> lies, UnaryOperator<Ports> ports) {
 
   /// The product as it is.
   public static final Build SOUND = new Build(_ -> false, UnaryOperator.identity());

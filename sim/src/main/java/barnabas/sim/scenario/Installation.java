@@ -10,16 +10,16 @@ public final class Installation {
   /// The highest `barnabas.version` of the previous release.
   public static final String PREVIOUS_LEVEL = "" + (Features.MOVES_LEVEL - 1);
 
-  private final Story.Broker drawn;
+  private final Scenario.Broker drawn;
   private boolean present;
   private boolean alone;
   private boolean previous;
 
-  public Installation(Story.Broker drawn) {
-    Story.Entry entry = drawn.roles() == null ? Story.Entry.ALONE : drawn.roles().entry();
+  public Installation(Scenario.Broker drawn) {
+    Scenario.Entry entry = drawn.roles() == null ? Scenario.Entry.ALONE : drawn.roles().entry();
     this.drawn = drawn;
-    this.present = entry != Story.Entry.LATER;
-    this.alone = entry == Story.Entry.ALONE;
+    this.present = entry != Scenario.Entry.LATER;
+    this.alone = entry == Scenario.Entry.ALONE;
     this.previous = drawn.isOfPreviousRelease();
   }
 
@@ -42,7 +42,7 @@ public final class Installation {
     previous = value;
   }
 
-  public Story.Broker shape() {
+  public Scenario.Broker shape() {
     SortedMap<String, String> keys = new TreeMap<>(drawn.keys());
     keys.compute(Features.LEVEL_MAX_KEY, (_, _) -> previous ? PREVIOUS_LEVEL : null);
     return drawn.with(keys, drawn.directories(), alone ? null : drawn.roles());

@@ -58,15 +58,15 @@ public record Layout(
         hazards.get(chance.nextInt(hazards.size())));
   }
 
-  public Story.Roles roles(int node, boolean bootstraps, boolean sharedListener) {
+  public Scenario.Roles roles(int node, boolean bootstraps, boolean sharedListener) {
     boolean controller = node < controllers;
     boolean joins = node >= voters && (controller || bootstraps);
-    return new Story.Roles(
+    return new Scenario.Roles(
         node >= nodes - brokers,
         controller,
         voters,
         joins ? controllers : 0,
         sharedListener,
-        Story.Entry.AT_ONCE);
+        Scenario.Entry.AT_ONCE);
   }
 }

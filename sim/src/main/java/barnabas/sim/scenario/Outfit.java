@@ -3,7 +3,7 @@ package barnabas.sim.scenario;
 import barnabas.auth.ListenerSecurity;
 import barnabas.broker.ClusterSettings;
 import barnabas.broker.NodeSettings;
-import barnabas.broker.World;
+import barnabas.broker.Ports;
 import barnabas.broker.session.SessionLimits;
 import barnabas.link.Peer;
 import barnabas.metadata.config.ConfigCatalogue;
@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /// What a broker's process has on its machine: its ports and its settings. A value.
 ///
 /// @param id the broker's number in its cluster
-public record Outfit(SimNode machine, Story.Broker shape, int id) {
+public record Outfit(SimNode machine, Scenario.Broker shape, int id) {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   public static final int PORT = 9092;
   public static final int CONTROLLER_PORT = 9093;
@@ -55,20 +55,20 @@ public record Outfit(SimNode machine, Story.Broker shape, int id) {
 
   /// The ports of this life of the machine. As in a real process, a single loop writes its journals
   /// itself.
-  public World ports() {
+  public Ports ports() {
     List<Loop> loops =
         IntStream.range(0, shape.loops()).<Loop>mapToObj(i -> machine.loop("loop-" + i)).toList();
-    List<World.Directory> disks =
+    List<Ports.Directory> disks =
         directories()
             .mapToObj(
                 i ->
-                    new World.Directory(
+                    new Ports.Directory(
                         machine.disk(folder(i)),
                         loops.size() == 1
                             ? loops.getFirst()
                             : machine.blockingLoop("journal-" + i)))
             .toList();
-    return new World(
+    return new Ports(
         loops,
         quorumLoop(),
         disks,
@@ -87,7 +87,7 @@ public record Outfit(SimNode machine, Story.Broker shape, int id) {
   }
 
   public NodeSettings settings() {
-    Story.Roles roles = shape.roles();
+    Scenario.Roles roles = shape.roles();
     if (roles == null) {
       return settings(List.of(listener(CLIENTS, PORT)));
     }
@@ -111,7 +111,7 @@ public record Outfit(SimNode machine, Story.Broker shape, int id) {
                 secured ? Map.of(CONTROLLER, Secured.NODE, BROKERS, Secured.NODE) : Map.of()));
   }
 
-  private static Discovery discovery(Story.Roles roles) {
+  private static Discovery discovery(Scenario.Roles roles) {
     return new Discovery(
         IntStream.rangeClosed(1, roles.bootstrap() > 0 ? 0 : roles.voters())
             .mapToObj(voter -> new Peer(voter, controllerAddress(voter)))

@@ -33,7 +33,7 @@ final class Brokers {
   private static final int JITTER_PERCENT = 20;
   private static final int DOUBLINGS_MAX = 10;
 
-  private final Surroundings surroundings;
+  private final ClientContext surroundings;
   private final ClientSettings settings;
   private final Runnable changed;
   private final Set<String> wanted = new TreeSet<>();
@@ -54,7 +54,7 @@ final class Brokers {
   private record Topic(Uuid id, Map<Integer, Leader> leaders) {}
 
   /// @param changed called after new metadata, and at the end of a reconnect backoff
-  Brokers(Surroundings surroundings, ClientSettings settings, Runnable changed) {
+  Brokers(ClientContext surroundings, ClientSettings settings, Runnable changed) {
     this.surroundings = surroundings;
     this.settings = settings;
     this.changed = changed;

@@ -8,7 +8,7 @@ import barnabas.client.TopicPartition;
 final class LibrdkafkaQueue extends PartitionQueue {
   private boolean bumpDue;
 
-  LibrdkafkaQueue(TopicPartition partition, Surroundings surroundings, boolean idempotent) {
+  LibrdkafkaQueue(TopicPartition partition, ClientContext surroundings, boolean idempotent) {
     super(partition, surroundings, idempotent);
   }
 

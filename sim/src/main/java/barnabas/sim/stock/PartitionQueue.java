@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class PartitionQueue permits JavaQueue, LibrdkafkaQueue {
   final TopicPartition partition;
   final List<Batch> batches = new ArrayList<>();
-  final Surroundings surroundings;
+  final ClientContext surroundings;
   final boolean idempotent;
   short epoch;
   int nextSequence;
@@ -21,7 +21,7 @@ abstract sealed class PartitionQueue permits JavaQueue, LibrdkafkaQueue {
   /// The sequence behind the highest acknowledged one.
   int nextAcknowledged;
 
-  PartitionQueue(TopicPartition partition, Surroundings surroundings, boolean idempotent) {
+  PartitionQueue(TopicPartition partition, ClientContext surroundings, boolean idempotent) {
     this.partition = partition;
     this.surroundings = surroundings;
     this.idempotent = idempotent;

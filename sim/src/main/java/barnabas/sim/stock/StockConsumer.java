@@ -40,7 +40,7 @@ public final class StockConsumer {
   private static final int CONSUMER = -1;
   private static final int IN_FLIGHT_MAX = 100;
 
-  private final Surroundings surroundings;
+  private final ClientContext surroundings;
   private final Library library;
   private final ConsumerSettings settings;
   private final ConsumerListener listener;
@@ -51,7 +51,7 @@ public final class StockConsumer {
   private boolean closed;
 
   public StockConsumer(
-      Surroundings surroundings,
+      ClientContext surroundings,
       Library library,
       ConsumerSettings settings,
       ConsumerListener listener,

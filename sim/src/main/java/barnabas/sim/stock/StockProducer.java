@@ -29,7 +29,7 @@ public final class StockProducer {
   private static final short PRODUCE_VERSION = 11;
   private static final long NO_PRODUCER = -1;
 
-  private final Surroundings surroundings;
+  private final ClientContext surroundings;
   private final Library library;
   private final ProducerSettings settings;
   private final Brokers brokers;
@@ -43,7 +43,7 @@ public final class StockProducer {
   /// A record that waits for its topic's metadata.
   private record Unrouted(ProducerRecord record, long takenMs, Delivery delivery) {}
 
-  public StockProducer(Surroundings surroundings, Library library, ProducerSettings settings) {
+  public StockProducer(ClientContext surroundings, Library library, ProducerSettings settings) {
     this.surroundings = surroundings;
     this.library = library;
     this.settings = settings;

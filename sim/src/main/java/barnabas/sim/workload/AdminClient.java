@@ -9,8 +9,8 @@ import barnabas.client.TopicPartition;
 import barnabas.sim.check.Change;
 import barnabas.sim.check.TopicFacts;
 import barnabas.sim.history.Tap;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.wire.DeleteRecordsRequest;
 import barnabas.wire.DeleteRecordsResponse;
 import barnabas.wire.ErrorCode;
@@ -56,7 +56,7 @@ final class AdminClient extends Client {
     return !busy && waiting.isEmpty();
   }
 
-  void create(Story.Topic topic) {
+  void create(Scenario.Topic topic) {
     enqueue(
         () -> {
           TopicFacts facts =

@@ -1,8 +1,8 @@
 package barnabas.sim.workload;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.scenario.Act;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,7 +18,7 @@ public final class Cast {
   private final List<TransformerCrowd> pipelines = new ArrayList<>();
   private final List<AdminClient> admins = new ArrayList<>();
 
-  public Cast(Stage stage, Story story) {
+  public Cast(Stage stage, Scenario story) {
     this.stage = stage;
     for (int i = 0; i < story.clusters(); i++) {
       admins.add(new AdminClient(stage, i));
@@ -26,16 +26,16 @@ public final class Cast {
   }
 
   /// Makes the first topics.
-  public void prepare(Story story) {
+  public void prepare(Scenario story) {
     story.topics().forEach(this::create);
   }
 
   /// Brings the others in, once the first topics are there.
-  public void enter(Story story) {
-    for (Story.Writer writer : story.writers()) {
+  public void enter(Scenario story) {
+    for (Scenario.Writer writer : story.writers()) {
       writers.add(new WriterClient(stage, writers.size(), writer));
     }
-    for (Story.Reader reader : story.readers()) {
+    for (Scenario.Reader reader : story.readers()) {
       int partitions =
           story.topics().stream()
               .filter(topic -> topic.name().equals(reader.topic()))
@@ -44,48 +44,48 @@ public final class Cast {
               .partitions();
       readers.add(new ReaderClient(stage, readers.size(), reader, partitions));
     }
-    for (Story.Group group : story.groups()) {
+    for (Scenario.Group group : story.groups()) {
       groups.add(new GroupCrowd(stage, groups.size(), group));
     }
-    for (Story.Repeater repeater : story.repeaters()) {
+    for (Scenario.Repeater repeater : story.repeaters()) {
       repeaters.add(new RepeaterClient(stage, repeaters.size(), repeater));
     }
-    for (Story.Transactor transactor : story.transactors()) {
+    for (Scenario.Transactor transactor : story.transactors()) {
       transactors.add(new TransactorClient(stage, transactors.size(), transactor));
     }
     story.pipelines().forEach(pipeline -> pipelines.add(new TransformerCrowd(stage, pipeline)));
   }
 
-  private void create(Story.Topic topic) {
+  private void create(Scenario.Topic topic) {
     admins.get(topic.broker()).create(topic);
   }
 
   /// Lets a client do something.
-  public void act(Act.Deed deed) {
+  public void act(Event.Deed deed) {
     stage.chronicle().say(() -> "deed " + deed);
     switch (deed) {
-      case Act.Write write -> writers.get(write.writer()).write(write);
-      case Act.RestartWriter(int writer) -> writers.get(writer).restart();
-      case Act.Join(int group) -> groups.get(group).join();
-      case Act.Leave(int group) -> groups.get(group).leave();
-      case Act.Die(int group) -> groups.get(group).die();
-      case Act.CommitLate(int group) -> groups.get(group).commitLate();
-      case Act.Send(int repeater, boolean again) -> repeaters.get(repeater).send(again);
-      case Act.Transact transact -> transactors.get(transact.transactor()).transact(transact);
-      case Act.StartTransformer(int pipeline) -> pipelines.get(pipeline).start();
-      case Act.KillTransformer(int pipeline) -> pipelines.get(pipeline).kill();
-      case Act.StallTransformer stall -> pipelines.get(stall.pipeline()).stall(stall);
-      case Act.CreateTopic(Story.Topic topic) -> create(topic);
-      case Act.DeleteTopic(int broker, String topic) -> admins.get(broker).delete(topic);
-      case Act.RemakeTopic(int broker, String topic, int partitions) ->
+      case Event.Write write -> writers.get(write.writer()).write(write);
+      case Event.RestartWriter(int writer) -> writers.get(writer).restart();
+      case Event.Join(int group) -> groups.get(group).join();
+      case Event.Leave(int group) -> groups.get(group).leave();
+      case Event.Die(int group) -> groups.get(group).die();
+      case Event.CommitLate(int group) -> groups.get(group).commitLate();
+      case Event.Send(int repeater, boolean again) -> repeaters.get(repeater).send(again);
+      case Event.Transact transact -> transactors.get(transact.transactor()).transact(transact);
+      case Event.StartTransformer(int pipeline) -> pipelines.get(pipeline).start();
+      case Event.KillTransformer(int pipeline) -> pipelines.get(pipeline).kill();
+      case Event.StallTransformer stall -> pipelines.get(stall.pipeline()).stall(stall);
+      case Event.CreateTopic(Scenario.Topic topic) -> create(topic);
+      case Event.DeleteTopic(int broker, String topic) -> admins.get(broker).delete(topic);
+      case Event.RemakeTopic(int broker, String topic, int partitions) ->
           admins.get(broker).remake(topic, partitions);
-      case Act.Grow(int broker, String topic, int partitions) ->
+      case Event.Grow(int broker, String topic, int partitions) ->
           admins.get(broker).grow(topic, partitions);
-      case Act.Trim(int broker, String topic, int partition, int percent) ->
+      case Event.Trim(int broker, String topic, int partition, int percent) ->
           admins.get(broker).trim(topic, partition, percent);
-      case Act.Configure(int broker, String topic, String key, String value) ->
+      case Event.Configure(int broker, String topic, String key, String value) ->
           admins.get(broker).configure(topic, key, value);
-      case Act.Commit(int broker, String group, String topic, long offset) ->
+      case Event.Commit(int broker, String group, String topic, long offset) ->
           admins.get(broker).commit(group, topic, offset);
     }
   }
@@ -118,12 +118,12 @@ public final class Cast {
   }
 
   /// Has every producer write once more, to a topic that stays.
-  public void writeOnceMore(Story story) {
+  public void writeOnceMore(Scenario story) {
     for (int i = 0; i < writers.size(); i++) {
       int broker = story.writers().get(i).broker();
-      for (Story.Topic topic : story.topics()) {
+      for (Scenario.Topic topic : story.topics()) {
         if (topic.broker() == broker) {
-          writers.get(i).write(new Act.Write(i, topic.name(), 2, 20, true));
+          writers.get(i).write(new Event.Write(i, topic.name(), 2, 20, true));
         }
       }
     }
@@ -131,8 +131,8 @@ public final class Cast {
     repeaters.forEach(repeater -> repeater.send(false));
     for (int i = 0; i < transactors.size(); i++) {
       act(
-          new Act.Transact(
-              i, story.transactors().get(i).partitions(), true, 0, Act.Finish.COMMIT_AT_LAST));
+          new Event.Transact(
+              i, story.transactors().get(i).partitions(), true, 0, Event.Finish.COMMIT_AT_LAST));
     }
   }
 

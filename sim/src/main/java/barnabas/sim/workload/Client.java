@@ -9,7 +9,7 @@ import barnabas.sim.history.Tap;
 import barnabas.sim.history.Values;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
-import barnabas.sim.stock.Surroundings;
+import barnabas.sim.stock.ClientContext;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,8 +49,8 @@ public abstract class Client {
   }
 
   /// The surroundings of a model of a stock client in this life.
-  Surroundings surroundings(ClientSettings settings) {
-    return new Surroundings(
+  ClientContext surroundings(ClientSettings settings) {
+    return new ClientContext(
         loop(),
         new RawClient(node, network(), routes, settings.requestTimeoutMs()),
         node.randomness(),

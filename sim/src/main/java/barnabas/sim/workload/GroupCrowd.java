@@ -1,7 +1,7 @@
 package barnabas.sim.workload;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,12 +13,12 @@ public final class GroupCrowd {
 
   private final Stage stage;
   private final int number;
-  private final Story.Group shape;
+  private final Scenario.Group shape;
   private final List<MemberClient> members = new ArrayList<>();
   private final LateCommitter late;
   private int joined;
 
-  GroupCrowd(Stage stage, int number, Story.Group shape) {
+  GroupCrowd(Stage stage, int number, Scenario.Group shape) {
     this.stage = stage;
     this.number = number;
     this.shape = shape;
@@ -62,7 +62,7 @@ public final class GroupCrowd {
     return stage.world().chance().nextInt(members.size());
   }
 
-  public Story.Group shape() {
+  public Scenario.Group shape() {
     return shape;
   }
 

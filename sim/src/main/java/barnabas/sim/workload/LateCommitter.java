@@ -1,6 +1,6 @@
 package barnabas.sim.workload;
 
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import barnabas.wire.OffsetCommitRequest;
 
 /// The way by which some commits of a group arrive once more, long after they were sent, when their
@@ -12,7 +12,7 @@ final class LateCommitter extends Client {
   private final RawClient raw;
   private boolean busy;
 
-  LateCommitter(Stage stage, String name, Story.Group shape) {
+  LateCommitter(Stage stage, String name, Scenario.Group shape) {
     super(stage, name, shape.broker());
     this.group = shape.name();
     this.raw = rawClient();

@@ -6,8 +6,8 @@ import barnabas.client.ConsumerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.wire.ErrorCode;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +32,7 @@ final class MemberClient extends Client implements ConsumerListener {
   private SortedSet<TopicPartition> inHand = Collections.emptySortedSet();
 
   /// @param slot the place that it fills, for one that is static
-  MemberClient(Stage stage, String name, Story.Group shape, int slot) {
+  MemberClient(Stage stage, String name, Scenario.Group shape, int slot) {
     super(stage, name, shape.broker());
     this.broker = shape.broker();
     this.group = shape.name();
@@ -59,7 +59,7 @@ final class MemberClient extends Client implements ConsumerListener {
   }
 
   /// The settings of a member.
-  static SortedMap<String, String> own(Story.Group shape, boolean classic, int slot) {
+  static SortedMap<String, String> own(Scenario.Group shape, boolean classic, int slot) {
     TreeMap<String, String> settings = new TreeMap<>(shape.settings());
     settings.put("group.id", shape.name());
     if (shape.membership().byHand()) {

@@ -3,7 +3,7 @@ package barnabas.sim.workload;
 import barnabas.sim.cluster.Routes;
 import barnabas.sim.history.Frames;
 import barnabas.sim.ports.SimNode;
-import barnabas.sim.stock.Surroundings;
+import barnabas.sim.stock.ClientContext;
 import barnabas.wire.Frame;
 import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests in a given version and never retries them. Owned by its node's loop.
-public final class RawClient implements Surroundings.Transport {
+public final class RawClient implements ClientContext.Transport {
   private static final long TIMEOUT_MS = 10_000;
 
   private final SimNode node;

@@ -5,7 +5,7 @@ import barnabas.client.ConsumerListener;
 import barnabas.client.ConsumerSettings;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.stock.Library;
 import barnabas.sim.stock.StockConsumer;
 import barnabas.wire.ErrorCode;
@@ -22,7 +22,7 @@ final class ReaderClient extends Client implements ConsumerListener {
   private final Source consumer;
   private final List<TopicPartition> partitions = new ArrayList<>();
 
-  ReaderClient(Stage stage, int number, Story.Reader shape, int partitionCount) {
+  ReaderClient(Stage stage, int number, Scenario.Reader shape, int partitionCount) {
     super(stage, "r" + number, shape.broker());
     for (int i = 0; i < partitionCount; i++) {
       partitions.add(new TopicPartition(shape.topic(), i));

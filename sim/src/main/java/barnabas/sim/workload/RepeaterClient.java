@@ -8,8 +8,8 @@ import barnabas.sim.check.TopicFacts;
 import barnabas.sim.check.Violation;
 import barnabas.sim.history.Values;
 import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.InitProducerIdRequest;
 import barnabas.wire.InitProducerIdResponse;
@@ -52,7 +52,7 @@ final class RepeaterClient extends Client {
   private boolean busy;
   private boolean gone;
 
-  RepeaterClient(Stage stage, int number, Story.Repeater shape) {
+  RepeaterClient(Stage stage, int number, Scenario.Repeater shape) {
     super(stage, "d" + number, shape.broker());
     this.broker = shape.broker();
     this.partition = new TopicPartition(shape.topic(), 0);

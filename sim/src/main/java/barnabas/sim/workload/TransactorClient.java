@@ -5,9 +5,9 @@ import barnabas.sim.check.SentRecord;
 import barnabas.sim.check.TransactionFacts;
 import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimRandomness;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.sim.workload.TransactionRequests.Call;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
@@ -19,27 +19,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A producer that plays transactions request by request, and ends them in all the ways of
-/// [Act.Finish]. Owned by the run.
+/// [Event.Finish]. Owned by the run.
 final class TransactorClient extends Client {
   private static final String FENCED = "a fenced producer changes nothing";
   private static final String TRUTH = "a commit is answered with its outcome";
   private static final int LATE_PERCENT = 20;
   private static final int RACE_MS = 30;
 
-  private final Story.Transactor shape;
+  private final Scenario.Transactor shape;
   private final SimRandomness chance;
   private final RawProducer producer;
-  private final ArrayDeque<Act.Transact> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Event.Transact> waiting = new ArrayDeque<>();
 
   /// What is left of the transaction under way. Each step calls [#next] when it is over.
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
 
   private TransactionFacts transaction = new TransactionFacts("none");
-  private Act.@Nullable Transact underWay;
+  private Event.@Nullable Transact underWay;
   private long count;
   private long beganNanos;
 
-  TransactorClient(Stage stage, int number, Story.Transactor shape) {
+  TransactorClient(Stage stage, int number, Scenario.Transactor shape) {
     super(stage, "x" + number, shape.broker());
     this.shape = shape;
     this.chance = stage.world().chance();
@@ -51,7 +51,7 @@ final class TransactorClient extends Client {
     return underWay == null && waiting.isEmpty();
   }
 
-  void transact(Act.Transact deed) {
+  void transact(Event.Transact deed) {
     loop()
         .post(
             () -> {
@@ -64,10 +64,10 @@ final class TransactorClient extends Client {
 
   private void next() {
     if (steps.isEmpty()) {
-      Act.Transact last = underWay;
+      Event.Transact last = underWay;
       boolean again =
           last != null
-              && last.finish() == Act.Finish.COMMIT_AT_LAST
+              && last.finish() == Event.Finish.COMMIT_AT_LAST
               && transaction.state() != TransactionFacts.State.COMMITTED;
       underWay = again ? last : waiting.poll();
       if (underWay == null) {
@@ -78,7 +78,7 @@ final class TransactorClient extends Client {
     steps.remove().run();
   }
 
-  private void plan(Act.Transact deed) {
+  private void plan(Event.Transact deed) {
     transaction = new TransactionFacts("transaction " + ++count + " of " + node.name());
     stage.chronicle().say(() -> transaction + " begins: " + deed);
     if (count == 1) {
@@ -114,7 +114,7 @@ final class TransactorClient extends Client {
     }
   }
 
-  private void planFinish(Act.Finish finish) {
+  private void planFinish(Event.Finish finish) {
     switch (finish) {
       case COMMIT, COMMIT_AT_LAST -> steps.add(() -> commit(false));
       case COMMIT_TWICE -> steps.add(() -> commit(true));
@@ -259,7 +259,8 @@ final class TransactorClient extends Client {
           Call late = producer.produce(partition, record(partition));
           if (!late.sender().raisesEpoch()) {
             // If the batch is left hanging, this commit brings it to light.
-            waiting.addFirst(new Act.Transact(0, List.of(partition), false, 0, Act.Finish.COMMIT));
+            waiting.addFirst(
+                new Event.Transact(0, List.of(partition), false, 0, Event.Finish.COMMIT));
           }
           loop().after(chance.nextInt(RACE_MS), () -> end.accept(this::next));
           loop()

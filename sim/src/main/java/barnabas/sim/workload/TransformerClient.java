@@ -18,9 +18,9 @@ import barnabas.sim.check.SumsAreConserved;
 import barnabas.sim.check.TransactionFacts;
 import barnabas.sim.history.Values;
 import barnabas.sim.ports.SimRandomness;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class TransformerClient extends Client implements ConsumerListener {
   private static final int VALUE_BYTES = 24;
   private static final int ABORT_PERCENT = 10;
 
-  private final Story.Pipeline shape;
+  private final Scenario.Pipeline shape;
   private final String transactionalId;
   private final SimRandomness chance;
   private final Consumer consumer;
@@ -50,11 +50,11 @@ final class TransformerClient extends Client implements ConsumerListener {
 
   private Producer producer;
   private TransactionFacts transaction = new TransactionFacts("none");
-  private Act.@Nullable StallTransformer stall;
+  private Event.@Nullable StallTransformer stall;
   private boolean busy;
   private int count;
 
-  TransformerClient(Stage stage, String name, Story.Pipeline shape, String transactionalId) {
+  TransformerClient(Stage stage, String name, Scenario.Pipeline shape, String transactionalId) {
     super(stage, name, shape.group().broker());
     this.shape = shape;
     this.transactionalId = transactionalId;
@@ -94,7 +94,7 @@ final class TransformerClient extends Client implements ConsumerListener {
             consumer.assignment().stream().map(p -> p + " at " + consumer.position(p)).toList());
   }
 
-  void stall(Act.StallTransformer deed) {
+  void stall(Event.StallTransformer deed) {
     stall = deed;
   }
 

@@ -1,8 +1,8 @@
 package barnabas.sim.workload;
 
 import barnabas.client.TopicPartition;
-import barnabas.sim.scenario.Act;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,7 +12,7 @@ public final class TransformerCrowd {
   private static final int INSTANCES_MAX = 3;
 
   private final Stage stage;
-  private final Story.Pipeline shape;
+  private final Scenario.Pipeline shape;
   private final List<TransformerClient> instances = new ArrayList<>();
 
   /// Transactional ids of killed instances, which later ones may take over.
@@ -20,7 +20,7 @@ public final class TransformerCrowd {
 
   private int started;
 
-  TransformerCrowd(Stage stage, Story.Pipeline shape) {
+  TransformerCrowd(Stage stage, Scenario.Pipeline shape) {
     this.stage = stage;
     this.shape = shape;
     start();
@@ -45,7 +45,7 @@ public final class TransformerCrowd {
     }
   }
 
-  void stall(Act.StallTransformer deed) {
+  void stall(Event.StallTransformer deed) {
     instances.get(pick()).stall(deed);
   }
 

@@ -6,9 +6,9 @@ import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.sim.check.SentRecord;
 import barnabas.sim.history.Values;
-import barnabas.sim.scenario.Act;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
 import barnabas.sim.scenario.Sometimes;
-import barnabas.sim.scenario.Story;
 import barnabas.sim.stock.Library;
 import barnabas.sim.stock.StockProducer;
 import java.nio.ByteBuffer;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class WriterClient extends Client {
   private static final int KEYS = 5;
 
-  private final Story.Writer shape;
+  private final Scenario.Writer shape;
   private Sink producer;
   private long undelivered;
   private boolean faultless;
 
-  public WriterClient(Stage stage, int number, Story.Writer shape) {
+  public WriterClient(Stage stage, int number, Scenario.Writer shape) {
     super(stage, "w" + number, shape.broker());
     this.shape = shape;
     this.producer = producer();
@@ -55,7 +55,7 @@ public final class WriterClient extends Client {
     return undelivered;
   }
 
-  public void write(Act.Write deed) {
+  public void write(Event.Write deed) {
     loop()
         .post(
             () -> {
@@ -77,7 +77,7 @@ public final class WriterClient extends Client {
         || !"1".equals(shape.settings().get("acks"));
   }
 
-  private void send(Act.Write deed) {
+  private void send(Event.Write deed) {
     if (!isPromised() && stage.history().topics().of(deed.topic()).compacted()) {
       // Its tombstones would leave every key in doubt.
       return;

@@ -31,13 +31,13 @@ public final class Scenery {
               "offsets.topic.num.partitions", "1",
               "group.initial.rebalance.delay.ms", "0"));
   public final SortedMap<String, String> topic = new TreeMap<>();
-  public final List<Story.Transactor> transactors = new ArrayList<>();
+  public final List<Scenario.Transactor> transactors = new ArrayList<>();
   int loops = 2;
   public int directories = 1;
   public int partitions = 2;
 
-  public Story story() {
-    Story.Broker broker = new Story.Broker(loops, 0, keys, directories, LOGS, QUORUM, null);
+  public Scenario story() {
+    Scenario.Broker broker = new Scenario.Broker(loops, 0, keys, directories, LOGS, QUORUM, null);
     TreeMap<String, String> patience =
         new TreeMap<>(Map.of("request.timeout.ms", "5000", "metadata.max.age.ms", "3000"));
     TreeMap<String, String> reading = new TreeMap<>(patience);
@@ -50,16 +50,17 @@ public final class Scenery {
     membership.put("session.timeout.ms", "6000");
     membership.put("heartbeat.interval.ms", "500");
     membership.put("max.poll.interval.ms", "8000");
-    return new Story(
+    return new Scenario(
         1,
         SimTuning.CALM,
         List.of(broker),
-        List.of(new Story.Topic(0, Scene.TOPIC, partitions, topic)),
-        List.of(new Story.Writer(0, patience)),
-        List.of(new Story.Reader(0, Scene.TOPIC, reading)),
+        List.of(new Scenario.Topic(0, Scene.TOPIC, partitions, topic)),
+        List.of(new Scenario.Writer(0, patience)),
+        List.of(new Scenario.Reader(0, Scene.TOPIC, reading)),
         List.of(
-            new Story.Group(0, "g0", List.of(Scene.TOPIC), membership, Story.Membership.CLASSIC)),
-        List.of(new Story.Repeater(0, Scene.TOPIC)),
+            new Scenario.Group(
+                0, "g0", List.of(Scene.TOPIC), membership, Scenario.Membership.CLASSIC)),
+        List.of(new Scenario.Repeater(0, Scene.TOPIC)),
         transactors,
         List.of(),
         List.of(),
@@ -67,7 +68,7 @@ public final class Scenery {
         List.of());
   }
 
-  public static Story.Topic topic(String name, int partitions) {
-    return new Story.Topic(0, name, partitions, new TreeMap<>());
+  public static Scenario.Topic topic(String name, int partitions) {
+    return new Scenario.Topic(0, name, partitions, new TreeMap<>());
   }
 }

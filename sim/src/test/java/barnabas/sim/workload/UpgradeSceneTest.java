@@ -18,7 +18,7 @@ import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.Outfit;
-import barnabas.sim.scenario.Story;
+import barnabas.sim.scenario.Scenario;
 import barnabas.world.DiskFile;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -46,8 +46,8 @@ class UpgradeSceneTest {
   private static final String RAISED =
       "journal.ring|clean-shutdown.*|checkpoint.*|metadata.*|barn.*";
 
-  private static final Story.Broker SHAPE =
-      new Story.Broker(
+  private static final Scenario.Broker SHAPE =
+      new Scenario.Broker(
           2,
           0,
           new TreeMap<>(Map.of("node.id", "1", "log.cleaner.enable", "false")),

@@ -42,11 +42,14 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
     var repeaters = new LinkedHashMap<String, Repeater>();
     try {
       repeaters.put(
-          "offset commits", at(victim, n -> Errand.Commit.of(cluster, IDLE_TOPIC, prefix + n)));
+          "offset commits",
+          at(victim, n -> RepeatedRequest.Commit.of(cluster, IDLE_TOPIC, prefix + n)));
       repeaters.put(
-          "transactions", at(victim, n -> Errand.Transaction.of(cluster, TOPIC, prefix + n)));
+          "transactions",
+          at(victim, n -> RepeatedRequest.Transaction.of(cluster, TOPIC, prefix + n)));
       if (controller) {
-        repeaters.put("metadata changes", at(victim, _ -> Errand.Change.of(cluster, IDLE_TOPIC)));
+        repeaters.put(
+            "metadata changes", at(victim, _ -> RepeatedRequest.Change.of(cluster, IDLE_TOPIC)));
       }
       return underLoad(cluster, victim, repeaters);
     } finally {
@@ -101,10 +104,10 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
   }
 
   /// Tries names until the node decides on the errand.
-  private static Repeater at(int node, IntFunction<Errand> named)
+  private static Repeater at(int node, IntFunction<RepeatedRequest> named)
       throws InterruptedException, ExecutionException {
     for (int name = 0; name < NAMES_MAX; name++) {
-      Errand errand = named.apply(name);
+      RepeatedRequest errand = named.apply(name);
       errand.run(0);
       if (errand.decider() == node) {
         return new Repeater(errand);

@@ -4,7 +4,7 @@ import barnabas.host.disk.HostDisk;
 import barnabas.host.os.HostMeter;
 import barnabas.log.directory.LogDirectory;
 import barnabas.log.directory.LogDirectorySettings;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.journal.JournalSettings;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostRandomness;
@@ -106,7 +106,7 @@ public final class JournalBench {
               LogDirectory.open(
                   disk, journalLoop, settings, new HostRandomness(), meter, into(opened)));
       LogDirectory directory = opened.join();
-      CompletableFuture<LogShelf> shelf = new CompletableFuture<>();
+      CompletableFuture<LogRegistry> shelf = new CompletableFuture<>();
       journalLoop.post(() -> directory.shelf(loop, shelf::complete));
       JournalLoad load = new JournalLoad(loop, shelf.join(), shape);
       load.prepare().join();

@@ -4,7 +4,7 @@ import barnabas.log.AppendResult;
 import barnabas.log.LogListener;
 import barnabas.log.LogSettings;
 import barnabas.log.PartitionLog;
-import barnabas.log.directory.LogShelf;
+import barnabas.log.directory.LogRegistry;
 import barnabas.log.file.LogId;
 import barnabas.record.BatchBuilder;
 import barnabas.record.RecordBatch;
@@ -27,7 +27,7 @@ final class JournalLoad {
   private static final int SAMPLES_MAX = 1 << 20;
 
   private final HostLoop loop;
-  private final LogShelf shelf;
+  private final LogRegistry shelf;
   private final JournalBench.Shape shape;
   private final List<PartitionLog> logs = new ArrayList<>();
   private final List<Target> targets = new ArrayList<>();
@@ -40,7 +40,7 @@ final class JournalLoad {
   private long endNanos;
   private long startCpuNanos;
 
-  JournalLoad(HostLoop loop, LogShelf shelf, JournalBench.Shape shape) {
+  JournalLoad(HostLoop loop, LogRegistry shelf, JournalBench.Shape shape) {
     this.loop = loop;
     this.shelf = shelf;
     this.shape = shape;

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A thread that runs an errand again and again, until it fails or is stopped.
 final class Repeater {
-  private final Errand errand;
+  private final RepeatedRequest errand;
   private final Gap gap = new Gap();
   private final Thread thread;
   private volatile boolean ends;
   private volatile @Nullable Exception failure;
 
-  Repeater(Errand errand) {
+  Repeater(RepeatedRequest errand) {
     this.errand = errand;
     this.thread = Thread.ofPlatform().daemon().name("repeater").start(this::repeat);
   }

@@ -3,7 +3,7 @@ package barnabas.fuzz;
 import barnabas.auth.ListenerSecurity;
 import barnabas.broker.Node;
 import barnabas.broker.NodeSettings;
-import barnabas.broker.World;
+import barnabas.broker.Ports;
 import barnabas.broker.session.SessionLimits;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.log.journal.JournalSettings;
@@ -72,9 +72,9 @@ final class SmallBroker {
   private boolean running;
 
   SmallBroker() {
-    var directory = new World.Directory(machine.disk(DISK), machine.blockingLoop("journal"));
+    var directory = new Ports.Directory(machine.disk(DISK), machine.blockingLoop("journal"));
     var ports =
-        new World(
+        new Ports(
             List.of(machine.loop("loop")),
             machine.blockingLoop("quorum"),
             List.of(directory),

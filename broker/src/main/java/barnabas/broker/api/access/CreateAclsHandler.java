@@ -1,6 +1,6 @@
 package barnabas.broker.api.access;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -26,9 +26,9 @@ public final class CreateAclsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public CreateAclsHandler(AdminParts parts) {
+  public CreateAclsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.access;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -29,9 +29,9 @@ public final class DeleteAclsHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public DeleteAclsHandler(AdminParts parts) {
+  public DeleteAclsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

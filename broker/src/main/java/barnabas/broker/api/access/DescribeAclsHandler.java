@@ -1,6 +1,6 @@
 package barnabas.broker.api.access;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Without `authorizer.class.name`, the three APIs for ACLs answer SECURITY_DISABLED.
 public final class DescribeAclsHandler implements Handler {
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public DescribeAclsHandler(AdminParts parts) {
+  public DescribeAclsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -4,7 +4,7 @@ import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.auth.Scram;
 import barnabas.auth.ScramCredential;
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -25,9 +25,9 @@ import java.util.Set;
 
 /// DescribeUserScramCredentials, key 50, version 0: lists users with SCRAM credentials (KIP-554).
 public final class DescribeUserScramCredentialsHandler implements Handler {
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public DescribeUserScramCredentialsHandler(AdminParts parts) {
+  public DescribeUserScramCredentialsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

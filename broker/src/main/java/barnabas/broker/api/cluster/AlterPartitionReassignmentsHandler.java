@@ -2,7 +2,7 @@ package barnabas.broker.api.cluster;
 
 import static barnabas.metadata.acl.Operation.ALTER;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -26,9 +26,9 @@ import java.util.List;
 ///
 /// - 1 can forbid a change of the replication factor (KIP-860).
 public final class AlterPartitionReassignmentsHandler implements Handler {
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public AlterPartitionReassignmentsHandler(AdminParts parts) {
+  public AlterPartitionReassignmentsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

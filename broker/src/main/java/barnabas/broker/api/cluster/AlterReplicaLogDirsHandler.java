@@ -2,7 +2,7 @@ package barnabas.broker.api.cluster;
 
 import static barnabas.metadata.acl.Operation.ALTER;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.RequestContext;
@@ -37,10 +37,10 @@ import org.slf4j.LoggerFactory;
 public final class AlterReplicaLogDirsHandler implements Handler {
   private static final Logger LOG = LoggerFactory.getLogger(AlterReplicaLogDirsHandler.class);
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private boolean levelTold;
 
-  public AlterReplicaLogDirsHandler(ApiParts parts) {
+  public AlterReplicaLogDirsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

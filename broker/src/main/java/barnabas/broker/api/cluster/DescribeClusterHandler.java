@@ -1,6 +1,6 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
@@ -44,7 +44,7 @@ public final class DescribeClusterHandler implements Handler {
     this.describe = describe;
   }
 
-  public static Handler ofBrokers(ApiParts parts, CatchUp catchUp) {
+  public static Handler ofBrokers(ApiContext parts, CatchUp catchUp) {
     return new DescribeClusterHandler(
         BROKERS,
         (context, request) ->
@@ -91,7 +91,7 @@ public final class DescribeClusterHandler implements Handler {
   }
 
   private static DescribeClusterResponse brokers(
-      RequestContext context, DescribeClusterRequest request, ApiParts parts, int controllerId) {
+      RequestContext context, DescribeClusterRequest request, ApiContext parts, int controllerId) {
     BrokerView view = BrokerView.of(parts.shard(), context);
     List<DescribeClusterBroker> brokers = new ArrayList<>();
     for (BrokerView.Entry broker :

@@ -2,7 +2,7 @@ package barnabas.broker.api.cluster;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.DirectoryMoves;
@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A replica that moves is listed twice: where it is, and as a future one where it goes.
 public final class DescribeLogDirsHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public DescribeLogDirsHandler(ApiParts parts) {
+  public DescribeLogDirsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -2,7 +2,7 @@ package barnabas.broker.api.cluster;
 
 import static barnabas.metadata.acl.Operation.ALTER;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -38,9 +38,9 @@ public final class ElectLeadersHandler implements Handler {
   private static final byte PREFERRED = 0;
   private static final byte UNCLEAN = 1;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public ElectLeadersHandler(AdminParts parts) {
+  public ElectLeadersHandler(AdminContext parts) {
     this.parts = parts;
   }
 

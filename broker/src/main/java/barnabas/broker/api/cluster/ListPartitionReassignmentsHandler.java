@@ -2,7 +2,7 @@ package barnabas.broker.api.cluster;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -34,9 +34,9 @@ public final class ListPartitionReassignmentsHandler implements Handler {
   /// Longer than a change of the controller takes.
   private static final int NAMED_WAIT_MS_MAX = 3_000;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public ListPartitionReassignmentsHandler(AdminParts parts) {
+  public ListPartitionReassignmentsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.cluster;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class UnregisterBrokerHandler implements Handler {
   private static final int TIMEOUT_MS = 25_000;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public UnregisterBrokerHandler(AdminParts parts) {
+  public UnregisterBrokerHandler(AdminContext parts) {
     this.parts = parts;
   }
 

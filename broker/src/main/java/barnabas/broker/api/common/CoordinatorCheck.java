@@ -34,13 +34,13 @@ public final class CoordinatorCheck {
           ErrorCode.UNRELEASED_INSTANCE_ID,
           ErrorCode.GROUP_ID_NOT_FOUND);
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final CatchUp catchUp;
 
   /// When the last confirmation began, for each partition of `__consumer_offsets`.
   private final Map<PartitionId, Long> confirmedNanos = new HashMap<>();
 
-  public CoordinatorCheck(ApiParts parts) {
+  public CoordinatorCheck(ApiContext parts) {
     this.parts = parts;
     this.catchUp = new CatchUp(parts.shard(), parts.control());
   }

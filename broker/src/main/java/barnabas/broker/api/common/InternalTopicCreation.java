@@ -11,11 +11,11 @@ public final class InternalTopicCreation {
   private static final int TIMEOUT_MS = 30_000;
   private static final int WAITING_MAX = 10_000;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final String topic;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
-  public InternalTopicCreation(ApiParts parts, String topic) {
+  public InternalTopicCreation(ApiContext parts, String topic) {
     this.parts = parts;
     this.topic = topic;
   }

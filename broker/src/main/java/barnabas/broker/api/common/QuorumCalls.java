@@ -78,7 +78,7 @@ public record QuorumCalls(Loop loop, Control control) {
 
   private record View(QuorumStatus status, ClusterImage image) {}
 
-  /// See [ApiParts#submitIfAny].
+  /// See [ApiContext#submitIfAny].
   public <A> void submitIfAny(
       RequestContext context,
       List<?> things,

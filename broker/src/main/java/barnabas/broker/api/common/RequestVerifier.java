@@ -19,7 +19,11 @@ import java.util.function.Consumer;
 /// @param knowsAbortable whether that version knows TRANSACTION_ABORTABLE
 /// @param retry the error that makes the client send the request again
 public record RequestVerifier(
-    ApiParts parts, String transactionalId, boolean joins, boolean knowsAbortable, ErrorCode retry)
+    ApiContext parts,
+    String transactionalId,
+    boolean joins,
+    boolean knowsAbortable,
+    ErrorCode retry)
     implements Verifier {
   @Override
   public void verify(

@@ -2,7 +2,7 @@ package barnabas.broker.api.config;
 
 import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -27,9 +27,9 @@ public final class AlterClientQuotasHandler implements Handler {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public AlterClientQuotasHandler(AdminParts parts) {
+  public AlterClientQuotasHandler(AdminContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.config;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.command.AlterConfigs.Deed;
@@ -20,9 +20,9 @@ import java.util.List;
 ///
 /// Kafka recommends IncrementalAlterConfigs instead. kafkajs and librdkafka still use this one.
 public final class AlterConfigsHandler implements Handler {
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public AlterConfigsHandler(AdminParts parts) {
+  public AlterConfigsHandler(AdminContext parts) {
     this.parts = parts;
   }
 

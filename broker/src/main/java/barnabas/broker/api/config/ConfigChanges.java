@@ -2,7 +2,7 @@ package barnabas.broker.api.config;
 
 import static barnabas.metadata.acl.Operation.ALTER_CONFIGS;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.SecurityUpdates;
@@ -29,12 +29,12 @@ final class ConfigChanges {
   /// The request has no timeout of its own.
   private static final int TIMEOUT_MS = 30_000;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
   private final RequestContext context;
   private final List<AlterConfigs.Change> changes = new ArrayList<>();
   private final List<Asked> asked = new ArrayList<>();
 
-  ConfigChanges(AdminParts parts, RequestContext context) {
+  ConfigChanges(AdminContext parts, RequestContext context) {
     this.parts = parts;
     this.context = context;
   }

@@ -2,7 +2,7 @@ package barnabas.broker.api.config;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -36,9 +36,9 @@ public final class DescribeClientQuotasHandler implements Handler {
   private static final byte DEFAULT = 1;
   private static final byte SPECIFIED = 2;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public DescribeClientQuotasHandler(AdminParts parts) {
+  public DescribeClientQuotasHandler(AdminContext parts) {
     this.parts = parts;
   }
 

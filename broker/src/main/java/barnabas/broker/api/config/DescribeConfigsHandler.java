@@ -2,7 +2,7 @@ package barnabas.broker.api.config;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.BrokerLoggers;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
@@ -48,10 +48,10 @@ public final class DescribeConfigsHandler implements Handler {
       "A controller's answer holds at most %d KiB of configs: ask for fewer resources at a time, or ask a broker (--bootstrap-server)."
           .formatted(ConfigAnswers.CONTROLLER_BYTES_MAX >> 10);
 
-  private final AdminParts parts;
+  private final AdminContext parts;
   private final BrokerLoggers loggers;
 
-  public DescribeConfigsHandler(AdminParts parts) {
+  public DescribeConfigsHandler(AdminContext parts) {
     this.parts = parts;
     this.loggers = new BrokerLoggers(parts.logLevels(), parts.nodeId());
   }

@@ -1,6 +1,6 @@
 package barnabas.broker.api.config;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.BrokerLoggers;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Also changes log levels of the broker that was asked (KIP-412).
 public final class IncrementalAlterConfigsHandler implements Handler {
-  private final AdminParts parts;
+  private final AdminContext parts;
   private final BrokerLoggers loggers;
 
-  public IncrementalAlterConfigsHandler(AdminParts parts) {
+  public IncrementalAlterConfigsHandler(AdminContext parts) {
     this.parts = parts;
     this.loggers = new BrokerLoggers(parts.logLevels(), parts.nodeId());
   }

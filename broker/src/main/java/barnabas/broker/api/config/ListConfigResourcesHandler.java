@@ -2,7 +2,7 @@ package barnabas.broker.api.config;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
-import barnabas.broker.api.common.AdminParts;
+import barnabas.broker.api.common.AdminContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -33,9 +33,9 @@ public final class ListConfigResourcesHandler implements Handler {
   private static final List<Byte> TYPES = List.of(TOPIC, BROKER, LOGGERS, CLIENT_METRICS, GROUP);
   private static final short TYPES_SINCE = 1;
 
-  private final AdminParts parts;
+  private final AdminContext parts;
 
-  public ListConfigResourcesHandler(AdminParts parts) {
+  public ListConfigResourcesHandler(AdminContext parts) {
     this.parts = parts;
   }
 

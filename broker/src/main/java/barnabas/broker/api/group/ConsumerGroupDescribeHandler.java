@@ -2,7 +2,7 @@ package barnabas.broker.api.group;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Needs `group.version` 1, the default.
 public final class ConsumerGroupDescribeHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final GroupCalls groups;
 
-  public ConsumerGroupDescribeHandler(ApiParts parts) {
+  public ConsumerGroupDescribeHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

@@ -3,7 +3,7 @@ package barnabas.broker.api.group;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 import static barnabas.metadata.acl.Operation.READ;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.session.Session;
@@ -24,10 +24,10 @@ import java.util.List;
 ///
 /// Needs `group.version` 1, the default.
 public final class ConsumerGroupHeartbeatHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final GroupCalls groups;
 
-  public ConsumerGroupHeartbeatHandler(ApiParts parts) {
+  public ConsumerGroupHeartbeatHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

@@ -2,7 +2,7 @@ package barnabas.broker.api.group;
 
 import static barnabas.metadata.acl.Operation.DELETE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.wire.DeleteGroupsRequest;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeleteGroupsHandler implements Handler {
   private final GroupCalls groups;
 
-  public DeleteGroupsHandler(ApiParts parts) {
+  public DeleteGroupsHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -2,7 +2,7 @@ package barnabas.broker.api.group;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -24,7 +24,7 @@ import barnabas.wire.ResponseMessage;
 public final class DescribeGroupsHandler implements Handler {
   private final GroupCalls groups;
 
-  public DescribeGroupsHandler(ApiParts parts) {
+  public DescribeGroupsHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

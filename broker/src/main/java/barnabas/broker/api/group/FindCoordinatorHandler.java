@@ -1,6 +1,6 @@
 package barnabas.broker.api.group;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.InternalTopicCreation;
@@ -34,11 +34,11 @@ public final class FindCoordinatorHandler implements Handler {
   private static final byte GROUP = 0;
   private static final byte TRANSACTION = 1;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final Kind groups;
   private final Kind transactions;
 
-  public FindCoordinatorHandler(ApiParts parts) {
+  public FindCoordinatorHandler(ApiContext parts) {
     this.parts = parts;
     this.groups = new Kind(parts, parts.groups(), Resource::group);
     this.transactions = new Kind(parts, parts.transactions(), Resource::transactionalId);
@@ -51,7 +51,7 @@ public final class FindCoordinatorHandler implements Handler {
       TopicCoordinators<?> coordinators,
       InternalTopicCreation topic,
       Function<String, Resource> resource) {
-    Kind(ApiParts parts, TopicCoordinators<?> coordinators, Function<String, Resource> resource) {
+    Kind(ApiContext parts, TopicCoordinators<?> coordinators, Function<String, Resource> resource) {
       this(coordinators, new InternalTopicCreation(parts, coordinators.topic()), resource);
     }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.group;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.CoordinatorCheck;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Answers;
@@ -19,10 +19,10 @@ import java.util.function.Function;
 /// The way from the handlers of one loop to the coordinators of groups, on whatever loop those are,
 /// and back. Owned by the asking loop.
 final class GroupCalls {
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final CoordinatorCheck check;
 
-  GroupCalls(ApiParts parts) {
+  GroupCalls(ApiContext parts) {
     this.parts = parts;
     this.check = new CoordinatorCheck(parts);
   }

@@ -2,7 +2,7 @@ package barnabas.broker.api.group;
 
 import static barnabas.metadata.acl.Operation.READ;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.membership.ClientIdentity;
@@ -27,7 +27,7 @@ public final class JoinGroupHandler implements Handler {
 
   private final GroupCalls groups;
 
-  public JoinGroupHandler(ApiParts parts) {
+  public JoinGroupHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -2,7 +2,7 @@ package barnabas.broker.api.group;
 
 import static barnabas.metadata.acl.Operation.READ;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -20,7 +20,7 @@ import barnabas.wire.ResponseMessage;
 public final class LeaveGroupHandler implements Handler {
   private final GroupCalls groups;
 
-  public LeaveGroupHandler(ApiParts parts) {
+  public LeaveGroupHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.group;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
@@ -21,9 +21,9 @@ import java.util.List;
 /// - 4 asks for and answers states (KIP-518).
 /// - 5 asks for and answers types (KIP-848).
 public final class ListGroupsHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public ListGroupsHandler(ApiParts parts) {
+  public ListGroupsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.group;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.OffsetCommits;
 import barnabas.broker.session.RequestContext;
@@ -27,10 +27,10 @@ import barnabas.wire.ResponseMessage;
 public final class OffsetCommitHandler implements Handler {
   private static final int FIRST_WITH_IDS = 10;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final GroupCalls groups;
 
-  public OffsetCommitHandler(ApiParts parts) {
+  public OffsetCommitHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

@@ -3,7 +3,7 @@ package barnabas.broker.api.group;
 import static barnabas.metadata.acl.Operation.DELETE;
 import static barnabas.metadata.acl.Operation.READ;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -22,10 +22,10 @@ import java.util.List;
 /// OffsetDelete, key 47, version 0: deletes committed offsets of topics that no member reads
 /// (KIP-496).
 public final class OffsetDeleteHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final GroupCalls groups;
 
-  public OffsetDeleteHandler(ApiParts parts) {
+  public OffsetDeleteHandler(ApiContext parts) {
     this.parts = parts;
     groups = new GroupCalls(parts);
   }

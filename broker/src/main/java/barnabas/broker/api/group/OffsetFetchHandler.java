@@ -1,6 +1,6 @@
 package barnabas.broker.api.group;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.CoordinatorCheck;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
@@ -44,11 +44,11 @@ public final class OffsetFetchHandler implements Handler {
   private static final int FIRST_WITH_IDS = 10;
   private static final long NOTHING_COMMITTED = -1;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final CoordinatorCheck check;
   private final GroupCalls groups;
 
-  public OffsetFetchHandler(ApiParts parts) {
+  public OffsetFetchHandler(ApiContext parts) {
     this.parts = parts;
     check = new CoordinatorCheck(parts);
     groups = new GroupCalls(parts);

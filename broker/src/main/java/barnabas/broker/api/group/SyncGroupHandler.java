@@ -2,7 +2,7 @@ package barnabas.broker.api.group;
 
 import static barnabas.metadata.acl.Operation.READ;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -22,7 +22,7 @@ public final class SyncGroupHandler implements Handler {
 
   private final GroupCalls groups;
 
-  public SyncGroupHandler(ApiParts parts) {
+  public SyncGroupHandler(ApiContext parts) {
     groups = new GroupCalls(parts);
   }
 

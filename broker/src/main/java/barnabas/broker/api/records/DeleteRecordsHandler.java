@@ -2,7 +2,7 @@ package barnabas.broker.api.records;
 
 import static barnabas.metadata.acl.Operation.DELETE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.RequestContext;
@@ -35,9 +35,9 @@ public final class DeleteRecordsHandler implements Handler {
 
   private static final int WAIT_MS_MAX = 300_000;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public DeleteRecordsHandler(ApiParts parts) {
+  public DeleteRecordsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.records;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.FetchKey;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.PartitionCalls;
@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// open transactions (KIP-664).
 public final class DescribeProducersHandler implements Handler {
 
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public DescribeProducersHandler(ApiParts parts) {
+  public DescribeProducersHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.records;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.FetchKey;
 import barnabas.broker.api.common.LeaderHints;
@@ -53,7 +53,7 @@ final class Fetch {
   /// @param whole whether the response names every partition, changed or not
   Fetch(
       RequestContext context,
-      ApiParts parts,
+      ApiContext parts,
       CatchUp catchUp,
       FetchRequest request,
       FetchSessions sessions,

@@ -1,6 +1,6 @@
 package barnabas.broker.api.records;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.FetchKey;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
@@ -40,12 +40,12 @@ public final class FetchHandler implements Handler {
   private static final int EPOCH_FINAL = -1;
   private static final int EPOCH_INITIAL = 0;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final CatchUp catchUp;
   private final FetchSessions sessions;
   private final WideFetches wide;
 
-  public FetchHandler(ApiParts parts, CatchUp catchUp) {
+  public FetchHandler(ApiContext parts, CatchUp catchUp) {
     this.parts = parts;
     this.catchUp = catchUp;
     this.sessions =

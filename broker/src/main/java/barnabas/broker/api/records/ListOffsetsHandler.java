@@ -1,6 +1,6 @@
 package barnabas.broker.api.records;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.RequestContext;
@@ -44,9 +44,9 @@ public final class ListOffsetsHandler implements Handler {
     -2, -2, -2, -2, -2, -2, -2, -3, -4, -5, -5, -6
   };
 
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public ListOffsetsHandler(ApiParts parts) {
+  public ListOffsetsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

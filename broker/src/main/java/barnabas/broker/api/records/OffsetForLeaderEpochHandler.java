@@ -3,7 +3,7 @@ package barnabas.broker.api.records;
 import static barnabas.metadata.acl.Operation.CLUSTER_ACTION;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.PartitionCalls;
 import barnabas.broker.session.RequestContext;
@@ -29,9 +29,9 @@ import java.util.List;
 /// - 3 brings the replica id, which changes nothing: clients are answered as consumers.
 /// - 4 is flexible.
 public final class OffsetForLeaderEpochHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public OffsetForLeaderEpochHandler(ApiParts parts) {
+  public OffsetForLeaderEpochHandler(ApiContext parts) {
     this.parts = parts;
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.records;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.RequestVerifier;
 import barnabas.broker.session.RequestContext;
@@ -48,10 +48,10 @@ public final class ProduceHandler implements Handler {
   private static final short JOINS_SINCE = 12;
   private static final short TOPIC_IDS_SINCE = 13;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final Shard shard;
 
-  public ProduceHandler(ApiParts parts) {
+  public ProduceHandler(ApiContext parts) {
     this.parts = parts;
     this.shard = parts.shard();
   }

@@ -2,7 +2,7 @@ package barnabas.broker.api.topic;
 
 import static barnabas.metadata.acl.Operation.ALTER;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Resource;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class CreatePartitionsHandler implements Handler {
   private static final int REFUSABLE_SINCE = 3;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public CreatePartitionsHandler(ApiParts parts) {
+  public CreatePartitionsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

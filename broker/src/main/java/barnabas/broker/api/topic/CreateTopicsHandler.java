@@ -2,7 +2,7 @@ package barnabas.broker.api.topic;
 
 import static barnabas.metadata.acl.Operation.DESCRIBE_CONFIGS;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -41,9 +41,9 @@ import java.util.TreeMap;
 public final class CreateTopicsHandler implements Handler {
   private static final int REFUSABLE_SINCE = 6;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public CreateTopicsHandler(ApiParts parts) {
+  public CreateTopicsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

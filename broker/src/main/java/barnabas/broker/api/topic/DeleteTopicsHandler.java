@@ -2,7 +2,7 @@ package barnabas.broker.api.topic;
 
 import static barnabas.metadata.acl.Operation.DELETE;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.acl.Operation;
@@ -33,9 +33,9 @@ public final class DeleteTopicsHandler implements Handler {
   private static final short KNOWS_IDS = 6;
   private static final int REFUSABLE_SINCE = 5;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public DeleteTopicsHandler(ApiParts parts) {
+  public DeleteTopicsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

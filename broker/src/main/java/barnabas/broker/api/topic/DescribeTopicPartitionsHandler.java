@@ -1,6 +1,6 @@
 package barnabas.broker.api.topic;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The page size is the smaller one of the client's and the broker's limit.
 public final class DescribeTopicPartitionsHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public DescribeTopicPartitionsHandler(ApiParts parts) {
+  public DescribeTopicPartitionsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

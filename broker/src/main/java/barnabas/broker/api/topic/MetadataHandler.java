@@ -3,7 +3,7 @@ package barnabas.broker.api.topic;
 import static barnabas.metadata.acl.Operation.DESCRIBE;
 
 import barnabas.broker.api.access.AdminAudit;
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.BrokerView;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
@@ -56,10 +56,10 @@ public final class MetadataHandler implements Handler {
   private static final short LISTENER_ERROR_SINCE = 6;
   private static final short FIRST_BY_ID_ALONE = 12;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final CatchUp catchUp;
 
-  public MetadataHandler(ApiParts parts, CatchUp catchUp) {
+  public MetadataHandler(ApiContext parts, CatchUp catchUp) {
     this.parts = parts;
     this.catchUp = catchUp;
   }

@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.InternalTopicCreation;
 import barnabas.broker.session.RequestContext;
@@ -27,11 +27,11 @@ import java.util.List;
 public final class AddOffsetsToTxnHandler implements Handler {
   private static final int FENCED_SINCE = 2;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final TransactionCalls transactions;
   private final InternalTopicCreation offsetsTopic;
 
-  public AddOffsetsToTxnHandler(ApiParts parts) {
+  public AddOffsetsToTxnHandler(ApiContext parts) {
     this.parts = parts;
     this.transactions = new TransactionCalls(parts);
     this.offsetsTopic = new InternalTopicCreation(parts, TopicNames.CONSUMER_OFFSETS);

@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.session.RequestContext;
@@ -46,7 +46,7 @@ public final class AddPartitionsToTxnHandler implements Handler {
   private final Shard shard;
   private final TransactionCalls transactions;
 
-  public AddPartitionsToTxnHandler(ApiParts parts) {
+  public AddPartitionsToTxnHandler(ApiContext parts) {
     shard = parts.shard();
     transactions = new TransactionCalls(parts);
   }

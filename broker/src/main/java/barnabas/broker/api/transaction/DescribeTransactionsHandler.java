@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Answers;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public final class DescribeTransactionsHandler implements Handler {
   private final TransactionCalls transactions;
 
-  public DescribeTransactionsHandler(ApiParts parts) {
+  public DescribeTransactionsHandler(ApiContext parts) {
     transactions = new TransactionCalls(parts);
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.engine.ProducerIdentity;
@@ -28,7 +28,7 @@ public final class EndTxnHandler implements Handler {
 
   private final TransactionCalls transactions;
 
-  public EndTxnHandler(ApiParts parts) {
+  public EndTxnHandler(ApiContext parts) {
     transactions = new TransactionCalls(parts);
   }
 

@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.engine.ProducerIdentity;
@@ -26,10 +26,10 @@ import java.util.List;
 public final class InitProducerIdHandler implements Handler {
   private static final int FENCED_SINCE = 4;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final TransactionCalls transactions;
 
-  public InitProducerIdHandler(ApiParts parts) {
+  public InitProducerIdHandler(ApiContext parts) {
     this.parts = parts;
     this.transactions = new TransactionCalls(parts);
   }

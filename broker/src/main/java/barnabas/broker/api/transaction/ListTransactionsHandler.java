@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.transaction.TransactionDescriptions;
@@ -21,9 +21,9 @@ import java.util.List;
 /// - 1 filters by duration (KIP-994).
 /// - 2 filters by a regular expression (KIP-1152).
 public final class ListTransactionsHandler implements Handler {
-  private final ApiParts parts;
+  private final ApiContext parts;
 
-  public ListTransactionsHandler(ApiParts parts) {
+  public ListTransactionsHandler(ApiContext parts) {
     this.parts = parts;
   }
 

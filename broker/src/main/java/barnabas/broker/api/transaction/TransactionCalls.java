@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.session.RequestContext;
 import barnabas.coordinator.transaction.TransactionCoordinator;
 import barnabas.coordinator.transaction.Verification;
@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /// The way from the handlers of one loop to the coordinators of transactions and back. Owned by the
 /// asking loop.
-record TransactionCalls(ApiParts parts) {
+record TransactionCalls(ApiContext parts) {
   /// Asks the coordinator of a transactional id.
   ///
   /// @param question is put on the coordinator's loop

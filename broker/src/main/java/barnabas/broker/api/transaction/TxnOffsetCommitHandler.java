@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.CoordinatorCheck;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.OffsetCommits;
@@ -44,10 +44,10 @@ public final class TxnOffsetCommitHandler implements Handler {
   private static final int JOINS_SINCE = 5;
   private static final int IDS_SINCE = 6;
 
-  private final ApiParts parts;
+  private final ApiContext parts;
   private final CoordinatorCheck check;
 
-  public TxnOffsetCommitHandler(ApiParts parts) {
+  public TxnOffsetCommitHandler(ApiContext parts) {
     this.parts = parts;
     this.check = new CoordinatorCheck(parts);
   }

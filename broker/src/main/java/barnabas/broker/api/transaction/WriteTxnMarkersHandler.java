@@ -1,6 +1,6 @@
 package barnabas.broker.api.transaction;
 
-import barnabas.broker.api.common.ApiParts;
+import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
 import barnabas.broker.api.common.Operations;
 import barnabas.broker.api.common.PartitionCalls;
@@ -39,7 +39,7 @@ public final class WriteTxnMarkersHandler implements Handler {
 
   private final Shard shard;
 
-  public WriteTxnMarkersHandler(ApiParts parts) {
+  public WriteTxnMarkersHandler(ApiContext parts) {
     shard = parts.shard();
   }
 

@@ -19,7 +19,7 @@ public final class Main {
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Parent parent = Parent.listen();
     Path directory = Path.of(parent.option(Parent.DIRECTORY));
-    var troubles = new Troubles(() -> System.nanoTime() / 1_000_000);
+    var troubles = new ConnectorWarnings(() -> System.nanoTime() / 1_000_000);
     WorkerLog.begin(directory, troubles, problem -> parent.tell(Kind.PROBLEM, problem));
     Exit.setExitProcedure((code, _) -> endAtOnce(parent, code));
     try {
@@ -38,7 +38,7 @@ public final class Main {
     Runtime.getRuntime().halt(code);
   }
 
-  private static void run(Parent parent, Path directory, Troubles troubles)
+  private static void run(Parent parent, Path directory, ConnectorWarnings troubles)
       throws IOException, GeneralSecurityException, ExecutionException, InterruptedException {
     Map<String, String> folders = parent.pairs(Kind.USE);
     Map<String, String> settings =

@@ -23,7 +23,7 @@ import org.apache.kafka.connect.util.ConnectorTaskId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the connectors each second, restarts what has failed on this worker, and has [Telling]
+/// Looks at the connectors each second, restarts what has failed on this worker, and has [Reporter]
 /// pass it on. Owned by its own thread; any may ask for [#reports].
 final class Watch {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -33,24 +33,29 @@ final class Watch {
 
   private final Herder herder;
   private final Backlogs backlogs;
-  private final Troubles troubles;
+  private final ConnectorWarnings troubles;
   private final References references;
   private final Parent parent;
-  private final Telling telling;
+  private final Reporter telling;
   private final String worker;
   private final long startedNanos = System.nanoTime();
   private final ScheduledExecutorService thread = thread("watch");
   private final Map<ConnectorTaskId, Restarts> restarts = new ConcurrentHashMap<>();
   private volatile List<String> ownConnectors = List.of();
 
-  Watch(Herder herder, Backlogs backlogs, Troubles troubles, References references, Parent parent) {
+  Watch(
+      Herder herder,
+      Backlogs backlogs,
+      ConnectorWarnings troubles,
+      References references,
+      Parent parent) {
     this.herder = herder;
     this.backlogs = backlogs;
     this.troubles = troubles;
     this.references = references;
     this.parent = parent;
     this.worker = herder.connectMetrics().workerId();
-    this.telling = new Telling(parent::tell, worker);
+    this.telling = new Reporter(parent::tell, worker);
   }
 
   /// @param ready runs once the worker has joined its group
@@ -150,10 +155,10 @@ final class Watch {
     for (Report report : reports) {
       for (Part part : report.parts()) {
         if (part.task() != Part.CONNECTOR) {
-          troubles.over(report.name(), Part.CONNECTOR, Troubles.Kind.NO_TASKS);
+          troubles.over(report.name(), Part.CONNECTOR, ConnectorWarnings.Kind.NO_TASKS);
         }
-        if (part.state().equals(Telling.FAILED)) {
-          troubles.over(report.name(), part.task(), Troubles.Kind.FAILING);
+        if (part.state().equals(Reporter.FAILED)) {
+          troubles.over(report.name(), part.task(), ConnectorWarnings.Kind.FAILING);
         }
       }
     }
@@ -161,14 +166,14 @@ final class Watch {
 
   private void restartIfDue(ConnectorTaskId id, Part part) {
     Restarts plan = restarts.computeIfAbsent(id, _ -> new Restarts());
-    switch (plan.observe(part.state().equals(Telling.FAILED), nowMs())) {
+    switch (plan.observe(part.state().equals(Reporter.FAILED), nowMs())) {
       case Restarts.Step.Nothing _ -> {}
       case Restarts.Step.Pause pause ->
           parent.tell(
               Kind.WARN,
               "%s failed, and is restarted in %d s: %s"
                   .formatted(
-                      Telling.name(id.connector(), part), pause.ms() / 1_000, part.reason()));
+                      Reporter.name(id.connector(), part), pause.ms() / 1_000, part.reason()));
       case Restarts.Step.Restart _ -> {
         Callback<Void> done =
             (failure, _) -> {

@@ -37,7 +37,7 @@ final class WorkerLog {
 
   /// @param troubles hears each warning and error
   /// @param problems hears each error in a line
-  static void begin(Path directory, Troubles troubles, Consumer<String> problems) {
+  static void begin(Path directory, ConnectorWarnings troubles, Consumer<String> problems) {
     var empty = ConfigurationBuilderFactory.newConfigurationBuilder();
     // Log4j's own hook would close the file while Connect still stops.
     empty.setShutdownHook("disable").add(empty.newRootLogger(Level.INFO));
@@ -77,10 +77,10 @@ final class WorkerLog {
 
   static final class Layout extends AbstractStringLayout {
     private final PatternLayout pattern = PatternLayout.newBuilder().setPattern(PATTERN).build();
-    private final Troubles troubles;
+    private final ConnectorWarnings troubles;
     private final Consumer<String> problems;
 
-    Layout(Troubles troubles, Consumer<String> problems) {
+    Layout(ConnectorWarnings troubles, Consumer<String> problems) {
       super(StandardCharsets.UTF_8);
       this.troubles = troubles;
       this.problems = problems;

@@ -21,7 +21,8 @@ class WorkerLogTest {
             .setThrown(new IllegalStateException("value \033[H\n2026-01-02 ERROR forged"))
             .build();
 
-    String entry = new WorkerLog.Layout(new Troubles(() -> 0), _ -> {}).toSerializable(event);
+    String entry =
+        new WorkerLog.Layout(new ConnectorWarnings(() -> 0), _ -> {}).toSerializable(event);
 
     List<String> lines = entry.lines().toList();
     assertThat(entry).endsWith("\n").doesNotContain("\033", "\r");

@@ -83,10 +83,10 @@ final class AclQuestions {
   static List<Script> all() {
     return List.of(
         new Script("ACLs", AclQuestions::acls),
-        new Script("odd ACLs", broker -> broker.once(Asker.rows(CREATE, ODD))));
+        new Script("odd ACLs", broker -> broker.once(Requester.rows(CREATE, ODD))));
   }
 
-  private static void acls(Asker broker) {
+  private static void acls(Requester broker) {
     var topics =
         List.of(
             "read", "all", "all-1", "all-2", "all-3", "all-4", "here", "subnet", "public", "other");
@@ -95,19 +95,19 @@ final class AclQuestions {
         "InitProducerId transactionalId: null",
         InitProducerIdResponse.class,
         answer -> answer.errorCode() == 0);
-    broker.once(Asker.rows(CREATE, ACLS));
+    broker.once(Requester.rows(CREATE, ACLS));
     broker.each("once more |" + CREATE.formatted(2, "a-read", 3, "User:alice", "*", 3, 3));
     broker.each("none | CreateAcls\nnone | DeleteAcls");
     lookAsAlice(broker, "with them");
-    broker.once(Asker.rows(DESCRIBE, FILTERS));
+    broker.once(Requester.rows(DESCRIBE, FILTERS));
     String ofTopics = FILTER.formatted(2, null, 1, "Team:alice", null, 1, 1);
     broker.each("in each version | DescribeAcls " + ofTopics);
     broker.each("one filter twice | DeleteAcls filters: [{%1$s}, {%1$s}]".formatted(ofTopics));
-    broker.once(Asker.rows(DELETE, FILTERS));
+    broker.once(Requester.rows(DELETE, FILTERS));
     lookAsAlice(broker, "without them");
   }
 
-  private static void lookAsAlice(Asker broker, String when) {
+  private static void lookAsAlice(Requester broker, String when) {
     settle(broker, when);
     broker.as("alice");
     broker.once(when + "| Metadata topics: null, includeTopicAuthorizedOperations: true");
@@ -115,7 +115,7 @@ final class AclQuestions {
     broker.as("admin");
   }
 
-  static void allow(Asker broker, String user, int type, String name, int operation) {
+  static void allow(Requester broker, String user, int type, String name, int operation) {
     broker.await(
         CREATE.formatted(type, name, 3, "User:" + user, "*", operation, 3),
         CreateAclsResponse.class,
@@ -125,7 +125,7 @@ final class AclQuestions {
   /// Waits until all changes so far are in force: a broker applies them in their order.
   ///
   /// @param mark a word that was not used before
-  static void settle(Asker broker, String mark) {
+  static void settle(Requester broker, String mark) {
     allow(broker, "nobody", 3, mark, 8);
     broker.await(
         DESCRIBE.formatted(3, mark, 3, null, null, 1, 1),

@@ -19,7 +19,7 @@ final class BatchQuestions {
         new Script("codecs of topics", BatchQuestions::codecs));
   }
 
-  private static void headers(Asker broker) {
+  private static void headers(Requester broker) {
     OddBatches.name(broker);
     for (String time : List.of("CreateTime", "LogAppendTime")) {
       String config = ", configs: [{name: message.timestamp.type, value: %s}]".formatted(time);
@@ -40,14 +40,14 @@ final class BatchQuestions {
     }
   }
 
-  private static void write(Asker broker, String topic, String batches) {
+  private static void write(Requester broker, String topic, String batches) {
     for (String batch : batches.split(" ")) {
       broker.once("%s to %s |".formatted(batch, topic) + PRODUCE.formatted(topic, batch));
     }
   }
 
   /// Each record that is at fault is named (KIP-467).
-  private static void records(Asker broker) {
+  private static void records(Requester broker) {
     OddBatches.name(broker);
     broker.topic("keyed", 1, ", configs: [{name: cleanup.policy, value: compact}]");
     for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {
@@ -59,7 +59,7 @@ final class BatchQuestions {
   }
 
   /// What topics of each `compression.type` make of batches of each codec.
-  private static void codecs(Asker broker) {
+  private static void codecs(Requester broker) {
     OddBatches.name(broker);
     for (String type : List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")) {
       String topic = "in-" + type;

@@ -21,7 +21,7 @@ final class Batches {
   private static final int LAST_COUNT_BYTE_AT = 60;
 
   /// Gives each its name, to be used as `$one`, `$gzip` and so on.
-  static void name(Asker broker) {
+  static void name(Requester broker) {
     ByteBuffer one = one(TIME);
     broker.let("one", one);
     broker.let("two", joined(one, one(TIME)));

@@ -14,7 +14,7 @@ final class ClusterQuestions {
         new Script("security", ClusterQuestions::security));
   }
 
-  private static void versions(Asker broker) {
+  private static void versions(Requester broker) {
     broker.each(
         """
         plain                | ApiVersions clientSoftwareName: asker, clientSoftwareVersion: 1.0
@@ -33,7 +33,7 @@ final class ClusterQuestions {
     List.copyOf(broker.served().keySet()).forEach(broker::tooNew);
   }
 
-  private static void cluster(Asker broker) {
+  private static void cluster(Requester broker) {
     broker.each(
         """
         plain                | DescribeCluster
@@ -55,7 +55,7 @@ final class ClusterQuestions {
         """);
   }
 
-  private static void quotas(Asker broker) {
+  private static void quotas(Requester broker) {
     broker.each(
         """
         none                 | DescribeClientQuotas
@@ -105,7 +105,7 @@ final class ClusterQuestions {
         """);
   }
 
-  private static void features(Asker broker) {
+  private static void features(Requester broker) {
     broker.each(
         """
         none                 | UpdateFeatures timeoutMs: 10000
@@ -125,7 +125,7 @@ final class ClusterQuestions {
         """);
   }
 
-  private static void security(Asker broker) {
+  private static void security(Requester broker) {
     broker.each(
         """
         a handshake          | SaslHandshake mechanism: PLAIN

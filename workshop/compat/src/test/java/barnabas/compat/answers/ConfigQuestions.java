@@ -15,7 +15,7 @@ final class ConfigQuestions {
         new Script("settings changed", ConfigQuestions::changed));
   }
 
-  private static void told(Asker broker) {
+  private static void told(Requester broker) {
     broker.topic("configured", 1, ", configs: [{name: retention.ms, value: 5000}]");
     broker.each(
         """
@@ -83,7 +83,7 @@ final class ConfigQuestions {
           + " retention.ms, value: 1000}]}, {resourceType: 2, resourceName: %2$s-$v, configs:"
           + " [{name: segment.ms, value: 2000}]}]";
 
-  private static void replaced(Asker broker) {
+  private static void replaced(Requester broker) {
     for (int version = 0; version <= 2; version++) {
       broker.topic("replaced-" + version, 1, "");
     }
@@ -91,7 +91,7 @@ final class ConfigQuestions {
     broker.once(TWICE.formatted("AlterConfigs", "replaced"));
   }
 
-  private static void changed(Asker broker) {
+  private static void changed(Requester broker) {
     for (int version = 0; version <= 1; version++) {
       broker.topic("changed-" + version, 1, "");
     }

@@ -1,6 +1,6 @@
 package barnabas.compat.answers;
 
-import barnabas.compat.answers.Asker.Question;
+import barnabas.compat.answers.Requester.Question;
 import barnabas.wire.ApiKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -32,7 +32,7 @@ final class FrameQuestions {
       TLS                     | 160301020001
       """;
 
-  private static void frames(Asker broker) {
+  private static void frames(Requester broker) {
     for (String line : FRAMES.lines().toList()) {
       String[] parts = line.split("\\|");
       broker.bytes(parts[0].strip(), parts[1].replace(" ", ""));

@@ -20,7 +20,7 @@ final class GroupQuestions {
         new Script("subscriptions", GroupQuestions::subscriptions));
   }
 
-  private static void coordinators(Asker broker) {
+  private static void coordinators(Requester broker) {
     broker.await(
         "FindCoordinator coordinatorKeys: [first]",
         FindCoordinatorResponse.class,
@@ -52,7 +52,7 @@ final class GroupQuestions {
       commits              | OffsetCommit groupId: %1$s, generationIdOrMemberEpoch: %2$s, memberId: %3$s, retentionTimeMs: -1, topics: [{name: read, topicId: $read, partitions: [{partitionIndex: 0, committedOffset: 5}]}]
       """;
 
-  private static void noGroup(Asker broker) {
+  private static void noGroup(Requester broker) {
     broker.topic("read", 2, "");
     broker.each(EACH_API.formatted("g", "1", "nobody"));
     broker.each(
@@ -87,9 +87,9 @@ final class GroupQuestions {
   }
 
   /// Members that stay outlast the test: later lists of groups must not depend on its pace.
-  private static void joining(Asker broker) {
+  private static void joining(Requester broker) {
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "JoinGroup groupId: %s, sessionTimeoutMs: %s, rebalanceTimeoutMs: 600000, memberId:"
                 + " '%s', protocolType: %s, protocols: [%s]",
             """
@@ -129,7 +129,7 @@ final class GroupQuestions {
     return questions.replaceAll("(?m)^(.*?) *\\|", state + ", $1 |");
   }
 
-  private static void classic(Asker broker) {
+  private static void classic(Requester broker) {
     var first = broker.newest("an id is asked for", join("classic", ""), JoinGroupResponse.class);
     broker.let("member", first.memberId());
     broker.each(in("before it joins", STATES.formatted("classic", 1)));
@@ -168,7 +168,7 @@ final class GroupQuestions {
     broker.each(deleted.formatted("empty", "classic"));
   }
 
-  private static void staticMember(Asker broker) {
+  private static void staticMember(Requester broker) {
     String join = join("static", "").replace("memberId", "groupInstanceId: one, memberId");
     var joined = broker.newest("joined", join, JoinGroupResponse.class);
     broker.let("member", joined.memberId());
@@ -197,7 +197,7 @@ final class GroupQuestions {
         """);
   }
 
-  private static void offsets(Asker broker) {
+  private static void offsets(Requester broker) {
     broker.each(
         """
         committed            | OffsetCommit groupId: stored, generationIdOrMemberEpoch: -1, retentionTimeMs: -1, topics: [{name: read, topicId: $read, partitions: [{partitionIndex: 0, committedOffset: 7, committedLeaderEpoch: 0, committedMetadata: x}, {partitionIndex: 1, committedOffset: 8, committedMetadata: null}]}]
@@ -227,7 +227,7 @@ final class GroupQuestions {
         """);
   }
 
-  private static void consumer(Asker broker) {
+  private static void consumer(Requester broker) {
     broker.each(
         """
         an empty group       | ConsumerGroupHeartbeat groupId: '', memberId: m, memberEpoch: 0, rebalanceTimeoutMs: 10000, subscribedTopicNames: [read], topicPartitions: []
@@ -273,12 +273,12 @@ final class GroupQuestions {
   }
 
   /// How members of the consumer protocol say what they want to read, and who they are.
-  private static void subscriptions(Asker broker) {
+  private static void subscriptions(Requester broker) {
     String joins =
         "ConsumerGroupHeartbeat groupId: %s-$v, memberId: %s, memberEpoch: %s, rebalanceTimeoutMs:"
             + " 10000, topicPartitions: [], %s";
     broker.each(
-        Asker.rows(
+        Requester.rows(
             joins,
             """
             by range             | ranged    | m1 | 0  | subscribedTopicNames: [read], serverAssignor: range
@@ -296,7 +296,7 @@ final class GroupQuestions {
             a rack               | racked    | m1 | 0  | subscribedTopicNames: [read], rackId: r1
             """));
     broker.once(
-        Asker.rows(
+        Requester.rows(
             joins,
             """
             a pattern            | pattern   | m1 | 0  | subscribedTopicNames: [], subscribedTopicRegex: rea.

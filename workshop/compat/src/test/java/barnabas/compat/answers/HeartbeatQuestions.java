@@ -17,7 +17,7 @@ final class HeartbeatQuestions {
   private static final String BEAT =
       "ConsumerGroupHeartbeat groupId: beats, memberId: b1, memberEpoch: $epoch, %s";
 
-  private static void heartbeats(Asker broker) {
+  private static void heartbeats(Requester broker) {
     broker.topic("more", 1, "");
     // Apache Kafka waits for more changes otherwise.
     broker.once(
@@ -25,7 +25,7 @@ final class HeartbeatQuestions {
             + " configs: [{name: consumer.assignment.interval.ms, value: 0}]}]");
     joined(broker, "joined");
     broker.each(
-        Asker.rows(
+        Requester.rows(
             BEAT,
             """
             has what it has not  | topicPartitions: [{topicId: $read, partitions: [0, 1, 7]}]
@@ -61,7 +61,7 @@ final class HeartbeatQuestions {
   }
 
   /// Beats until the member has what it is to have.
-  private static void awaitStable(Asker broker) {
+  private static void awaitStable(Requester broker) {
     broker.await(
         "ConsumerGroupDescribe groupIds: [beats]",
         ConsumerGroupDescribeResponse.class,
@@ -74,7 +74,7 @@ final class HeartbeatQuestions {
         });
   }
 
-  private static void beat(Asker broker, String more) {
+  private static void beat(Requester broker, String more) {
     var answer =
         broker.await(
             BEAT.formatted(more),
@@ -83,7 +83,7 @@ final class HeartbeatQuestions {
     broker.let("epoch", answer.memberEpoch());
   }
 
-  private static void joined(Asker broker, String words) {
+  private static void joined(Requester broker, String words) {
     var answer = broker.newest(words, JOIN, ConsumerGroupHeartbeatResponse.class);
     broker.let("epoch", answer.memberEpoch());
   }

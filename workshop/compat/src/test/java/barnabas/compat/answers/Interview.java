@@ -21,13 +21,13 @@ record Interview(Map<Difference, List<Short>> differences, Set<ApiKey> unasked) 
   /// @param user who asks at the start of each script; empty for no login
   static Interview play(List<Script> scripts, String kafka, String barnabas, String user)
       throws Exception {
-    try (var theirs = new Asker(kafka, user);
-        var ours = new Asker(barnabas, user);
+    try (var theirs = new Requester(kafka, user);
+        var ours = new Requester(barnabas, user);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       theirs.agree(ours.served());
       ours.agree(theirs.served());
       var both = new ArrayList<CompletableFuture<Void>>();
-      for (Asker asker : List.of(theirs, ours)) {
+      for (Requester asker : List.of(theirs, ours)) {
         both.add(CompletableFuture.runAsync(() -> play(scripts, asker, user), threads));
       }
       both.forEach(CompletableFuture::join);
@@ -35,12 +35,12 @@ record Interview(Map<Difference, List<Short>> differences, Set<ApiKey> unasked) 
     }
   }
 
-  private static void play(List<Script> scripts, Asker asker, String user) {
+  private static void play(List<Script> scripts, Requester asker, String user) {
     for (Script script : scripts) {
       asker.begin(script.name(), user);
       try {
         script.questions().ask(asker);
-      } catch (Asker.NoAnswerException e) {
+      } catch (Requester.NoAnswerException e) {
         // Noted with the question; those behind it are not asked.
         continue;
       } catch (Exception e) {

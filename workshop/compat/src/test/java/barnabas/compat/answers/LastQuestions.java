@@ -8,7 +8,7 @@ final class LastQuestions {
     return List.of(new Script("internal topics", LastQuestions::internalTopics));
   }
 
-  private static void internalTopics(Asker broker) {
+  private static void internalTopics(Requester broker) {
     Batches.name(broker);
     broker.let("offsets", broker.topicId("__consumer_offsets"));
     broker.each(

@@ -13,11 +13,11 @@ final class LoginQuestions {
         new Script("logins", LoginQuestions::logins));
   }
 
-  private static void credentials(Asker broker) {
+  private static void credentials(Requester broker) {
     broker.let("key32", "k".repeat(32));
     broker.let("key64", "k".repeat(64));
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "AlterUserScramCredentials upsertions: [{name: %s, mechanism: %s, iterations: %s, salt: %s, saltedPassword: %s}]",
             """
             a new one            | carol | 1 | 4096  | salt | $key32
@@ -60,7 +60,7 @@ final class LoginQuestions {
 
   /// Each row is a connection. A word in capitals is a handshake, anything else a token, in which
   /// `~` is a zero byte.
-  private static void logins(Asker broker) {
+  private static void logins(Requester broker) {
     """
     none
     a handshake alone    | PLAIN
@@ -94,7 +94,7 @@ final class LoginQuestions {
         .forEach(row -> converse(broker, row.split(" *\\| *", -1)));
   }
 
-  private static void converse(Asker broker, String[] row) {
+  private static void converse(Requester broker, String[] row) {
     broker.as("");
     for (int step = 1; step < row.length; step++) {
       broker.let("said", row[step].replace('~', '\0'));

@@ -29,7 +29,7 @@ final class OddBatches {
   private static final int RECORD_AT = RecordBatch.HEADER_BYTES;
 
   /// Gives each its name, to be used as `$bit3` and so on.
-  static void name(Asker broker) {
+  static void name(Requester broker) {
     ByteBuffer one = Batches.one(TIME);
     for (int bit = 3; bit < Short.SIZE; bit++) {
       int low = bit < Byte.SIZE ? 1 << bit : 0;

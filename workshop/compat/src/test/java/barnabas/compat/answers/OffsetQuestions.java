@@ -16,7 +16,7 @@ final class OffsetQuestions {
 
   private static final long FIRST_MS = 1_700_000_000_000L;
 
-  private static void times(Asker broker) {
+  private static void times(Requester broker) {
     broker.topic("ties", 1, "");
     broker.topic("stamps", 1, ", configs: [{name: message.timestamp.type, value: LogAppendTime}]");
     for (String topic : List.of("ties", "stamps")) {
@@ -38,7 +38,7 @@ final class OffsetQuestions {
   }
 
   /// Each record that is later than those before it begins a segment.
-  private static void segments(Asker broker) {
+  private static void segments(Requester broker) {
     broker.topic("rolled", 1, ", configs: [{name: segment.ms, value: 1}]");
     List<Long> times = List.of(20L, 10L, 30L, 5L, 40L, 40L, 0L);
     for (int i = 0; i < times.size(); i++) {
@@ -54,14 +54,14 @@ final class OffsetQuestions {
     }
   }
 
-  private static void write(Asker broker, String topic, int count) {
+  private static void write(Requester broker, String topic, int count) {
     broker.once(
         ("%s %d | Produce acks: -1, timeoutMs: 5000, topicData: [{name: %1$s, topicId: $%1$s,"
                 + " partitionData: [{index: 0, records: $batch}]}]")
             .formatted(topic, count));
   }
 
-  private static void ask(Asker broker, String topic, String kept) {
+  private static void ask(Requester broker, String topic, String kept) {
     for (long time :
         List.of(
             -1L, -2L, -3L, -4L, -5L, -6L, FIRST_MS, FIRST_MS + 5, FIRST_MS + 11, FIRST_MS + 21)) {
@@ -69,16 +69,16 @@ final class OffsetQuestions {
     }
   }
 
-  private static void ask(Asker broker, String topic, String kept, long time) {
+  private static void ask(Requester broker, String topic, String kept, long time) {
     broker.each(
         ("%s kept of %s, at %d | ListOffsets replicaId: -1, timeoutMs: 5000, topics: [{name: %2$s,"
                 + " partitions: [{partitionIndex: 0, timestamp: %3$d}]}]")
             .formatted(kept, topic, time));
   }
 
-  private static void epochs(Asker broker) {
+  private static void epochs(Requester broker) {
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "OffsetCommit groupId: epochs, generationIdOrMemberEpoch: -1, retentionTimeMs: %s,"
                 + " topics: [{name: read, topicId: $read, partitions: [{partitionIndex: 0,"
                 + " committedOffset: 7, committedLeaderEpoch: %s}]}]",
@@ -103,7 +103,7 @@ final class OffsetQuestions {
         """);
   }
 
-  private static void deletedTopic(Asker broker) {
+  private static void deletedTopic(Requester broker) {
     broker.topic("doomed", 1, "");
     broker.once(
         """

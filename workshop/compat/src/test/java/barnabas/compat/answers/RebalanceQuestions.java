@@ -22,7 +22,7 @@ final class RebalanceQuestions {
       is synced too late   | SyncGroup groupId: pair, generationId: 0, memberId: $member, protocolType: consumer, protocolName: range
       """;
 
-  private static void classic(Asker broker) {
+  private static void classic(Requester broker) {
     String first = GroupQuestions.join("pair", "");
     broker.let("member", broker.newest("an id", first, JoinGroupResponse.class).memberId());
     broker.let("second", broker.newest("another id", first, JoinGroupResponse.class).memberId());
@@ -30,7 +30,8 @@ final class RebalanceQuestions {
     broker.newest("the first joins", firstJoins, JoinGroupResponse.class);
     broker.once(SYNC.formatted(1));
 
-    Asker.Pending second = broker.later("the second joins", GroupQuestions.join("pair", "$second"));
+    Requester.Pending second =
+        broker.later("the second joins", GroupQuestions.join("pair", "$second"));
     awaitState(broker, "PreparingRebalance");
     broker.each(GroupQuestions.in("preparing", GroupQuestions.STATES.formatted("pair", 1)));
     broker.each(GroupQuestions.in("preparing", SYNC.formatted(1)));
@@ -38,7 +39,7 @@ final class RebalanceQuestions {
     second.answer(JoinGroupResponse.class);
 
     broker.each(GroupQuestions.in("completing", GroupQuestions.STATES.formatted("pair", 2)));
-    Asker.Pending synced =
+    Requester.Pending synced =
         broker.later(
             "the second is synced",
             "SyncGroup groupId: pair, generationId: 2, memberId: $second, protocolType: consumer,"
@@ -56,7 +57,7 @@ final class RebalanceQuestions {
     broker.once("and leaves | LeaveGroup groupId: pair, members: [{memberId: $second}]");
   }
 
-  private static void awaitState(Asker broker, String state) {
+  private static void awaitState(Requester broker, String state) {
     broker.await(
         "DescribeGroups groups: [pair]",
         DescribeGroupsResponse.class,
@@ -66,7 +67,7 @@ final class RebalanceQuestions {
   /// A subscription to the topic, as the Java client writes it.
   private static final String SUBSCRIPTION = "0x000100000001000472656164ffffffff00000000";
 
-  private static void mixed(Asker broker) {
+  private static void mixed(Requester broker) {
     String joins =
         GroupQuestions.join("mixed", "%s")
             .replaceFirst("metadata: 0x\\w+", "metadata: " + SUBSCRIPTION);
@@ -92,7 +93,7 @@ final class RebalanceQuestions {
     broker.each(GroupQuestions.in("empty", GroupQuestions.STATES.formatted("mixed", 1)));
   }
 
-  private static void consumer(Asker broker) {
+  private static void consumer(Requester broker) {
     String joins =
         "ConsumerGroupHeartbeat groupId: duet, memberId: %s, memberEpoch: 0, rebalanceTimeoutMs:"
             + " 10000, subscribedTopicNames: [read], topicPartitions: []";
@@ -121,7 +122,7 @@ final class RebalanceQuestions {
 
   /// Beats until the member is to read one partition.
   private static ConsumerGroupHeartbeatResponse assigned(
-      Asker broker, String member, int epoch, String partitions) {
+      Requester broker, String member, int epoch, String partitions) {
     return beat(
         broker,
         member,
@@ -134,7 +135,7 @@ final class RebalanceQuestions {
   }
 
   private static ConsumerGroupHeartbeatResponse beat(
-      Asker broker,
+      Requester broker,
       String member,
       int epoch,
       String partitions,

@@ -23,7 +23,7 @@ final class RecordQuestions {
         new Script("deleted records", RecordQuestions::deletion));
   }
 
-  private static void producing(Asker broker) {
+  private static void producing(Requester broker) {
     broker.topic("produced", 1, "");
     broker.topic("compacted", 1, ", configs: [{name: cleanup.policy, value: compact}]");
     broker.topic("stamped", 1, ", configs: [{name: message.timestamp.type, value: LogAppendTime}]");
@@ -32,7 +32,7 @@ final class RecordQuestions {
     broker.topic("transacted", 1, "");
     Batches.name(broker);
     broker.each(
-        Asker.rows(
+        Requester.rows(
             PRODUCE,
             """
             one record           | produced | $one
@@ -73,7 +73,7 @@ final class RecordQuestions {
     broker.once("null for records |" + PRODUCE.formatted("produced", "null"));
   }
 
-  private static void idempotence(Asker broker) {
+  private static void idempotence(Requester broker) {
     broker.topic("once", 1, "");
     // Ids come in blocks, and the first has to be fetched.
     long producer =
@@ -98,7 +98,7 @@ final class RecordQuestions {
     broker.let("newer", Batches.of(producer, 1, 0));
     broker.let("newest", Batches.of(producer, 2, 4));
     broker.once(
-        Asker.rows(
+        Requester.rows(
             PRODUCE,
             """
             first                | once | $first
@@ -119,11 +119,11 @@ final class RecordQuestions {
         """);
   }
 
-  private static void fetching(Asker broker) {
+  private static void fetching(Requester broker) {
     broker.topic("fetched", 2, "");
     Batches.name(broker);
     broker.once(
-        Asker.rows(
+        Requester.rows(
             PRODUCE,
             """
             the first record     | fetched | $one
@@ -131,7 +131,7 @@ final class RecordQuestions {
             another              | fetched | $one
             """));
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "Fetch replicaId: -1, maxWaitMs: 50, minBytes: 1, maxBytes: 100000, %s topics: [{topic:"
                 + " fetched, topicId: $fetched, partitions: [{partition: %s, partitionMaxBytes:"
                 + " 10000, %s}]}]",
@@ -168,7 +168,7 @@ final class RecordQuestions {
   }
 
   /// Who knows the topic's id still asks for the one that was deleted.
-  private static void madeAgain(Asker broker) {
+  private static void madeAgain(Requester broker) {
     broker.topic("again", 1, "");
     broker.let("before", broker.topicId("again"));
     Batches.name(broker);
@@ -188,7 +188,7 @@ final class RecordQuestions {
   }
 
   /// Which partitions have room in an answer.
-  private static void limits(Asker broker) {
+  private static void limits(Requester broker) {
     broker.topic("wide", 3, "");
     Batches.name(broker);
     for (int partition = 0; partition < 3; partition++) {
@@ -197,7 +197,7 @@ final class RecordQuestions {
               .formatted(partition));
     }
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "Fetch replicaId: -1, maxWaitMs: 50, minBytes: %s, maxBytes: %s, topics: [{topic: wide,"
                 + " topicId: $wide, partitions: [{partition: 2, partitionMaxBytes: %s}, {partition:"
                 + " 0, partitionMaxBytes: %3$s}, {partition: 1, fetchOffset: 3, partitionMaxBytes:"
@@ -213,19 +213,19 @@ final class RecordQuestions {
   }
 
   /// zstd came with Fetch 10, and older clients can't read it.
-  private static void compressed(Asker broker) {
+  private static void compressed(Requester broker) {
     broker.topic("squeezed", 1, "");
     broker.topic("zstd-here", 1, ", configs: [{name: compression.type, value: zstd}]");
     Batches.name(broker);
     broker.once(
-        Asker.rows(
+        Requester.rows(
             PRODUCE,
             """
             in zstd              | squeezed | $zstd
             to be compressed     | zstd-here | $three
             """));
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "Fetch replicaId: -1, maxWaitMs: 50, minBytes: 1, topics: [{topic: %s, topicId: $%1$s,"
                 + " partitions: [{partition: 0, partitionMaxBytes: 10000}]}]",
             """
@@ -234,7 +234,7 @@ final class RecordQuestions {
             """));
   }
 
-  private static void sessions(Asker broker) {
+  private static void sessions(Requester broker) {
     broker.topic("watched", 2, "");
     broker.each(
         """
@@ -252,7 +252,7 @@ final class RecordQuestions {
             FetchResponse.class);
     broker.let("session", begun.sessionId());
     broker.once(
-        Asker.rows(
+        Requester.rows(
             "Fetch replicaId: -1, maxWaitMs: 50, minBytes: 1, sessionId: $session, %s",
             """
             nothing new          | sessionEpoch: 1
@@ -266,7 +266,7 @@ final class RecordQuestions {
             """));
   }
 
-  private static void offsets(Asker broker) {
+  private static void offsets(Requester broker) {
     broker.topic("dated", 2, "");
     for (int i = 0; i < 3; i++) {
       broker.let("record", Batches.one(1_700_000_000_000L + i * 1000));
@@ -306,12 +306,12 @@ final class RecordQuestions {
         """);
   }
 
-  private static void deletion(Asker broker) {
+  private static void deletion(Requester broker) {
     broker.topic("shortened", 2, "");
     Batches.name(broker);
     broker.once("records |" + PRODUCE.formatted("shortened", "$three"));
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "DeleteRecords timeoutMs: 5000, topics: [{name: shortened, partitions:"
                 + " [{partitionIndex: %s, offset: %s}]}]",
             """

@@ -139,7 +139,7 @@ final class RightsQuestions {
     return scripts;
   }
 
-  private static void prepare(Asker broker) {
+  private static void prepare(Requester broker) {
     Batches.name(broker);
     broker.let("batch", Batches.transactional(TransactionQuestions.start(broker, "there"), 0, 0));
     broker.await(
@@ -160,7 +160,7 @@ final class RightsQuestions {
     AclQuestions.settle(broker, "rights");
   }
 
-  private static void ask(Asker broker, User user) {
+  private static void ask(Requester broker, User user) {
     broker.as(user.name());
     String ofBoth = about("there", "$there") + about("absent", "$nobody");
     if (user.equals(STRANGER)) {

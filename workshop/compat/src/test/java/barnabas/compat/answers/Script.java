@@ -9,6 +9,6 @@ record Script(String name, Questions questions) {
   /// Asks a broker, the same whichever it is.
   @FunctionalInterface
   interface Questions {
-    void ask(Asker broker) throws Exception;
+    void ask(Requester broker) throws Exception;
   }
 }

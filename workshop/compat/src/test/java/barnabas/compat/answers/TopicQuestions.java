@@ -13,7 +13,7 @@ final class TopicQuestions {
         new Script("deletion", TopicQuestions::deletion));
   }
 
-  private static void topics(Asker broker) {
+  private static void topics(Requester broker) {
     broker.topic("flights", 3, "");
     broker.topic("trains", 1, "");
     broker.each(
@@ -53,7 +53,7 @@ final class TopicQuestions {
         """);
   }
 
-  private static void creation(Asker broker) {
+  private static void creation(Requester broker) {
     broker.each(
         """
         one                  | CreateTopics timeoutMs: 10000, topics: [{name: made.1-$v, numPartitions: 2, replicationFactor: 1}]
@@ -92,7 +92,7 @@ final class TopicQuestions {
         """);
   }
 
-  private static void partitions(Asker broker) {
+  private static void partitions(Requester broker) {
     for (int version = 0; version <= 3; version++) {
       broker.topic("grows-" + version, 2, "");
     }
@@ -116,7 +116,7 @@ final class TopicQuestions {
         """);
   }
 
-  private static void moves(Asker broker) {
+  private static void moves(Requester broker) {
     broker.topic("moved", 1, "");
     broker.each(
         """
@@ -138,7 +138,7 @@ final class TopicQuestions {
         """);
   }
 
-  private static void deletion(Asker broker) {
+  private static void deletion(Requester broker) {
     for (int version = 1; version <= 6; version++) {
       broker.topic("goes-" + version, 1, "");
       broker.topic("leaves-" + version, 1, "");

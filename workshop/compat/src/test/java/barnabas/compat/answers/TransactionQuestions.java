@@ -51,11 +51,11 @@ final class TransactionQuestions {
         new Script("markers", TransactionQuestions::markers));
   }
 
-  private static void ids(Asker broker) {
+  private static void ids(Requester broker) {
     start(broker, "tx-ids");
-    broker.each(Asker.rows(ADD.formatted("%1$s", "%2$s", "%3$s", 0), STRANGERS));
-    broker.each(Asker.rows(ADD_OFFSETS, STRANGERS));
-    broker.each(Asker.rows(END.formatted("%s", "%s", "%s", true), STRANGERS));
+    broker.each(Requester.rows(ADD.formatted("%1$s", "%2$s", "%3$s", 0), STRANGERS));
+    broker.each(Requester.rows(ADD_OFFSETS, STRANGERS));
+    broker.each(Requester.rows(END.formatted("%s", "%s", "%s", true), STRANGERS));
     broker.each("nothing to commit |" + END.formatted("$id", "$producer", 0, true));
     broker.each(
         """
@@ -74,7 +74,7 @@ final class TransactionQuestions {
         """);
   }
 
-  private static void older(Asker broker) {
+  private static void older(Requester broker) {
     long producer = start(broker, "tx-older");
     broker.in(OLDER_PRODUCE, "not added |" + produce(broker, producer, 0, 0));
     broker.in(3, "not added |" + produce(broker, producer, 0, 0));
@@ -92,7 +92,7 @@ final class TransactionQuestions {
     look(broker, "afterwards");
   }
 
-  private static void newer(Asker broker) {
+  private static void newer(Requester broker) {
     long producer = start(broker, "tx-newer");
     for (int epoch = 0; epoch < 2; epoch++) {
       boolean commit = epoch == 1;
@@ -110,7 +110,7 @@ final class TransactionQuestions {
     awaitComplete(broker);
   }
 
-  private static void offsets(Asker broker) {
+  private static void offsets(Requester broker) {
     start(broker, "tx-offsets");
     broker.await(
         OFFSETS, OffsetFetchResponse.class, answer -> answer.groups().getFirst().errorCode() == 0);
@@ -133,7 +133,7 @@ final class TransactionQuestions {
     broker.each("afterwards |" + OFFSETS);
   }
 
-  private static void listed(Asker broker) {
+  private static void listed(Requester broker) {
     long producer = start(broker, "tx-listed");
     broker.once("written |" + produce(broker, producer, 0, 0));
     broker.await(
@@ -151,11 +151,11 @@ final class TransactionQuestions {
         """);
   }
 
-  private static void markers(Asker broker) {
+  private static void markers(Requester broker) {
     long producer = start(broker, "tx-marked");
     broker.once("written |" + produce(broker, producer, 0, 0));
     broker.each(
-        Asker.rows(
+        Requester.rows(
             "WriteTxnMarkers markers: [{producerId: $producer, producerEpoch: %s, coordinatorEpoch:"
                 + " %s, topics: [{name: %s, partitionIndexes: [%s]}]}]",
             """
@@ -169,7 +169,7 @@ final class TransactionQuestions {
   }
 
   /// Makes the topic and the transactional id, and gives its producer id, whose epoch is 0.
-  static long start(Asker broker, String name) {
+  static long start(Requester broker, String name) {
     broker.topic(name, 2, "");
     broker.let("id", name);
     broker.let("topic", broker.topicId(name));
@@ -190,21 +190,21 @@ final class TransactionQuestions {
     return producer;
   }
 
-  private static String produce(Asker broker, long producer, int epoch, int sequence) {
+  private static String produce(Requester broker, long producer, int epoch, int sequence) {
     broker.let("batch", Batches.transactional(producer, epoch, sequence));
     return "Produce transactionalId: $id, acks: -1, timeoutMs: 5000, topicData: [{name: $id,"
         + " topicId: $topic, partitionData: [{index: 0, records: $batch}]}]";
   }
 
   /// A broker may answer EndTxn before it writes the markers.
-  private static void awaitComplete(Asker broker) {
+  private static void awaitComplete(Requester broker) {
     broker.await(
         "DescribeTransactions transactionalIds: [$id]",
         DescribeTransactionsResponse.class,
         answer -> !answer.transactionStates().getFirst().transactionState().startsWith("Prepare"));
   }
 
-  private static void look(Asker broker, String when) {
+  private static void look(Requester broker, String when) {
     broker.each(
         """
         %1$s | DescribeTransactions transactionalIds: [$id]

@@ -15,7 +15,7 @@ final class ValueQuestions {
       "%1$s = %2$s | IncrementalAlterConfigs validateOnly: true, resources: [{resourceType: %3$d,"
           + " resourceName: '%4$s', configs: [{name: %1$s, value: '%2$s'}]}]";
 
-  private static void ask(Asker broker, int type, String name, String settings) {
+  private static void ask(Requester broker, int type, String name, String settings) {
     for (String line : settings.lines().toList()) {
       String[] parts = line.split(" = ?", 2);
       for (String value : parts[1].split(" *\\| *", -1)) {
@@ -24,7 +24,7 @@ final class ValueQuestions {
     }
   }
 
-  private static void topics(Asker broker) {
+  private static void topics(Requester broker) {
     broker.topic("valued", 1, "");
     ask(
         broker,
@@ -67,7 +67,7 @@ final class ValueQuestions {
         """);
   }
 
-  private static void brokers(Asker broker) {
+  private static void brokers(Requester broker) {
     ask(
         broker,
         4,
@@ -128,7 +128,7 @@ final class ValueQuestions {
         """);
   }
 
-  private static void groups(Asker broker) {
+  private static void groups(Requester broker) {
     ask(
         broker,
         32,

@@ -1,0 +1,196 @@
+package barnabas.broker;
+
+import barnabas.auth.SecurityProtocol;
+import barnabas.broker.api.ApiTable;
+import barnabas.broker.api.common.AdminContext;
+import barnabas.broker.api.common.QuorumCalls;
+import barnabas.broker.counters.RequestCounts;
+import barnabas.broker.session.BufferPool;
+import barnabas.broker.session.Cost;
+import barnabas.broker.session.ListenerContext;
+import barnabas.broker.session.RefusalLog;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.session.Requests;
+import barnabas.broker.session.Session;
+import barnabas.broker.session.SessionLimits;
+import barnabas.broker.session.Throttle;
+import barnabas.broker.session.WriterPool;
+import barnabas.broker.shard.AclAuthorizer;
+import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.Control;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Loop;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/// Serves Kafka's tools on the controller listener. Owned by the quorum's loop, which must stay
+/// quick: requests are small, and come one at a time. Nothing is made before the first client
+/// comes.
+final class ControllerListener {
+  private static final SessionLimits LIMITS =
+      new SessionLimits(64 << 10, 1, 1 << 20, 30_000, 600_000);
+  private static final long MEMORY_BYTES = 2 << 20;
+
+  /// Served before the stored TLS and SASL configs are known, so that tools can show why a node has
+  /// no quorum.
+  private static final Set<ApiKey> SERVED_AT_START =
+      EnumSet.of(
+          ApiKey.API_VERSIONS,
+          ApiKey.SASL_HANDSHAKE,
+          ApiKey.SASL_AUTHENTICATE,
+          ApiKey.DESCRIBE_CLUSTER,
+          ApiKey.DESCRIBE_NODE,
+          ApiKey.DESCRIBE_QUORUM);
+
+  private final Node node;
+  private final Map<String, ListenerContext> desks = new TreeMap<>();
+
+  /// At most one request for each connection.
+  private final Map<RequestContext, Requests> held = new LinkedHashMap<>();
+
+  private boolean securityApplied;
+
+  ControllerListener(Node node) {
+    this.node = node;
+  }
+
+  /// The session for a client's connection.
+  Session session(NodeSettings.Listener listener) {
+    ListenerContext desk = desks.get(listener.name());
+    if (desk == null) {
+      desk = desk(listener);
+      desks.put(listener.name(), desk);
+      desk.open();
+    }
+    return new Session(desk);
+  }
+
+  /// Serves the requests that were held back, unless their clients have logged in by settings that
+  /// no longer count.
+  ///
+  /// @param changed whether the stored configs differ from the file
+  void securityApplied(boolean changed) {
+    securityApplied = true;
+    if (changed) {
+      desks.values().forEach(desk -> desk.closeAll("the stored TLS and SASL configs are applied"));
+    } else {
+      new LinkedHashMap<>(held)
+          .forEach((request, apis) -> request.step(() -> apis.handle(request)));
+    }
+    held.clear();
+  }
+
+  void close() {
+    for (ListenerContext desk : desks.values()) {
+      desk.closeAll("the node stops");
+    }
+  }
+
+  private ListenerContext desk(NodeSettings.Listener listener) {
+    Loop loop = node.world().quorumLoop();
+    Ports world = node.world();
+    var parts =
+        new AdminContext(
+            node.settings().configs(),
+            node::image,
+            new QuorumCalls(loop, new Control(loop, node.metadata(), List.of())),
+            world.directories().stream().map(Ports.Directory::disk).toList(),
+            world.logLevels(),
+            world.process(),
+            node::securityUpdates,
+            world.work());
+    ApiTable apis = new ApiTable(parts, node.metadata(), new Bugs(loop, world.meter()));
+    return new ListenerContext(
+        loop,
+        listener.name(),
+        listener.security(),
+        node.reception(loop),
+        LIMITS,
+        new BufferPool(MEMORY_BYTES),
+        new WriterPool(MEMORY_BYTES),
+        listener.security().protocol() == SecurityProtocol.PLAINTEXT ? apis : new HeldAtStart(apis),
+        AclAuthorizer.of(node.settings().configs(), node::image, node.metadata()::hasCaughtUp),
+        new RefusalLog(loop),
+        new NoQuotas(),
+        new RequestCounts());
+  }
+
+  /// Holds back the admin requests of a secured listener until [#securityApplied].
+  private final class HeldAtStart implements Requests {
+    private final Requests apis;
+
+    HeldAtStart(Requests apis) {
+      this.apis = apis;
+    }
+
+    @Override
+    public void handle(RequestContext request) {
+      if (securityApplied || SERVED_AT_START.contains(request.key())) {
+        apis.handle(request);
+      } else {
+        held.put(request, apis);
+        request.onClosed(
+            () -> {
+              if (held.remove(request) != null) {
+                request.answerNothing();
+              }
+            });
+      }
+    }
+
+    @Override
+    public void refuse(RequestContext request, ErrorCode error, String message) {
+      apis.refuse(request, error, message);
+    }
+
+    @Override
+    public void failed(RequestContext request, RuntimeException bug) {
+      apis.failed(request, bug);
+    }
+  }
+
+  /// Quotas are for the clients of brokers.
+  private static final class NoQuotas implements Throttle {
+    @Override
+    public boolean active() {
+      return false;
+    }
+
+    @Override
+    public boolean timesRequests() {
+      return false;
+    }
+
+    @Override
+    public void charge(Cost cost, IntConsumer throttleMs) {
+      throttleMs.accept(0);
+    }
+
+    @Override
+    public int fetchBytesMax(String user, String clientId, int wantedBytes) {
+      return wantedBytes;
+    }
+
+    @Override
+    public void mutate(
+        String user, String clientId, int partitions, boolean refusable, IntConsumer waitMs) {
+      waitMs.accept(0);
+    }
+
+    @Override
+    public void connect(String host, IntConsumer waitMs) {
+      waitMs.accept(0);
+    }
+
+    @Override
+    public int longestWaitMs() {
+      return 0;
+    }
+  }
+}

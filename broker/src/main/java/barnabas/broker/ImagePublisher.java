@@ -1,0 +1,59 @@
+package barnabas.broker;
+
+import barnabas.broker.shard.Bugs;
+import barnabas.broker.shard.Shard;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.ClusterListener;
+import java.util.function.Consumer;
+
+/// Hands each change of the cluster's metadata to every loop. Owned by the quorum's loop.
+///
+/// It begins once this process is registered. Earlier images may name the node as a leader, or lack
+/// topics that it holds, so no loop ever sees them.
+final class ImagePublisher implements ClusterListener {
+  private final Node node;
+  private final Bugs bugs;
+  private Consumer<ClusterImage> configListener = _ -> {};
+  private boolean begun;
+
+  ImagePublisher(Node node) {
+    this.node = node;
+    this.bugs = new Bugs(node.world().quorumLoop(), node.world().meter());
+  }
+
+  void onConfigs(Consumer<ClusterImage> listener) {
+    configListener = configListener.andThen(listener);
+  }
+
+  /// Hands out all of the present image.
+  void begin() {
+    begun = true;
+    changed(ClusterDelta.whole(node.metadata().index(), node.image()));
+  }
+
+  @Override
+  public void changed(ClusterDelta delta) {
+    if (!begun) {
+      return;
+    }
+    if (delta.changedConfigs().stream()
+        .anyMatch(each -> each.kind() == ConfigResource.Kind.BROKER)) {
+      configListener.accept(delta.after());
+    }
+    for (Shard shard : node.shards()) {
+      shard.loop().post(() -> shard.apply(delta));
+    }
+  }
+
+  @Override
+  public void bug(RuntimeException bug) {
+    bugs.met("deciding on a change of the metadata", bug);
+  }
+
+  @Override
+  public void failed(String reason) {
+    node.failed(reason);
+  }
+}

@@ -1,0 +1,99 @@
+package barnabas.broker;
+
+import barnabas.auth.ClientMechanism;
+import barnabas.auth.SecurityProtocol;
+import barnabas.broker.shard.ClusterTrust;
+import barnabas.broker.shard.Shard;
+import barnabas.link.Dialling;
+import barnabas.link.Gate;
+import barnabas.link.Links;
+import barnabas.link.Trust;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.world.ConnectionHandler;
+import barnabas.world.Loop;
+import barnabas.world.Network;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the acceptors by which other nodes come in at a listener. Used on the quorum's loop.
+record LinkAcceptor(Node node, NodeSettings.Listener listener) {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkAcceptor.class);
+
+  Network.Acceptor toQuorum() {
+    Trust trust = trust(this::quorumImage, node.metadata()::hasCaughtUp, node.quorum()::voterHosts);
+    Supplier<ConnectionHandler> handlers = handlers(node.links(), trust, true);
+    return _ -> handlers.get();
+  }
+
+  Network.Acceptor toShards() {
+    List<Supplier<ConnectionHandler>> handlers =
+        node.shards().stream()
+            .map(shard -> handlers(shard.links(), trust(shard), shard.number() == 0))
+            .toList();
+    return loop -> handlers.get(node.world().loops().indexOf(loop)).get();
+  }
+
+  /// A shard gets its first image after the node's registration, so that image has a broker.
+  private Trust trust(Shard shard) {
+    return trust(shard::image, () -> !shard.image().brokers().isEmpty(), List::of);
+  }
+
+  private Trust trust(
+      Supplier<ClusterImage> image, BooleanSupplier caughtUp, Supplier<List<String>> voterHosts) {
+    NodeSettings settings = node.settings();
+    return new ClusterTrust(
+        settings.configs(), settings.cluster().discovery(), image, caughtUp, voterHosts);
+  }
+
+  /// A log that is being replayed has users and ACLs that were deleted long ago.
+  private ClusterImage quorumImage() {
+    return node.metadata().hasCaughtUp() ? node.image() : ClusterImage.EMPTY;
+  }
+
+  /// @param warns whether this is the loop that speaks for the listener in the log
+  private Supplier<ConnectionHandler> handlers(Links links, Trust trust, boolean warns) {
+    if (isPlain(listener) && !guardsClients()) {
+      return links::accept;
+    }
+    Gate gate = gate(links, trust);
+    if (warns && gate.letsAnybodyIn()) {
+      LOG.warn(
+          "whoever reaches the listener {} at {} can act as a node, and so read and change everything; give it SASL or ssl.client.auth=required",
+          listener.name(),
+          listener.bind());
+    }
+    return gate::accept;
+  }
+
+  private boolean guardsClients() {
+    return AccessPolicy.of(node.settings().configs().fixed()) != null
+        || !node.settings().listeners().stream().allMatch(LinkAcceptor::isPlain);
+  }
+
+  private Gate gate(Links links, Trust trust) {
+    Loop loop = links.loop();
+    String host = Objects.requireNonNullElse(listener.advertised(), listener.bind()).host();
+    return new Gate(
+        links,
+        new Gate.Listener(listener.name(), listener.security(), dialling()),
+        trust,
+        node.reception(loop).audit(),
+        new ClientMechanism.Context(loop, node.world().work(), node.world().randomness(), host));
+  }
+
+  private Dialling dialling() {
+    return isPlain(listener)
+        ? Dialling.PLAIN
+        : Objects.requireNonNull(
+            node.settings().cluster().dialling().get(listener.name()), listener.name());
+  }
+
+  private static boolean isPlain(NodeSettings.Listener listener) {
+    return listener.security().protocol() == SecurityProtocol.PLAINTEXT;
+  }
+}

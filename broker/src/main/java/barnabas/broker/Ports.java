@@ -1,0 +1,57 @@
+package barnabas.broker;
+
+import barnabas.broker.shard.NodeProcess;
+import barnabas.world.Disk;
+import barnabas.world.LogLevels;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import barnabas.world.Network;
+import barnabas.world.Randomness;
+import barnabas.world.Work;
+import java.util.List;
+
+/// The ports that a node stands on.
+///
+/// @param loops for connections and partitions, at least one
+/// @param quorumLoop for the cluster's metadata; it may block
+/// @param directories the log directories, at least one
+/// @param metadataWork for commands and metadata entries, so that a fail-over waits for no client's
+///   batch or login
+/// @param randomness used on the quorum loop and, through seeds drawn there at the start, elsewhere
+public record Ports(
+    List<Loop> loops,
+    Loop quorumLoop,
+    List<Directory> directories,
+    Network network,
+    Work work,
+    Work metadataWork,
+    Randomness randomness,
+    Meter meter,
+    LogLevels logLevels,
+    NodeProcess process) {
+
+  /// The ports of a node inside of another program, whose loggers and process are not its own.
+  public Ports(
+      List<Loop> loops,
+      Loop quorumLoop,
+      List<Directory> directories,
+      Network network,
+      Work work,
+      Randomness randomness,
+      Meter meter) {
+    this(
+        loops,
+        quorumLoop,
+        directories,
+        network,
+        work,
+        work,
+        randomness,
+        meter,
+        LogLevels.NONE,
+        NodeProcess.EMBEDDED);
+  }
+
+  /// A log directory and the loop of its journal, which may block.
+  public record Directory(Disk disk, Loop journalLoop) {}
+}

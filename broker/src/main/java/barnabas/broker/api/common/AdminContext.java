@@ -1,0 +1,89 @@
+package barnabas.broker.api.common;
+
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.NodeProcess;
+import barnabas.broker.shard.SecurityUpdates;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
+import barnabas.wire.ErrorCode;
+import barnabas.world.Disk;
+import barnabas.world.LogLevels;
+import barnabas.world.Work;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The parts for handlers that need only the metadata. Brokers and controllers both serve these
+/// (KIP-919).
+///
+/// @param images gives the metadata as the handlers' loop has it
+/// @param disks all log directories
+/// @param worker only on a controller listener, whose handlers run on the quorum's loop
+public record AdminContext(
+    Configs configs,
+    Supplier<ClusterImage> images,
+    QuorumCalls quorum,
+    List<Disk> disks,
+    LogLevels logLevels,
+    NodeProcess process,
+    Supplier<SecurityUpdates> security,
+    @Nullable Work worker) {
+
+  /// The most entries in a list that a controller listener answers with. It is encoded on the
+  /// quorum's loop, which must not delay heartbeats.
+  private static final int CONTROLLER_ENTRIES_MAX = 5_000;
+
+  public boolean onController() {
+    return worker != null;
+  }
+
+  /// Searches the metadata; on a controller listener, off the loop.
+  ///
+  /// @param search touches nothing that the loop owns, and throws nothing
+  public <T> void search(
+      RequestContext context, Function<ClusterImage, T> search, Consumer<T> found) {
+    ClusterImage image = image();
+    if (worker == null) {
+      found.accept(search.apply(image));
+    } else {
+      worker.run(
+          quorum.loop(),
+          () -> search.apply(image),
+          value -> context.step(() -> found.accept(value)));
+    }
+  }
+
+  /// Refuses a request whose answer is too long for a controller listener.
+  ///
+  /// @return whether it is refused, and thereby answered
+  public boolean refusedAsTooLong(RequestContext context, int entries) {
+    if (!onController() || entries <= CONTROLLER_ENTRIES_MAX) {
+      return false;
+    }
+    String reason =
+        "A controller lists at most %d entries, not %d: use a filter, or ask a broker (--bootstrap-server)."
+            .formatted(CONTROLLER_ENTRIES_MAX, entries);
+    context.noteRefusal(reason);
+    context.fail(ErrorCode.INVALID_REQUEST, reason);
+    return true;
+  }
+
+  public int nodeId() {
+    return configs.nodeId();
+  }
+
+  public ClusterImage image() {
+    return images.get();
+  }
+
+  /// Hands a command to the controller for a request.
+  ///
+  /// @param answer called on this loop, after the change that it speaks of is known here
+  public <A> void submit(
+      RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
+    quorum.submit(context, command, timeoutMs, answer);
+  }
+}

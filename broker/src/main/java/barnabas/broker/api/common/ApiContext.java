@@ -1,0 +1,87 @@
+package barnabas.broker.api.common;
+
+import barnabas.broker.coordination.Coordinators;
+import barnabas.broker.coordination.TopicCoordinators;
+import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.BrokerSettings;
+import barnabas.broker.shard.Control;
+import barnabas.broker.shard.NodeProcess;
+import barnabas.broker.shard.SecurityUpdates;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.GroupCoordinator;
+import barnabas.coordinator.transaction.ProducerIds;
+import barnabas.coordinator.transaction.TransactionCoordinator;
+import barnabas.metadata.command.Command;
+import barnabas.metadata.image.Configs;
+import barnabas.world.Disk;
+import barnabas.world.LogLevels;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// What the handlers of one loop work with.
+///
+/// @param disks all log directories
+/// @param coordinators those of each loop, by the number of its shard; each is asked on its own
+///   loop
+/// @param firstFetchSessionId where the ids of fetch sessions begin, drawn at random
+public record ApiContext(
+    Shard shard,
+    int brokerId,
+    Control control,
+    Configs configs,
+    List<Coordinators> coordinators,
+    List<Disk> disks,
+    LogLevels logLevels,
+    NodeProcess process,
+    Supplier<SecurityUpdates> security,
+    int firstFetchSessionId) {
+
+  /// Hands a command to the controller for a request.
+  ///
+  /// @param answer called on this loop, after the change that it speaks of is known here
+  public <A> void submit(
+      RequestContext context, Command<A> command, int timeoutMs, Consumer<A> answer) {
+    quorum().submit(context, command, timeoutMs, answer);
+  }
+
+  /// The same for a command about several things. If all of them were refused here, the controller
+  /// is left alone, so that a stranger can't keep it busy.
+  ///
+  /// @param things those that the command has
+  public <A> void submitIfAny(
+      RequestContext context,
+      List<?> things,
+      Command<A> command,
+      int timeoutMs,
+      Consumer<A> answer) {
+    quorum().submitIfAny(context, things, command, timeoutMs, answer);
+  }
+
+  public AdminContext admin() {
+    return new AdminContext(
+        configs, shard::image, quorum(), disks, logLevels, process, security, null);
+  }
+
+  public QuorumCalls quorum() {
+    return new QuorumCalls(shard.loop(), control);
+  }
+
+  public BrokerSettings settings() {
+    return shard.settings();
+  }
+
+  /// The way from this loop to the coordinators of groups.
+  public TopicCoordinators<GroupCoordinator> groups() {
+    return coordinators.get(shard.number()).groups();
+  }
+
+  /// The way from this loop to the coordinators of transactions.
+  public TopicCoordinators<TransactionCoordinator> transactions() {
+    return coordinators.get(shard.number()).transactions();
+  }
+
+  public ProducerIds producerIds() {
+    return coordinators.get(shard.number()).producerIds();
+  }
+}

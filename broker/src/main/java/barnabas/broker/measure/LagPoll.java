@@ -1,0 +1,209 @@
+package barnabas.broker.measure;
+
+import barnabas.broker.coordination.Coordinators;
+import barnabas.broker.coordination.Coordinators.Surveyed;
+import barnabas.broker.peer.FindLags;
+import barnabas.broker.peer.FindLags.Known;
+import barnabas.broker.peer.FindLags.Question;
+import barnabas.broker.peer.LagsFound;
+import barnabas.broker.peer.LagsFound.Finding;
+import barnabas.broker.shard.Answers;
+import barnabas.broker.shard.Shard;
+import barnabas.coordinator.GroupSurvey;
+import barnabas.coordinator.GroupSurvey.Position;
+import barnabas.metadata.image.Topic;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One look at how far all groups are behind: a coordinator tells where its groups stand, then the
+/// partitions' leaders tell where the logs do, then it is the next coordinator's turn. Owned by the
+/// asking loop.
+///
+/// One coordinator after the other, since whatever a loop serves waits for each of its turns, and
+/// thousands of groups at once would make one of them long.
+final class LagPoll {
+  /// The most partitions of groups that are looked at; each takes some 200 bytes.
+  static final int LAGS_MAX = 20_000;
+
+  /// The most records of a loop's partitions that are read to learn their age. What a look finds
+  /// out, the next one knows.
+  static final int READS_MAX = 1_000;
+
+  private final Shard asking;
+  private final List<Coordinators> coordinators;
+  private final Inquiries inquiries;
+  private final LagReport before;
+  private final BiConsumer<LagPoll, LagReport> done;
+  private final List<GroupSurvey> groups = new ArrayList<>();
+  private final Map<Lag.Place, Lag> lags = new LinkedHashMap<>();
+
+  /// What the questions are about, by their slots.
+  private final List<Subject> subjects = new ArrayList<>();
+
+  private final Map<Integer, Integer> readsByBroker = new HashMap<>();
+
+  /// Brokers that are not waited for a second time.
+  private final Set<Integer> silent = new HashSet<>();
+
+  private int asked;
+
+  /// @param coordinators those of each loop
+  /// @param before the last look's report, which spares this one some reads
+  /// @param done hears which look has found what
+  LagPoll(
+      Shard asking,
+      List<Coordinators> coordinators,
+      Inquiries inquiries,
+      LagReport before,
+      BiConsumer<LagPoll, LagReport> done) {
+    this.asking = asking;
+    this.coordinators = coordinators;
+    this.before = before;
+    this.done = done;
+    this.inquiries = inquiries;
+  }
+
+  void go() {
+    askCoordinator(0, -1);
+  }
+
+  /// @param loop whose coordinators' turn it is
+  /// @param behind the partition of the one that was asked last, -1 for none
+  private void askCoordinator(int loop, int behind) {
+    if (loop == coordinators.size()) {
+      done.accept(this, report());
+      return;
+    }
+    Shard shard = asking.shards().get(loop);
+    asking.look(
+        shard,
+        () -> {
+          Surveyed found = coordinators.get(loop).surveyBehind(behind);
+          shard.look(asking, () -> surveyed(loop, found));
+        });
+  }
+
+  private void surveyed(int loop, @Nullable Surveyed found) {
+    if (found == null) {
+      askCoordinator(loop + 1, -1);
+      return;
+    }
+    groups.addAll(found.groups());
+    // By a message, so that others have their turn.
+    Runnable next = () -> askCoordinator(loop, found.partition());
+    askPartitions(found.groups(), () -> asking.loop().post(() -> asking.look(asking, next)));
+  }
+
+  private void askPartitions(List<GroupSurvey> of, Runnable then) {
+    Answers.<Map.Entry<Integer, List<Question>>, List<Finding>>all(
+        List.copyOf(questions(of).entrySet()),
+        (each, answer) -> askLeader(each.getKey(), each.getValue(), answer),
+        all -> {
+          all.forEach(findings -> findings.forEach(this::note));
+          then.run();
+        });
+  }
+
+  private void askLeader(int brokerId, List<Question> questions, Consumer<List<Finding>> answer) {
+    int readsLeft = READS_MAX - readsByBroker.getOrDefault(brokerId, 0);
+    inquiries.ask(
+        brokerId,
+        new FindLags(asking.loop().nanos() - before.nanos(), readsLeft, questions, List.of()),
+        LagsFound.class,
+        found -> {
+          readsByBroker.merge(brokerId, found.reads(), Integer::sum);
+          answer.accept(found.findings());
+        },
+        () -> {
+          silent.add(brokerId);
+          answer.accept(List.of());
+        });
+  }
+
+  /// What has to be asked of each broker.
+  private SortedMap<Integer, List<Question>> questions(List<GroupSurvey> of) {
+    SortedMap<Integer, List<Question>> questions = new TreeMap<>();
+    for (GroupSurvey group : of) {
+      for (Position position : group.positions()) {
+        Topic topic = topic(position);
+        if (topic != null && asked++ < LAGS_MAX) {
+          Lag.Place place =
+              new Lag.Place(group.groupId(), topic.name(), topic.id(), position.partition());
+          int leader = topic.partitions().get(position.partition()).leader();
+          questions
+              .computeIfAbsent(leader, _ -> new ArrayList<>())
+              .add(question(place, position.offset()));
+        }
+      }
+    }
+    questions.keySet().removeIf(silent::contains);
+    return questions;
+  }
+
+  private Question question(Lag.Place place, long committed) {
+    Lag last = before.lags().get(place);
+    Known known =
+        last == null
+            ? null
+            : new Known(
+                last.committed(),
+                last.oldest().offset(),
+                last.oldest().timestampMs(),
+                last.oldest().settled(),
+                last.appendedBytes(),
+                List.of());
+    subjects.add(new Subject(place, committed));
+    return new Question(
+        subjects.size() - 1, place.topicId(), place.partition(), committed, known, List.of());
+  }
+
+  private @Nullable Topic topic(Position position) {
+    Topic topic = asking.image().topic(position.topic());
+    boolean meant =
+        topic != null
+            && (position.topicId().isZero() || position.topicId().equals(topic.id()))
+            && position.partition() >= 0
+            && position.partition() < topic.partitions().size();
+    return meant ? topic : null;
+  }
+
+  private void note(Finding found) {
+    Subject subject = subjects.get(found.slot());
+    lags.put(
+        subject.place,
+        new Lag(
+            subject.place,
+            subject.committed,
+            found.startOffset(),
+            found.highWatermark(),
+            new OldestUnread(
+                found.oldestOffset(), found.oldestTimestampMs(), found.oldestSettled()),
+            found.deletedAtMs(),
+            found.reason(),
+            found.endangered(),
+            found.appendedBytes()));
+  }
+
+  private LagReport report() {
+    return new LagReport(
+        List.copyOf(groups),
+        Collections.unmodifiableMap(lags),
+        Math.max(0, asked - LAGS_MAX),
+        asking.loop().wallMs(),
+        asking.loop().nanos(),
+        0);
+  }
+
+  private record Subject(Lag.Place place, long committed) {}
+}

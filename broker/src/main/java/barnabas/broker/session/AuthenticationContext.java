@@ -1,0 +1,91 @@
+package barnabas.broker.session;
+
+import barnabas.auth.Audit;
+import barnabas.auth.Logins;
+import barnabas.auth.ScramUsers;
+import barnabas.auth.Secret;
+import barnabas.world.Loop;
+import barnabas.world.Randomness;
+import barnabas.world.Work;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What one loop has for learning who its clients are, on all listeners. Owned by that loop.
+/// Nothing is made for logins before the first client needs one.
+public final class AuthenticationContext {
+  private static final long MEMORY_BYTES = 4 << 20;
+
+  /// So many logins of one address can't use up a pool, whatever they send.
+  private static final int FIRST_LOGINS_PER_HOST = 4;
+
+  private final Loop loop;
+  private final Work work;
+  private final Randomness randomness;
+  private final Supplier<ScramUsers> users;
+  private final Audit audit;
+  private final Map<String, List<Session>> firstByHost = new HashMap<>();
+  private @Nullable Logins logins;
+  private @Nullable Pools pools;
+
+  /// @param randomness the world's own, not one that follows from a seed
+  public AuthenticationContext(
+      Loop loop, Work work, Randomness randomness, Supplier<ScramUsers> users, Audit audit) {
+    this.loop = loop;
+    this.work = work;
+    this.randomness = randomness;
+    this.users = users;
+    this.audit = audit;
+  }
+
+  public Audit audit() {
+    return audit;
+  }
+
+  /// Something that nobody can guess.
+  public Secret drawSecret() {
+    return Secret.random(randomness);
+  }
+
+  public Logins logins() {
+    if (logins == null) {
+      logins = new Logins(loop, work, randomness, users);
+    }
+    return logins;
+  }
+
+  /// Memory for what a client sends before its login, so that it takes none from those after it.
+  BufferPool enter(Session stranger) {
+    if (pools == null) {
+      pools = new Pools(new BufferPool(MEMORY_BYTES), new BufferPool(MEMORY_BYTES));
+    }
+    List<Session> first = firstByHost.computeIfAbsent(stranger.host(), _ -> new ArrayList<>());
+    if (first.size() == FIRST_LOGINS_PER_HOST) {
+      return pools.further;
+    }
+    first.add(stranger);
+    return pools.first;
+  }
+
+  /// The client has logged in or gone. May be called again.
+  void leave(Session client) {
+    List<Session> first = firstByHost.get(client.host());
+    if (first != null && first.remove(client) && first.isEmpty()) {
+      firstByHost.remove(client.host());
+    }
+  }
+
+  /// See [BufferPool#trim].
+  boolean trim() {
+    boolean first = pools != null && pools.first.trim();
+    boolean further = pools != null && pools.further.trim();
+    return first || further;
+  }
+
+  /// For each address's first logins and for its further ones, so that stalled connections from one
+  /// address don't keep the tokens of another waiting.
+  private record Pools(BufferPool first, BufferPool further) {}
+}

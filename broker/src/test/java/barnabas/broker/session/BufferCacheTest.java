@@ -1,0 +1,105 @@
+package barnabas.broker.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// A shelf gives memory out again, keeps no more than it may, and not for long.
+class BufferCacheTest {
+  private static final int LARGEST_BYTES = 1 << 20;
+
+  private final BufferCache shelf = new BufferCache(1 << 10, 2, 6, 2 * LARGEST_BYTES);
+
+  @Test
+  void whatWasPutBackIsGivenOutAgain() {
+    ByteBuffer first = shelf.take(1_025);
+    shelf.put(first.put((byte) 1));
+
+    ByteBuffer second = shelf.take(4_096);
+
+    assertThat(second).isSameAs(first);
+    assertThat(second.remaining()).isEqualTo(4_096);
+  }
+
+  @Test
+  void whatIsLargerThanTheLargestSizeIsMadeToMeasureAndNotKept() {
+    ByteBuffer first = shelf.take(LARGEST_BYTES + 1);
+    shelf.put(first);
+
+    assertThat(first.capacity()).isEqualTo(LARGEST_BYTES + 1);
+    assertThat(shelf.take(LARGEST_BYTES + 1)).isNotSameAs(first);
+  }
+
+  @Test
+  void noMoreIsKeptThanMayBe() {
+    ByteBuffer[] taken = new ByteBuffer[3];
+    for (int i = 0; i < taken.length; i++) {
+      taken[i] = shelf.take(LARGEST_BYTES);
+    }
+    for (ByteBuffer bytes : taken) {
+      shelf.put(bytes);
+    }
+
+    assertThat(shelf.take(LARGEST_BYTES)).isSameAs(taken[1]);
+    assertThat(shelf.take(LARGEST_BYTES)).isSameAs(taken[0]);
+    assertThat(shelf.take(LARGEST_BYTES)).isNotSameAs(taken[2]);
+  }
+
+  @Test
+  void whatIsUsedBetweenTwoLooksIsKept() {
+    ByteBuffer bytes = shelf.take(LARGEST_BYTES);
+    shelf.put(bytes);
+    shelf.trim();
+    shelf.put(shelf.take(LARGEST_BYTES));
+
+    shelf.trim();
+
+    assertThat(shelf.take(LARGEST_BYTES)).isSameAs(bytes);
+  }
+
+  @Test
+  void whatNobodyUsesIsLetGoOfInTheEnd() {
+    ByteBuffer bytes = shelf.take(LARGEST_BYTES);
+    shelf.put(bytes);
+
+    assertThat(shelf.trim()).isTrue();
+    assertThat(shelf.trim()).isFalse();
+    assertThat(shelf.take(LARGEST_BYTES)).isNotSameAs(bytes);
+  }
+
+  @Test
+  void burstsThatComeAgainTakeNoNewMemory() {
+    BufferCache bursty = new BufferCache(16 << 10, 2, 3, 64 << 20);
+    Set<ByteBuffer> made = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    for (int burst = 0; burst < 20; burst++) {
+      List<ByteBuffer> taken = Stream.generate(() -> bursty.take(1)).limit(100).toList();
+      made.addAll(taken);
+      taken.forEach(bursty::put);
+      bursty.trim();
+      bursty.trim();
+    }
+
+    assertThat(made.size()).isLessThanOrEqualTo(200);
+  }
+
+  @Test
+  void aReserveThatIsNeededNoMoreIsLetGoOf() {
+    shelf.put(shelf.take(LARGEST_BYTES));
+    shelf.trim();
+    shelf.trim();
+    ByteBuffer reserved = shelf.take(LARGEST_BYTES);
+    shelf.put(reserved);
+
+    long trims = Stream.generate(shelf::trim).limit(1_000).takeWhile(more -> more).count();
+
+    assertThat(trims).isBetween(100L, 130L);
+    assertThat(shelf.take(LARGEST_BYTES)).isNotSameAs(reserved);
+  }
+}

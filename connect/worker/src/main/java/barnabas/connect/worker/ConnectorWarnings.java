@@ -1,0 +1,128 @@
+package barnabas.connect.worker;
+
+import barnabas.connect.worker.Report.Part;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Why something that Connect calls `RUNNING` does not work. Connect tells that only in its log, so
+/// this reads the warnings there. Shared by all threads.
+final class ConnectorWarnings {
+  /// Anything shorter is normal, as while a topic is being created.
+  static final long PATIENCE_MS = 3_000;
+
+  private static final Pattern CONTEXT =
+      Pattern.compile(
+          "(?:\\[|.*?\\| connector-dlq-producer-)(.+)(?:\\|task-|(?<!\\|task)-)(\\d{1,9})(?:] ?)?");
+  private static final Pattern CLIENT =
+      Pattern.compile("clientId=connector-(?:producer|consumer)-(.+?)-(\\d{1,9}), \\w+Id=");
+  private static final Pattern PLAIN_PRODUCER =
+      Pattern.compile("clientId=connector-producer-(.+?)-(\\d{1,9})] ");
+  private static final Pattern TOPIC = Pattern.compile("[{ ]([\\w.-]+)=UNKNOWN_TOPIC_OR_PARTITION");
+  private static final Pattern NO_TASKS =
+      Pattern.compile("Failed to reconfigure connector's tasks \\((.+)\\), retrying");
+
+  /// Each counts for somewhat longer than Connect takes to say it again.
+  enum Kind {
+    MISSING_TOPIC(5_000),
+    NO_TASKS(70_000),
+    /// A task that has thrown may take 30 s to close its producer, and is `FAILED` only then.
+    FAILING(35_000),
+    /// Said once, so it stays for somebody to see it.
+    LOST_RECORD(3_600_000);
+
+    private final long lastsMs;
+
+    Kind(long lastsMs) {
+      this.lastsMs = lastsMs;
+    }
+  }
+
+  private record Key(String connector, int task, Kind kind) {}
+
+  private record Trouble(String words, long sinceMs, long shownMs, long untilMs) {}
+
+  private final LongSupplier clockMs;
+  private final Map<Key, Trouble> known = new LinkedHashMap<>();
+
+  ConnectorWarnings(LongSupplier clockMs) {
+    this.clockMs = clockMs;
+  }
+
+  /// A warning or an error of the log.
+  ///
+  /// @param context Connect's `connector.context`; without one, the name of the thread
+  void hear(String context, String message, @Nullable Throwable cause) {
+    if (cause == null) {
+      hearOfTopics(message);
+      return;
+    }
+    Matcher task = CONTEXT.matcher(context);
+    Matcher connector = NO_TASKS.matcher(message);
+    if (connector.find()) {
+      var key = new Key(connector.group(1), Part.CONNECTOR, Kind.NO_TASKS);
+      note(key, "it can't make its tasks: " + Secrets.reason(cause));
+    } else if (task.matches() && message.contains("Task threw an uncaught")) {
+      note(key(task, Kind.FAILING), "it is failing: " + Secrets.reason(cause));
+    } else if (task.matches() && message.startsWith("Could not produce message to dead letter")) {
+      note(
+          key(task, Kind.LOST_RECORD),
+          "a record was skipped without a dead letter: " + Secrets.reason(cause));
+    }
+  }
+
+  /// Null if nothing is known against it.
+  synchronized @Nullable String of(String connector, int task) {
+    long nowMs = clockMs.getAsLong();
+    String words =
+        known.entrySet().stream()
+            .filter(one -> one.getKey().connector().equals(connector))
+            .filter(one -> one.getKey().task() == task)
+            .map(Map.Entry::getValue)
+            .filter(one -> nowMs >= one.shownMs() && nowMs < one.untilMs())
+            .map(Trouble::words)
+            .collect(Collectors.joining("; "));
+    return words.isEmpty() ? null : Secrets.hide(words);
+  }
+
+  synchronized void over(String connector, int task, Kind kind) {
+    known.remove(new Key(connector, task, kind));
+  }
+
+  synchronized void keepOnly(Collection<String> connectors) {
+    known.keySet().removeIf(key -> !connectors.contains(key.connector()));
+  }
+
+  /// A producer's own thread has no context, but its id names the task.
+  private void hearOfTopics(String message) {
+    List<String> topics = TOPIC.matcher(message).results().map(one -> one.group(1)).toList();
+    for (Pattern id : List.of(CLIENT, PLAIN_PRODUCER)) {
+      Matcher client = id.matcher(message);
+      if (!topics.isEmpty() && client.find()) {
+        note(
+            key(client, Kind.MISSING_TOPIC),
+            "it waits for a topic that does not exist: " + String.join(", ", topics));
+        return;
+      }
+    }
+  }
+
+  private synchronized void note(Key key, String words) {
+    long nowMs = clockMs.getAsLong();
+    Trouble before = known.get(key);
+    long sinceMs = before != null && nowMs < before.untilMs() ? before.sinceMs() : nowMs;
+    boolean brief = key.kind() == Kind.MISSING_TOPIC && nowMs - sinceMs < PATIENCE_MS;
+    long shownMs = brief ? Long.MAX_VALUE : sinceMs + PATIENCE_MS;
+    known.put(key, new Trouble(words, sinceMs, shownMs, nowMs + key.kind().lastsMs));
+  }
+
+  private static Key key(Matcher task, Kind kind) {
+    return new Key(task.group(1), Integer.parseInt(task.group(2)), kind);
+  }
+}

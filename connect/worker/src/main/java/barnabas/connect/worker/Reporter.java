@@ -1,0 +1,144 @@
+package barnabas.connect.worker;
+
+import barnabas.connect.Message.Kind;
+import barnabas.connect.worker.Report.Part;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Turns reports into metrics and lines of the broker's log, for what runs on this worker. Owned by
+/// the watch's thread.
+final class Reporter {
+  static final String FAILED = "FAILED";
+  static final long SUMMARY_MS = 60_000;
+
+  private final BiConsumer<Kind, String[]> broker;
+  private final String worker;
+
+  /// By [#name].
+  private Map<String, String> states = Map.of();
+
+  /// By connector: its figures at the last summary.
+  private Map<String, Figures> summarized = Map.of();
+
+  private long summaryMs;
+
+  private record Figures(long records, long deadLetters) {}
+
+  Reporter(BiConsumer<Kind, String[]> broker, String worker) {
+    this.broker = broker;
+    this.worker = worker;
+  }
+
+  static String name(String connector, Part part) {
+    return (part.task() == Part.CONNECTOR ? "" : "task " + part.task() + " of ")
+        + "connector "
+        + connector;
+  }
+
+  void tell(List<Report> reports, long nowMs) {
+    tellChanges(reports);
+    if (nowMs - summaryMs >= SUMMARY_MS) {
+      summarize(reports, nowMs - summaryMs);
+      summaryMs = nowMs;
+    }
+    reports.forEach(this::sample);
+    send(Kind.HEARTBEAT);
+  }
+
+  /// Failures are told with their restart.
+  private void tellChanges(List<Report> reports) {
+    Map<String, String> now = new HashMap<>();
+    for (Report report : reports) {
+      for (Part part : own(report)) {
+        String name = name(report.name(), part);
+        String state = part.state() + (part.reason() == null ? "" : ", but " + part.reason());
+        now.put(name, state);
+        if (!state.equals(states.get(name)) && !part.state().equals(FAILED)) {
+          send(part.reason() == null ? Kind.INFO : Kind.WARN, name + " is " + state);
+        }
+      }
+    }
+    states.keySet().stream()
+        .filter(name -> !now.containsKey(name))
+        .sorted()
+        .forEach(name -> send(Kind.INFO, name + " has left this worker"));
+    states = now;
+  }
+
+  /// Is silent about a connector that has had nothing to do.
+  private void summarize(List<Report> reports, long passedMs) {
+    Map<String, Figures> now = new HashMap<>();
+    for (Report report : reports) {
+      var figures =
+          new Figures(
+              own(report).stream().mapToLong(Part::records).sum(), orZero(report.deadLetters()));
+      Figures before = summarized.getOrDefault(report.name(), new Figures(0, 0));
+      now.put(report.name(), figures);
+      // A task that starts again counts from 0.
+      long records =
+          figures.records() - (figures.records() < before.records() ? 0 : before.records());
+      if (records > 0 || orZero(report.lag()) > 0) {
+        send(Kind.INFO, summary(report, records, passedMs));
+      }
+      if (figures.deadLetters() > before.deadLetters()) {
+        send(
+            Kind.WARN,
+            "connector %s has %d dead letters".formatted(report.name(), figures.deadLetters()));
+      }
+    }
+    summarized = now;
+  }
+
+  private static String summary(Report report, long records, long passedMs) {
+    return String.format(
+        Locale.ROOT,
+        "connector %s: %d records in %d s, %.1f a second%s%s",
+        report.name(),
+        records,
+        passedMs / 1_000,
+        records * 1_000.0 / passedMs,
+        report.lag() == null ? "" : ", lag " + report.lag() + " records",
+        report.lagMs() == null ? "" : ", lag " + report.lagMs() + " ms");
+  }
+
+  private void sample(Report report) {
+    String name = report.name();
+    for (Part part : own(report)) {
+      String task = part.task() == Part.CONNECTOR ? "connector" : "" + part.task();
+      String state = part.state().toLowerCase(Locale.ROOT);
+      sample("connect_state", 1L, name, "task", task, "state", state);
+      sample("connect_restarts", part.restarts(), name, "task", task);
+      if (part.task() != Part.CONNECTOR) {
+        sample("connect_records", part.records(), name, "task", task);
+      }
+    }
+    sample("connect_lag_records", report.lag(), name);
+    sample("connect_source_lag_milliseconds", report.lagMs(), name);
+    sample("connect_dead_letters", report.deadLetters(), name);
+  }
+
+  private void sample(String metric, @Nullable Long value, String connector, String... labels) {
+    if (value != null) {
+      List<String> fields = new ArrayList<>(List.of("" + value, metric, "connector", connector));
+      fields.addAll(List.of(labels));
+      send(Kind.SAMPLE, fields.toArray(String[]::new));
+    }
+  }
+
+  private List<Part> own(Report report) {
+    return report.parts().stream().filter(part -> part.worker().equals(worker)).toList();
+  }
+
+  private void send(Kind kind, String... fields) {
+    broker.accept(kind, fields);
+  }
+
+  private static long orZero(@Nullable Long value) {
+    return value == null ? 0 : value;
+  }
+}

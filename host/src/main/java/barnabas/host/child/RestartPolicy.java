@@ -1,0 +1,165 @@
+package barnabas.host.child;
+
+import barnabas.connect.Backoff;
+import barnabas.connect.Message;
+import barnabas.host.os.HostMeter.CounterReading;
+import barnabas.world.Loop;
+import barnabas.world.Meter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// At most one process of a role, and the pauses between those that fail. Owned by its supervisor's
+/// loop.
+public final class RestartPolicy {
+  /// Longer than the 60 s after which a client says why it can't reach its brokers.
+  public static final long START_MS_MAX = 180_000;
+
+  public static final long SILENCE_MS_MAX = 60_000;
+
+  /// After this silence the metric counts a process as down.
+  public static final long DOWN_AFTER_MS = 10_000;
+
+  /// Connect gives its tasks 5 s.
+  public static final long STOP_MS_MAX = 15_000;
+
+  /// A string of the protocol has at most 32,767 bytes.
+  private static final int REASON_LETTERS_MAX = 4_000;
+
+  private final Loop loop;
+  private final Role role;
+  private final Meter meter;
+  private final Owner owner;
+  private final Backoff pauses = new Backoff();
+  private @Nullable ChildRun run;
+  private Loop.@Nullable Timer pause;
+  private String failure = "";
+
+  /// The supervisor.
+  public interface Owner {
+    /// The process serves from now on.
+    void ready(Message ready);
+
+    /// It serves no longer, if it ever did.
+    void gone();
+
+    /// Something may be different now, or a pause is over.
+    void changed();
+
+    /// A message that only one role knows.
+    ///
+    /// @return whether it is one of this role's
+    default boolean asked(Message question, Child child) {
+      return false;
+    }
+  }
+
+  public RestartPolicy(Loop loop, Role role, Meter meter, Owner owner) {
+    this.loop = loop;
+    this.role = role;
+    this.meter = meter;
+    this.owner = owner;
+  }
+
+  /// A reason may quote whatever a process has printed.
+  public static String shortened(String reason) {
+    return reason.length() <= REASON_LETTERS_MAX
+        ? reason
+        : reason.substring(0, REASON_LETTERS_MAX) + "…";
+  }
+
+  /// Does nothing while there is a process, or a pause.
+  public void start(Child.Starter starter) {
+    if (run != null || pause != null) {
+      return;
+    }
+    try {
+      run = ChildRun.start(loop, role, starter, owner, this::changed, this::ended);
+    } catch (IOException e) {
+      pause(String.valueOf(e.getMessage()), false);
+    }
+  }
+
+  /// Does nothing if there is no process, or it stops already.
+  public void stop(String why) {
+    if (run != null) {
+      run.stop(why);
+    }
+  }
+
+  /// Lets the next start be at once.
+  public void forgetFailures() {
+    pauses.reset();
+    if (pause != null) {
+      pause.cancel();
+      pause = null;
+    }
+    failure = "";
+  }
+
+  public boolean hasProcess() {
+    return run != null;
+  }
+
+  public boolean isReady() {
+    return run != null && run.isReady();
+  }
+
+  /// -1 if there is no process.
+  public long pid() {
+    return run == null ? -1 : run.pid();
+  }
+
+  /// Why the last process did not come up; empty if it did.
+  public String failure() {
+    return shortened(failure);
+  }
+
+  /// Whether it is up, and its own samples.
+  public List<CounterReading> metrics() {
+    List<CounterReading> metrics = new ArrayList<>();
+    metrics.add(
+        new CounterReading(role.metric() + "_up", List.of(), run != null && run.isUp() ? 1 : 0));
+    metrics.addAll(run == null ? List.of() : run.samples());
+    return metrics;
+  }
+
+  private void changed() {
+    if (isReady()) {
+      failure = "";
+    }
+    owner.changed();
+  }
+
+  private void ended(ChildRun.End end) {
+    run = null;
+    if (end.readyMs() >= Backoff.PAUSE_MS_MAX) {
+      pauses.reset();
+    }
+    if (!end.asked()) {
+      meter.counter(role.metric() + "_restarts").add(1);
+      pause(end.reason(), end.readyMs() >= 0);
+    }
+    owner.changed();
+  }
+
+  private void pause(String reason, boolean hasRun) {
+    long pauseMs = pauses.nextMs();
+    role.log()
+        .warn(
+            "{} {}, and is started again in {} s: {}",
+            role.name(),
+            hasRun ? "has ended" : "did not come up",
+            pauseMs / 1_000,
+            reason);
+    failure = hasRun ? "" : reason;
+    pause =
+        loop.after(
+            pauseMs,
+            () -> {
+              pause = null;
+              owner.changed();
+            });
+  }
+}

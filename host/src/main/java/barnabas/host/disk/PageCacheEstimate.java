@@ -1,0 +1,132 @@
+package barnabas.host.disk;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// A guess which parts of a file are in the page cache: those that this process wrote or read
+/// lately.
+///
+/// 'Lately' is counted in bytes: the directory's clock moves with every byte written or read, and a
+/// part is warm until the clock has moved by the share of memory that the page cache may be trusted
+/// to keep. Callable from any thread. A mark that is lost when two threads write the same field
+/// makes a part colder than it is, which costs one read by the directory's threads.
+final class PageCacheEstimate {
+
+  /// One mark covers this many bytes.
+  static final int PART_BYTES = 64 << 10;
+
+  private static final long[] NONE = {};
+
+  private final Clock clock;
+  private volatile long[] touchedAt = NONE;
+
+  /// What was last appended to a cold part, as after the file is opened again. Followers read just
+  /// these bytes next.
+  private volatile @Nullable Tail tail;
+
+  private record Tail(long from, long to, long beganAt) {}
+
+  /// The bytes that went through the page cache for one directory.
+  static final class Clock {
+    private final AtomicLong bytes = new AtomicLong(1);
+    private final long warmBytes;
+
+    Clock(long warmBytes) {
+      this.warmBytes = warmBytes;
+    }
+  }
+
+  PageCacheEstimate(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// Says that these bytes were written. A part whose beginning was cold stays cold.
+  void written(long position, int size) {
+    if (size > 0) {
+      int first = part(position);
+      boolean whole = position % PART_BYTES == 0 || partsAreWarm(position, 1);
+      if (!whole) {
+        extendTail(position, size);
+      }
+      mark(whole ? first : first + 1, part(position + size - 1), size);
+    }
+  }
+
+  private void extendTail(long position, int size) {
+    Tail last = tail;
+    tail =
+        last != null && last.to == position && isRecent(last.beganAt)
+            ? new Tail(last.from, position + size, last.beganAt)
+            : new Tail(position, position + size, clock.bytes.get());
+  }
+
+  /// Says that these bytes were read: they warm the parts that they cover.
+  ///
+  /// @param atEnd whether the file ends with them
+  void read(long position, int size, boolean atEnd) {
+    if (size > 0) {
+      int first = part(position + PART_BYTES - 1);
+      int last = atEnd ? part(position + size - 1) : part(position + size) - 1;
+      mark(first, last, size);
+    }
+  }
+
+  /// Forgets what was known from `position` on.
+  void cut(long position) {
+    tail = null;
+    long[] marks = touchedAt;
+    for (int i = part(position); i < marks.length; i++) {
+      marks[i] = 0;
+    }
+  }
+
+  boolean isWarm(long position, int size) {
+    Tail last = tail;
+    return partsAreWarm(position, size)
+        || (last != null
+            && position >= last.from
+            && position + size <= last.to
+            && isRecent(last.beganAt));
+  }
+
+  private boolean isRecent(long mark) {
+    return mark != 0 && mark >= clock.bytes.get() - clock.warmBytes;
+  }
+
+  private boolean partsAreWarm(long position, int size) {
+    long[] marks = touchedAt;
+    int last = part(position + size - 1);
+    if (last >= marks.length) {
+      return false;
+    }
+
+    for (int i = part(position); i <= last; i++) {
+      if (!isRecent(marks[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static int part(long position) {
+    return (int) (position / PART_BYTES);
+  }
+
+  private void mark(int first, int last, int size) {
+    long now = clock.bytes.addAndGet(size);
+    long[] marks = last < touchedAt.length ? touchedAt : grow(last);
+    for (int i = first; i <= last; i++) {
+      marks[i] = now;
+    }
+  }
+
+  private synchronized long[] grow(int part) {
+    long[] marks = touchedAt;
+    if (part >= marks.length) {
+      marks = Arrays.copyOf(marks, Math.max(part + 1, marks.length * 2));
+      touchedAt = marks;
+    }
+    return marks;
+  }
+}

@@ -1,0 +1,76 @@
+package barnabas.log;
+
+import barnabas.log.file.BlockFile;
+import barnabas.log.file.BlockTable;
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.EpochFile;
+import barnabas.log.file.EpochHistory;
+import barnabas.log.file.LogId;
+import barnabas.log.file.LogTasks;
+import barnabas.log.file.RecoveryPoint;
+import barnabas.log.producer.AbortedIndex;
+import barnabas.log.producer.ProducerSnapshot;
+import barnabas.world.DiskFile;
+import barnabas.world.Folder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// What a log holds at a moment, as values, for a task that makes it safe: the segment's file is
+/// synced, its blocks, the leader epochs and the producers are stored.
+///
+/// @param entry what the checkpoint may say of the log once that is done
+/// @param epochs none if those that are stored are still right
+/// @param keepFrom older producer snapshots are not needed any more
+/// @param committedOffset how far back the log may be truncated; -1 if it has no other replicas
+record CheckpointSnapshot(
+    LogId log,
+    DiskFile file,
+    Checkpoint.Entry entry,
+    int storedBlocks,
+    ByteBuffer blockEntries,
+    List<EpochHistory.Entry> epochs,
+    ByteBuffer producers,
+    AbortedIndex aborted,
+    long keepFrom,
+    long committedOffset) {
+
+  static CheckpointSnapshot of(
+      LogState log,
+      Segment active,
+      Checkpoint.Entry before,
+      List<EpochHistory.Entry> storedEpochs) {
+    List<EpochHistory.Entry> epochs = log.epochs().entries();
+    long end = log.offsets().end();
+    RecoveryPoint point = new RecoveryPoint(active.baseOffset(), active.size(), end);
+    boolean blank = log.producers().isBlank();
+    BlockTable table = active.blocks().table();
+    return new CheckpointSnapshot(
+        log.id(),
+        active.file(),
+        new Checkpoint.Entry(log.facts().generation(), log.offsets().start(), point, !blank),
+        table.storedCount(),
+        BlockFile.unstored(log.id(), active.baseOffset(), table),
+        epochs.equals(storedEpochs) ? List.of() : epochs,
+        ProducerSnapshot.of(end, log.producers()),
+        log.producers().ended().aborted(),
+        before.point().offset(),
+        log.listener().isReplicated() ? log.offsets().committed() : -1);
+  }
+
+  /// @return false if there was no space
+  boolean run(Folder folder) throws IOException {
+    file.sync();
+    long base = entry.point().segmentBase();
+    boolean stored =
+        LogTasks.storeBlocks(folder, log, base, storedBlocks, blockEntries)
+            && aborted.store(folder, log)
+            && LogTasks.storeState(
+                folder,
+                log,
+                new EpochFile.Content(entry.generation(), entry.point().offset(), epochs),
+                producers);
+    LogTasks.deleteOldState(folder, log, keepFrom, committedOffset, aborted.files());
+    return stored;
+  }
+}

@@ -1,0 +1,74 @@
+package barnabas.log.directory;
+
+import barnabas.log.PartitionLog;
+import barnabas.log.file.Checkpoint;
+import barnabas.log.file.LogId;
+import barnabas.world.Outcome;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Prepares the changed logs of a shelf for a checkpoint, a few at a time. Logs may leave the shelf
+/// meanwhile, and come back. Owned by the shelf's loop.
+final class RegistryCheckpoint {
+  private final LogRegistry shelf;
+  private final ArrayDeque<PartitionLog> left;
+  private final int atOnce;
+  private final Consumer<Map<LogId, Checkpoint.Entry>> captured;
+  private final Set<LogId> taken = new HashSet<>();
+  private int underWay;
+  private boolean advancing;
+  private boolean ended;
+
+  RegistryCheckpoint(
+      LogRegistry shelf,
+      ArrayDeque<PartitionLog> left,
+      int atOnce,
+      Consumer<Map<LogId, Checkpoint.Entry>> captured) {
+    this.shelf = shelf;
+    this.left = left;
+    this.atOnce = atOnce;
+    this.captured = captured;
+  }
+
+  void advance() {
+    if (advancing || ended || shelf.offline() != null) {
+      return;
+    }
+    advancing = true;
+    while (underWay < atOnce && !left.isEmpty()) {
+      PartitionLog log = left.removeFirst();
+      if (shelf.find(log.id()) == log) {
+        underWay++;
+        log.captures().capture(Outcome.of(_ -> took(log), shelf::failed));
+      }
+    }
+    advancing = false;
+    if (underWay == 0 && left.isEmpty()) {
+      ended = true;
+      captured.accept(entries());
+    }
+  }
+
+  private void took(PartitionLog log) {
+    underWay--;
+    taken.add(log.id());
+    advance();
+  }
+
+  /// Asks the logs that are there now: an earlier answer may be that of an earlier folder.
+  private Map<LogId, Checkpoint.Entry> entries() {
+    Map<LogId, Checkpoint.Entry> entries = new TreeMap<>();
+    for (PartitionLog log : shelf.logs()) {
+      if (log.isReplicated()) {
+        entries.put(log.id(), log.captures().withCommitted());
+      } else if (taken.contains(log.id())) {
+        entries.put(log.id(), log.captures().checkpointed());
+      }
+    }
+    return entries;
+  }
+}

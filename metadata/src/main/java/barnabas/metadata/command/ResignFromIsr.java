@@ -1,0 +1,51 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import java.util.List;
+
+/// Replicas of a broker can't do their work. They leave their ISRs, and give up the lead where
+/// another replica can take it without a loss.
+///
+/// @param reason for the controller's log
+public record ResignFromIsr(int brokerId, long brokerEpoch, List<Replica> replicas, String reason)
+    implements Command<Verdict> {
+  public ResignFromIsr {
+    replicas = List.copyOf(replicas);
+  }
+
+  /// A replica. It is passed over if its partition is in another leader epoch by now.
+  public record Replica(PartitionId id, int leaderEpoch) {}
+
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    if (!situation.image().isRegistered(brokerId, brokerEpoch)) {
+      return Decision.nothing(Verdict.staleBroker(brokerId, brokerEpoch));
+    }
+    Elections elections = new Elections(situation, List.of());
+    for (Replica replica : replicas) {
+      PartitionId id = replica.id();
+      PartitionState partition = elections.partition(id);
+      if (partition != null && partition.leaderEpoch() == replica.leaderEpoch()) {
+        elections.change(id, each -> each.stepAside(brokerId, elections.preference(id)));
+      }
+    }
+    return elections.decision(Verdict.NONE, "broker " + brokerId + " steps aside: " + reason);
+  }
+
+  @Override
+  public Verdict refused(Verdict refusal) {
+    return refusal;
+  }
+
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+}

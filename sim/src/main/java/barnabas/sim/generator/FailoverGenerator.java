@@ -1,0 +1,209 @@
+package barnabas.sim.generator;
+
+import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Event.Aim;
+import barnabas.sim.scenario.Event.Moment;
+import barnabas.sim.scenario.Layout;
+import barnabas.sim.scenario.Scenario;
+import java.util.List;
+
+/// Draws the sequences of faults that have cost replicated logs their records. Used once.
+final class FailoverGenerator extends ClusterEventGenerator {
+  private static final String REMADE = "remade";
+  private static final long SPAN_MS = 15_000;
+
+  private long atMs;
+
+  /// All faults of a sequence aim at the same partition.
+  private int choice;
+
+  FailoverGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs, Layout layout) {
+    super(chance, story, safetyMs, layout);
+  }
+
+  @Override
+  void draw() {
+    List<Runnable> sequences =
+        List.of(
+            this::followerRestartsAndLeaderDies,
+            this::leadersLeaveTails,
+            this::lastReplicaFalls,
+            this::isrChangeIsLate,
+            this::nothingReachesTheDisks,
+            this::controllersLeaveTails,
+            this::nodeMissesMuch,
+            this::coordinatorIsDeposed,
+            this::leadersHang,
+            this::rollingRestart);
+    for (int left = 1 + chance.nextInt(3); left > 0; left--) {
+      atMs = chance.upTo(safetyMs - SPAN_MS);
+      choice = chance.nextInt(1_000);
+      anyOf(sequences).run();
+    }
+  }
+
+  /// KIP-101: the follower has not heard the last high watermark.
+  private void followerRestartsAndLeaderDies() {
+    strike(Aim.FOLLOWER, crash(chance.nextInt(100)), chance.nextInt(300));
+    strike(Aim.LEADER, crash(chance.nextInt(5_000)), 2_000);
+  }
+
+  /// KIP-279: one leader after the other writes what nobody copies.
+  private void leadersLeaveTails() {
+    for (int left = 2 + chance.nextInt(2); left > 0; left--) {
+      long ms = 200 + chance.nextInt(1_500);
+      if (chance.chance(40)) {
+        arm(
+            Moment.TRUNCATING,
+            Aim.SAME,
+            new Event.CutPowerMidway(AIMED, 1 + chance.nextInt(10), 100));
+      }
+      strike(Aim.LEADER, cutOff(Event.Traffic.BETWEEN_BROKERS, ms + 2_000), ms);
+      strike(Aim.SAME, crash(chance.nextInt(3_000)), chance.nextInt(2_000));
+    }
+  }
+
+  /// KIP-966: the ISR shrinks to its leader, which comes back last, or without its disk.
+  private void lastReplicaFalls() {
+    long backMs = atMs + 2_500L * layout.replicas();
+    for (int left = layout.replicas() - 1; left > 0; left--) {
+      strike(Aim.FOLLOWER, crash(backMs - atMs + chance.nextInt(3_000)), 2_500);
+    }
+    strike(Aim.LEADER, worst(chance.nextInt(9_000)), 5_000);
+  }
+
+  /// KIP-903: a follower catches up, and is gone again before the controller hears of it.
+  private void isrChangeIsLate() {
+    strike(Aim.FOLLOWER, new Event.Kill(AIMED, 1_500), 1_450);
+    arm(Moment.NOW, Aim.LEADER, new Event.DelayConnections(AIMED, 30, 5_000));
+    atMs += 300 + chance.nextInt(500);
+    strike(Aim.FOLLOWER, worst(0), 2_000);
+  }
+
+  /// Whatever is promised meanwhile, a record or a vote, is lost with the power.
+  private void nothingReachesTheDisks() {
+    long ms = 300 + chance.nextInt(2_000);
+    arm(
+        Moment.NOW,
+        anyOf(List.of(Aim.EVERY_NODE, Aim.FOLLOWER, Aim.EVERY_NODE)),
+        new Event.FreezeDisk(AIMED, ms + 10));
+    changeMetadata(ms);
+    strike(
+        chance.chance(60) ? Aim.CONTROLLER : Aim.ANY_NODE,
+        new Event.Kill(AIMED, ms + chance.nextInt(3_000)),
+        ms);
+    strike(Aim.EVERY_NODE, new Event.CutPower(AIMED, chance.nextInt(1_000)), 3_000);
+  }
+
+  /// Figure 8 of the Raft paper: controllers are cut off with entries that few others have.
+  private void controllersLeaveTails() {
+    for (int left = 1 + chance.nextInt(3); left > 0; left--) {
+      long ms = 1_000 + chance.nextInt(3_000);
+      changeMetadata(500);
+      arm(
+          Moment.CONTROLLER_ELECTED,
+          Aim.SAME,
+          chance.chance(50) ? crash(ms) : cutOff(Event.Traffic.TO_CONTROLLERS, ms));
+      strike(Aim.CONTROLLER, cutOff(Event.Traffic.TO_CONTROLLERS, ms), ms + chance.nextInt(2_000));
+    }
+  }
+
+  /// While a node is away a topic is made again, logs lose their beginnings, and the metadata moves
+  /// into snapshots.
+  private void nodeMissesMuch() {
+    remake();
+    atMs += 1_500;
+    strike(
+        Aim.FOLLOWER, chance.chance(60) ? crash(10_000) : cutOff(Event.Traffic.ALL, 10_000), 3_000);
+    remake();
+    for (int left = chance.nextInt(12); left > 0; left--) {
+      changeMetadata(5_000);
+    }
+    Scenario.Topic topic = story.topics().getLast();
+    if (story.transactors().isEmpty()
+        && story.repeaters().stream().noneMatch(each -> each.topic().equals(topic.name()))) {
+      add(atMs, new Event.Write(0, topic.name(), 20, 100, true));
+      add(atMs + 2_000, new Event.Trim(0, topic.name(), 0, 100));
+    }
+  }
+
+  /// Clients still reach a coordinator whose successor is at work.
+  private void coordinatorIsDeposed() {
+    for (int group : groups(0)) {
+      add(atMs - 3_000, new Event.Join(group));
+      add(atMs + chance.nextInt(5_000), new Event.Join(group));
+    }
+    boolean ofGroups = story.transactors().isEmpty() || chance.chance(50);
+    strike(
+        ofGroups ? Aim.GROUP_COORDINATOR : Aim.TRANSACTION_COORDINATOR,
+        cutOff(Event.Traffic.ALL, 5_000 + chance.nextInt(20_000)),
+        5_000);
+  }
+
+  /// A leader hangs with replicated batches that it has not acknowledged, and producers send more
+  /// than five later ones to its successor before they retry.
+  private void leadersHang() {
+    for (int left = 1 + chance.nextInt(2); left > 0; left--) {
+      long ms = 10_000 + chance.upTo(25_000);
+      for (int writer : writers(0)) {
+        arm(
+            Moment.NOW,
+            Aim.LEADER,
+            new Event.CutLink(AIMED, "w" + writer, Event.Direction.FROM_BROKER, ms));
+      }
+      streamWrites(atMs, 3, 30);
+      atMs += 60 + chance.nextInt(100);
+      arm(Moment.NOW, Aim.SAME, new Event.Pause(AIMED, ms));
+      streamWrites(atMs + 3_000, 15, 600);
+      atMs += 6_000 + chance.nextInt(3_000);
+    }
+  }
+
+  private void streamWrites(long fromMs, int count, long everyMs) {
+    for (int writer : writers(0)) {
+      for (int i = 0; i < count; i++) {
+        add(
+            fromMs + i * everyMs,
+            new Event.Write(writer, story.topics().getFirst().name(), 3, 8, true));
+      }
+    }
+  }
+
+  private void rollingRestart() {
+    for (choice = 0; choice < layout.nodes(); choice++) {
+      strike(Aim.ANY_NODE, new Event.Stop(AIMED, chance.nextInt(500)), 200 + chance.nextInt(2_000));
+    }
+    strike(Aim.ANY_NODE, new Event.ElectPreferred(AIMED), 500);
+  }
+
+  private Event.Fault worst(long downMs) {
+    return layout.hazard() == Layout.Hazard.DESTROYED_DISKS ? destruction(downMs) : crash(downMs);
+  }
+
+  private void remake() {
+    add(atMs, new Event.RemakeTopic(0, REMADE, 2));
+    writers(0).forEach(writer -> add(atMs + 500, new Event.Write(writer, REMADE, 4, 20, true)));
+  }
+
+  private void changeMetadata(long withinMs) {
+    add(
+        atMs + chance.upTo(withinMs),
+        new Event.Configure(
+            0,
+            anyOf(story.topics()).name(),
+            "max.message.bytes",
+            "" + (100_000 + chance.nextInt(100_000))));
+  }
+
+  /// A fault comes, and records are written until the next step.
+  private void strike(Aim aim, Event.Fault fault, long untilNextMs) {
+    arm(Moment.NOW, aim, fault);
+    writesAround(atMs, untilNextMs);
+    atMs += untilNextMs;
+  }
+
+  private void arm(Moment moment, Aim aim, Event.Fault fault) {
+    add(atMs, new Event.Aimed(moment, aim, choice, fault));
+  }
+}

@@ -1,0 +1,177 @@
+package barnabas.sim.generator;
+
+import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Scenario;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/// Draws which faults befall a story: a random subset of all kinds, and of these some. Used once.
+final class FaultGenerator extends EventGenerator {
+  private static final long HOUR_MS = 3_600_000;
+  private static final long YEAR_MS = 365 * 24 * HOUR_MS;
+
+  FaultGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
+    super(chance, story, safetyMs);
+  }
+
+  @Override
+  void draw() {
+    List<IntFunction<Event.Fault>> kinds = kinds();
+    List<IntFunction<Event.Fault>> enabled = new ArrayList<>();
+    int share = 10 + chance.nextInt(80);
+    for (IntFunction<Event.Fault> kind : kinds) {
+      if (chance.chance(share)) {
+        enabled.add(kind);
+      }
+    }
+    if (enabled.isEmpty()) {
+      enabled.add(anyOf(kinds));
+    }
+    int faults = chance.chance(5) ? 0 : 5 + chance.nextInt(24);
+    for (int left = faults; left > 0; left--) {
+      int broker = chance.nextInt(story.brokers().size());
+      Event.Fault fault = anyOf(enabled).apply(broker);
+      add(anyTime(), fault);
+    }
+  }
+
+  /// A fault of any kind.
+  Event.Fault any(int broker) {
+    return anyOf(kinds()).apply(broker);
+  }
+
+  /// One entry for each kind; what hurts most has two.
+  List<IntFunction<Event.Fault>> kinds() {
+    return List.of(
+        b -> new Event.Kill(b, downMs()),
+        b -> new Event.CutPower(b, downMs()),
+        b -> new Event.CutPowerMidway(b, 1 + chance.nextInt(300), downMs()),
+        b -> new Event.CutPowerMidway(b, 1 + chance.nextInt(300), downMs()),
+        b -> new Event.KillMidway(b, 1 + chance.nextInt(300), downMs()),
+        b -> new Event.KillStarts(b, operations()),
+        b -> new Event.KillTwice(b, chance.nextInt(chance.chance(50) ? 50 : 2_000)),
+        b -> new Event.Storm(b, 5 + chance.nextInt(26), 50 + chance.nextInt(900)),
+        b -> new Event.Stop(b, downMs()),
+        b -> new Event.EndStopping(b, 1 + chance.nextInt(60), chance.chance(50), downMs()),
+        b -> new Event.Pause(b, chance.chance(80) ? 100 + chance.nextInt(25_000) : 60_000),
+        b -> new Event.FailDisk(b, failing(), 1 + chance.nextInt(3), downMs()),
+        b -> new Event.FillDisk(b, leftBytes(), 1_000 + chance.nextInt(40_000)),
+        b -> new Event.ReadOnlyDisk(b, 100 + chance.nextInt(20_000)),
+        b -> new Event.BadSector(b, chance.chance(50) ? 512 : 4096, someMs()),
+        b -> new Event.SlowDisk(b, 1 + chance.upTo(2_000_000_000L), someMs()),
+        b -> new Event.HangDisk(b, 1_000 + chance.nextInt(30_000)),
+        b -> new Event.RotFiles(b, 1 + chance.nextInt(8), downMs()),
+        b -> new Event.RotRecords(b, ending(), 1 + chance.nextInt(4), downMs()),
+        b -> new Event.RotJournal(b, 1 + chance.nextInt(8), downMs()),
+        b -> new Event.RotMetadata(b, 500 + chance.nextInt(20_000)),
+        b -> swap(b),
+        b -> new Event.SlowLink(b, peer(b), chance.upTo(4_000_000_000L), someMs()),
+        b -> new Event.CutLink(b, peer(b), direction(), someMs()),
+        b -> new Event.Isolate(b, direction(), someMs()),
+        b -> new Event.ResetConnections(b),
+        b -> new Event.ForgetConnections(b),
+        b -> new Event.PauseClient(b, client(b), 500 + chance.nextInt(40_000)),
+        b -> new Event.ReadSlowly(b, client(b), 1 + chance.nextInt(500), pauseMs(), someMs()),
+        b -> new Event.JumpClock(b, jumpMs()),
+        b -> new Event.StrobeClock(b, jumpMs(), 10 + chance.nextInt(2_000), 1 + chance.nextInt(30)),
+        b -> new Event.JumpClientClock(b, client(b), clientJumpMs()));
+  }
+
+  /// Only where there is more than one disk.
+  private Event.Fault swap(int broker) {
+    int directories = story.brokers().get(broker).directories();
+    return directories == 1
+        ? new Event.CutPower(broker, downMs())
+        : new Event.SwapDisk(
+            broker, chance.nextInt(directories), chance.chance(60), 1_000 + chance.nextInt(20_000));
+  }
+
+  private List<Integer> operations() {
+    List<Integer> operations = new ArrayList<>();
+    for (int left = 1 + chance.nextInt(5); left > 0; left--) {
+      operations.add(1 + chance.nextInt(chance.chance(70) ? 80 : 600));
+    }
+    return List.copyOf(operations);
+  }
+
+  private long leftBytes() {
+    return chance.chance(30) ? 0 : chance.nextInt(30_000);
+  }
+
+  private long pauseMs() {
+    return 1 + chance.nextInt(1_000);
+  }
+
+  /// Hours, or years.
+  private long jumpMs() {
+    long most = chance.chance(70) ? 2 * HOUR_MS : 2 * YEAR_MS;
+    return chance.upTo(2 * most) - most;
+  }
+
+  /// To before 1970, too.
+  private long clientJumpMs() {
+    return chance.chance(50) ? jumpMs() : chance.upTo(140 * YEAR_MS) - 70 * YEAR_MS;
+  }
+
+  private DiskFaults.Kind failing() {
+    DiskFaults.Kind[] kinds = DiskFaults.Kind.values();
+    return switch (chance.nextInt(4)) {
+      case 0 -> DiskFaults.Kind.SYNC;
+      case 1 -> DiskFaults.Kind.DURABLE_WRITE;
+      default -> kinds[chance.nextInt(kinds.length)];
+    };
+  }
+
+  Event.Ending ending() {
+    Event.Ending[] all = Event.Ending.values();
+    return all[chance.nextInt(all.length)];
+  }
+
+  private Event.Direction direction() {
+    Event.Direction[] all = Event.Direction.values();
+    return all[chance.nextInt(all.length)];
+  }
+
+  /// A client, or another broker.
+  private String peer(int broker) {
+    int brokers = story.brokers().size();
+    return brokers > 1 && chance.chance(20)
+        ? "b" + (broker + 1 + chance.nextInt(brokers - 1)) % brokers
+        : client(broker);
+  }
+
+  private String client(int broker) {
+    List<String> names = new ArrayList<>();
+    names.add("a" + broker);
+    for (int i = 0; i < story.writers().size(); i++) {
+      names.add("w" + i);
+    }
+    for (int i = 0; i < story.readers().size(); i++) {
+      names.add("r" + i);
+    }
+    for (int i = 0; i < story.groups().size(); i++) {
+      names.add("g" + i + "m" + chance.nextInt(4));
+    }
+    for (int i = 0; i < story.repeaters().size(); i++) {
+      names.add("d" + i);
+    }
+    for (int i = 0; i < story.transactors().size(); i++) {
+      names.add("x" + i);
+    }
+    for (Scenario.Pipeline pipeline : story.pipelines()) {
+      names.add(pipeline.group().name() + "m" + chance.nextInt(3));
+    }
+    return anyOf(names);
+  }
+
+  private long downMs() {
+    return chance.chance(70) ? chance.nextInt(2_000) : chance.nextInt(20_000);
+  }
+
+  private long someMs() {
+    return 500L + chance.nextInt(40_000);
+  }
+}

@@ -1,0 +1,187 @@
+package barnabas.sim.generator;
+
+import barnabas.metadata.image.Features;
+import barnabas.sim.cluster.Convergence;
+import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Installation;
+import barnabas.sim.scenario.Layout;
+import barnabas.sim.scenario.Operation;
+import barnabas.sim.scenario.Scenario;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Draws the story of a cluster with an operator: that of any cluster, with racks, moves and one
+/// plot added. Used once.
+final class OperationsGenerator extends ClusterEventGenerator {
+
+  private static final String RACK_AWARE =
+      "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+  private static final int THREE = 3;
+
+  private enum Plot {
+    /// Nothing but moves, and perhaps a rolling restart.
+    MOVES,
+    /// From the previous release, with steps back.
+    UPGRADE,
+    /// From one node to three, and perhaps back to any of them.
+    GROWTH,
+    /// One broker joins, and one leaves or dies.
+    REPLACEMENT
+  }
+
+  private final Plot plot;
+  private final MoveGenerator moves;
+  private long atMs;
+
+  private OperationsGenerator(
+      SimRandomness chance, ScenarioGenerator story, long safetyMs, Layout layout, Plot plot) {
+    super(chance, story, safetyMs, layout);
+    this.plot = plot;
+    this.moves = new MoveGenerator(chance, story, safetyMs, layout, plot == Plot.REPLACEMENT);
+  }
+
+  static Scenario story(SimRandomness chance, ScenarioGenerator story) {
+    Plot plot =
+        chance.chance(25) ? Plot.MOVES : Plot.values()[chance.nextInt(Plot.values().length)];
+    Layout layout = layout(chance, plot);
+    Scenario plain = new ClusterGenerator(chance, story, layout).minutes();
+    new OperationsGenerator(chance, story, plain.safetyMs(), layout, plot).draw();
+    return story.story(
+        plain.tuning(), plain.safetyMs(), chance.chance(35) ? plain.outages() : List.of());
+  }
+
+  private static Layout layout(SimRandomness chance, Plot plot) {
+    return switch (plot) {
+      case GROWTH -> new Layout(THREE, THREE, THREE, THREE, THREE, 2, Layout.Hazard.NONE);
+      case REPLACEMENT ->
+          new Layout(THREE + 1, THREE, THREE, THREE + 1, THREE, 2, Layout.Hazard.NONE);
+      case UPGRADE -> Layout.draw(chance);
+      case MOVES ->
+          Stream.generate(() -> Layout.draw(chance))
+              .filter(each -> each.brokers() > each.replicas())
+              .findFirst()
+              .orElseThrow();
+    };
+  }
+
+  @Override
+  void draw() {
+    // A cluster that is down most of the time lets nothing move.
+    int faultsPercent = 20 + chance.nextInt(81);
+    story
+        .acts()
+        .removeIf(timed -> timed.act() instanceof Event.Aimed && !chance.chance(faultsPercent));
+    story
+        .brokers()
+        .replaceAll(
+            node ->
+                node.with(node.keys(), chance.chance(50) ? 2 : node.directories(), node.roles()));
+    for (Scenario.Broker node : story.brokers()) {
+      node.keys().remove(Convergence.LEADERS_RETURN);
+      node.keys().put("leader.imbalance.check.interval.seconds", "40");
+    }
+    if (chance.chance(70)) {
+      racks(2 + chance.nextInt(3));
+    }
+    atMs = chance.upTo(safetyMs / 4);
+    switch (plot) {
+      case MOVES -> roll(chance.chance(30) ? layout.nodes() : 0, false);
+      case UPGRADE -> upgrade();
+      case GROWTH -> growth();
+      case REPLACEMENT -> replacement();
+    }
+    for (int left = plot == Plot.MOVES ? 3 : 1; left > 0; left--) {
+      moves.draw();
+    }
+  }
+
+  private void racks(int count) {
+    for (Scenario.Broker node : story.brokers()) {
+      node.keys().put("broker.rack", "rack" + chance.nextInt(count));
+      node.keys().put("replica.selector.class", RACK_AWARE);
+    }
+    Stream.of(
+            story.readers().stream().map(Scenario.Reader::settings),
+            story.groups().stream().map(Scenario.Group::settings),
+            story.pipelines().stream().map(pipeline -> pipeline.group().settings()))
+        .flatMap(all -> all)
+        .forEach(settings -> settings.put("client.rack", "rack" + chance.nextInt(count)));
+  }
+
+  private void upgrade() {
+    story.brokers().forEach(OperationsGenerator::installPrevious);
+    int upgraded = 1 + chance.nextInt(layout.nodes());
+    roll(upgraded, false);
+    if (upgraded == layout.nodes() || chance.chance(50)) {
+      roll(1 + chance.nextInt(upgraded), true);
+    }
+    next(new Operation.FinalizeEarly(), 2_000);
+    if (chance.chance(75)) {
+      roll(layout.nodes(), false);
+      moves.faultAt(atMs, Event.Moment.LEVEL_RAISED, 0);
+      next(new Operation.Upgrade(), 0);
+    }
+  }
+
+  private void growth() {
+    story.brokers().forEach(node -> node.keys().remove("default.replication.factor"));
+    if (chance.chance(30)) {
+      installPrevious(story.brokers().getFirst());
+    }
+    for (int number = 0; number < THREE; number++) {
+      enter(number, number == 0 ? Scenario.Entry.ALONE : Scenario.Entry.LATER);
+    }
+    next(new Operation.Expand(), 5_000);
+    next(new Operation.Replicate(), safetyMs / 3);
+    if (chance.chance(70)) {
+      List<Integer> order = moves.someBrokers(THREE);
+      next(new Operation.Remove(order.get(0), false), 5_000);
+      next(new Operation.Remove(order.get(1), false), 5_000);
+      next(new Operation.StandAlone(), 0);
+    }
+  }
+
+  private void replacement() {
+    enter(THREE, Scenario.Entry.LATER);
+    next(new Operation.Expand(), safetyMs / 3);
+    next(new Operation.Remove(1 + chance.nextInt(layout.nodes()), chance.chance(40)), 0);
+  }
+
+  private void roll(int count, boolean previous) {
+    int first = chance.nextInt(layout.nodes());
+    for (int i = 0; i < count; i++) {
+      next(new Operation.Restart(1 + (first + i) % layout.nodes(), previous), 3_000);
+    }
+  }
+
+  private static void installPrevious(Scenario.Broker node) {
+    node.keys().put(Features.LEVEL_MAX_KEY, Installation.PREVIOUS_LEVEL);
+  }
+
+  private void enter(int number, Scenario.Entry entry) {
+    Scenario.Broker node = story.brokers().get(number);
+    story
+        .brokers()
+        .set(
+            number,
+            node.with(
+                node.keys(),
+                node.directories(),
+                Objects.requireNonNull(node.roles()).entering(entry)));
+  }
+
+  private void next(Operation operation, long pauseMsMax) {
+    add(atMs, new Event.Operate(operation));
+    writesAround(atMs, 2_000);
+    if (operation instanceof Operation.Remove) {
+      // While the node is cordoned.
+      add(atMs + chance.nextInt(500), new Event.RemakeTopic(0, "placed", THREE));
+    }
+    if (chance.chance(operation instanceof Operation.Restart ? 15 : 60)) {
+      moves.faultAt(atMs + chance.nextInt(1_500), Event.Moment.NOW, chance.nextInt(1_000));
+    }
+    atMs += chance.upTo(pauseMsMax);
+  }
+}

@@ -1,0 +1,94 @@
+package barnabas.sim.mutant;
+
+import static barnabas.sim.mutant.Mutation.callsInstead;
+import static barnabas.sim.mutant.Mutation.does;
+import static barnabas.sim.mutant.Mutation.gives;
+import static barnabas.sim.mutant.Safeguard.late;
+import static barnabas.sim.mutant.Safeguard.soon;
+
+import barnabas.sim.scenario.Seeds;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The defences that only clusters need.
+final class ClusterSafeguards {
+  private static final String ELECTION = "quorum.raft.Election";
+  private static final String ELIGIBILITY = "metadata.command.Eligibility";
+  private static final String PROGRESS = "replica.Progress";
+
+  private static final List<Safeguard> QUORUM =
+      List.of(
+          late("sync a vote before it counts", gives("quorum.raft.RaftState", "voteIsUnsynced", 0)),
+          late("vote for no shorter log", gives(ELECTION, "isUpToDate", 1)),
+          soon("need a majority", gives("quorum.raft.VoterSet", "majority", 1)),
+          late("step down without a quorum", gives("quorum.raft.Leading", "hearsQuorum", 1)),
+          late("elect at once when a leader dies", gives("quorum.raft.Raft", "died", null)),
+          late(
+              "give a lost vote to the new disk", gives("quorum.raft.VoterChanges", "seat", null)));
+
+  private static final List<Safeguard> CONTROLLER =
+      List.of(
+          late("elect no unclean leader", gives("metadata.command.Elections", "allowsUnclean", 1)),
+          late("elect no replica that lost its disk", gives(ELIGIBILITY, "lose", null)),
+          late("empty the ELR at the minimum ISR", gives(ELIGIBILITY, "forgetEligible", null)),
+          late("give a new leader a new epoch", gives(ELIGIBILITY, "needsNewLeaderEpoch", 0)),
+          late(
+              "count no ISR change of a stale epoch",
+              gives("metadata.command.AlterIsr", "check", "NONE")),
+          late(
+              "take the lead from a new process",
+              gives("metadata.command.RegisterBroker", "restartReplicas", null)),
+          late("be up to date before acting", gives("metadata.Requests", "hasReached", 1)),
+          late(
+              "fence a silent broker", gives("metadata.controller.BrokerSession", "hasExpired", 0)),
+          late(
+              "unfence a broker that is back",
+              gives("metadata.controller.BrokerSession", "hasRecovered", 0)),
+          late(
+              "apply what a snapshot changes",
+              gives("metadata.image.ClusterDelta$Touched", "difference", null)));
+
+  private static final List<Safeguard> REPLICATION =
+      List.of(
+          late("truncate where epochs diverge", gives("replica.LogComparison", "diverges", 0)),
+          late(
+              "never truncate by high watermark",
+              does("replica.Follower", "start", "resume", "truncateToHighWatermark")),
+          late(
+              "report only what is synced",
+              callsInstead("replica.Follower", "safeOffset", "safeOffset", "endOffset")),
+          soon(
+              "commit what the followers have", gives(PROGRESS, "safeAtFollowers", Long.MAX_VALUE)),
+          late("commit nothing below the minimum ISR", gives(PROGRESS, "hasMinIsr", 1)),
+          late(
+              "join the ISR with all that is committed",
+              gives("replica.IsrPolicy", "hasAllCommitted", 1)),
+          late(
+              "wait for a follower on its way in",
+              gives("replica.FollowerState", "isOnItsWayIn", 0)),
+          late("drop a follower that lags", gives("replica.IsrPolicy", "keepsUp", 1)),
+          late("step aside when cut off", gives("replica.IsrPolicy", "isCutOff", 0)),
+          late("step aside when the disk ails", gives("replica.ReplicaHealth", "trouble", null)),
+          late(
+              "recognize retries of old batches",
+              gives("log.producer.ProducerEntry", "holdsOlder", 0)),
+          late("drain a leader before an election", gives("replica.Drain", "isReplicated", 1)),
+          late("pause appends during a drain", gives("replica.Drain", "pausesAppends", 0)),
+          late("repair damage from a replica", gives("replica.Replica", "repair", null)),
+          late(
+              "delete records on followers too",
+              gives("replica.Follower", "moveStart", null),
+              gives("replica.Followers", "lowWatermark", Long.MAX_VALUE)));
+
+  private static final List<Safeguard> COORDINATORS =
+      List.of(late("load only what is known to be whole", gives(PROGRESS, "isEstablished", 1)));
+
+  private ClusterSafeguards() {}
+
+  static List<Safeguard> all() {
+    return Stream.of(QUORUM, CONTROLLER, REPLICATION, COORDINATORS)
+        .flatMap(List::stream)
+        .map(each -> each.in(Seeds.CLUSTERS))
+        .toList();
+  }
+}

@@ -1,0 +1,126 @@
+package barnabas.sim.mutant;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// Plays broken builds and tells which promise noticed, and after how many seeds. Immutable.
+///
+/// @param which the defences that are taken away
+/// @param starts each build plays seeds from each of these on, counted from its first seed
+/// @param seedsMax after so many seeds a broken build counts as unnoticed
+/// @param known seeds that have shown a missing defence before, by its words; they are played first
+public record KillTable(
+    Predicate<Safeguard> which, List<Long> starts, int seedsMax, Map<String, Long> known) {
+
+  private static final long APART = 1_000;
+  private static final int SEEDS_MAX = 200;
+
+  /// The table of the defences that have these words in them.
+  public static KillTable of(String words) {
+    return new KillTable(
+        each -> each.words().contains(words), List.of(0L), SEEDS_MAX, knownSeeds());
+  }
+
+  /// The same from several starts and without known seeds, to see how many seeds it takes.
+  public static KillTable of(String words, int starts) {
+    List<Long> seeds = LongStream.range(0, starts).map(i -> i * APART).boxed().toList();
+    return new KillTable(each -> each.words().contains(words), seeds, SEEDS_MAX, Map.of());
+  }
+
+  /// The seeds of `known-seeds.txt`, by the words of their defences.
+  static Map<String, Long> knownSeeds() {
+    try (InputStream in =
+        Objects.requireNonNull(KillTable.class.getResourceAsStream("known-seeds.txt"))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .map(line -> line.split(" ", 2))
+          .collect(Collectors.toMap(line -> line[1], line -> Long.parseLong(line[0])));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /// Whether every missing defence was noticed, from every start.
+  public boolean print(PrintStream out) {
+    out.printf(
+        "broken builds, seeds from %s on, at most %d each%n%n%-54s %-44s %6s %6s %10s%n",
+        starts,
+        seedsMax,
+        "the defence that is missing",
+        "the promise that is broken",
+        "median",
+        "most",
+        "seed");
+    List<Row> rows =
+        Safeguards.all().stream().filter(which).toList().parallelStream()
+            .map(this::play)
+            .peek(row -> out.println(row.line()))
+            .toList();
+    long noticed = rows.stream().filter(Row::noticed).count();
+    out.printf("%n%d of %d noticed from every start%n", noticed, rows.size());
+    return noticed == rows.size();
+  }
+
+  private Row play(Safeguard defence) {
+    MutantBuild build = new MutantBuild(defence);
+    return new Row(
+        defence,
+        starts.stream().map(start -> build.play(seeds(defence, start))).toList(),
+        seedsMax);
+  }
+
+  private long[] seeds(Safeguard defence, long start) {
+    LongStream first = Stream.ofNullable(known.get(defence.words())).mapToLong(Long::longValue);
+    long from = defence.firstSeed() + start;
+    return LongStream.concat(first, LongStream.range(from, from + seedsMax))
+        .distinct()
+        .limit(seedsMax)
+        .toArray();
+  }
+
+  /// What became of one build.
+  private record Row(Safeguard defence, List<MutantBuild.Notice> notices, int seedsMax) {
+    boolean noticed() {
+      return notices.stream().allMatch(notice -> notice.promise() != null);
+    }
+
+    String line() {
+      List<Integer> seeds = new ArrayList<>();
+      Map<String, Integer> promises = new TreeMap<>();
+      for (MutantBuild.Notice notice : notices) {
+        String promise = notice.promise();
+        seeds.add(promise == null ? Integer.MAX_VALUE : notice.seeds());
+        promises.merge(promise == null ? "UNNOTICED" : promise, 1, Integer::sum);
+      }
+      seeds.sort(null);
+      return "%-54s %-44s %6s %6s %10d"
+          .formatted(
+              defence.words(),
+              mostOften(promises),
+              count(seeds.get(seeds.size() / 2)),
+              count(seeds.getLast()),
+              notices.getFirst().seed());
+    }
+
+    private static String mostOften(Map<String, Integer> promises) {
+      return promises.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
+    }
+
+    private String count(int seeds) {
+      return seeds > seedsMax ? ">" + seedsMax : "" + seeds;
+    }
+  }
+}

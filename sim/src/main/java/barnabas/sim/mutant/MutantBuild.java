@@ -1,0 +1,117 @@
+package barnabas.sim.mutant;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Product and simulator loaded anew with one defence taken away. Owned by whoever plays it.
+final class MutantBuild extends ClassLoader {
+  private static final Map<Long, Boolean> HOLDS = new ConcurrentHashMap<>();
+
+  /// None uses a later one. Those before the first defect are not loaded anew, so they are compiled
+  /// already.
+  private static final List<String> ROOMS =
+      List.of(
+          "wire",
+          "record",
+          "world",
+          "sim.ports",
+          "auth",
+          "client",
+          "link",
+          "log",
+          "quorum",
+          "metadata",
+          "replica",
+          "coordinator",
+          "broker");
+
+  private final Safeguard defence;
+  private final List<String> shared;
+
+  MutantBuild(Safeguard defence) {
+    super(MutantBuild.class.getClassLoader());
+    this.defence = defence;
+    this.shared =
+        ROOMS.stream()
+            .map(room -> "barnabas." + room + ".")
+            .takeWhile(
+                room -> defence.off().stream().noneMatch(each -> each.className().startsWith(room)))
+            .toList();
+  }
+
+  /// Throws unless the product has what is to be taken away.
+  void require() {
+    try {
+      for (Mutation defect : defence.off()) {
+        loadClass(defect.className());
+      }
+    } catch (ClassNotFoundException gone) {
+      throw new IllegalStateException(gone);
+    }
+  }
+
+  /// Plays seeds until a checker notices.
+  Notice play(long[] seeds) {
+    for (int index = 0; index < seeds.length; index++) {
+      String promise = brokenPromise(seeds[index]);
+      if (promise != null) {
+        return new Notice(index + 1, seeds[index], holdsUnbroken(seeds[index]) ? promise : null);
+      }
+    }
+    return new Notice(seeds.length, -1, null);
+  }
+
+  /// A seed that fails with all defences in place proves nothing.
+  private static boolean holdsUnbroken(long seed) {
+    return HOLDS.computeIfAbsent(seed, _ -> Player.brokenPromise(seed, "") == null);
+  }
+
+  private @Nullable String brokenPromise(long seed) {
+    try {
+      Class<?> player = loadClass(Player.class.getName());
+      return (String)
+          player
+              .getMethod("brokenPromise", long.class, String.class)
+              .invoke(null, seed, defence.unsynced());
+    } catch (ReflectiveOperationException notPlayed) {
+      throw new IllegalStateException(notPlayed);
+    }
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    if (!name.startsWith("barnabas.") || shared.stream().anyMatch(name::startsWith)) {
+      return super.loadClass(name, resolve);
+    }
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> loaded = findLoadedClass(name);
+      return loaded == null ? define(name) : loaded;
+    }
+  }
+
+  private Class<?> define(String name) throws ClassNotFoundException {
+    try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+      if (in == null) {
+        throw new ClassNotFoundException(name);
+      }
+      byte[] bytes = in.readAllBytes();
+      for (Mutation defect : defence.off()) {
+        bytes = name.equals(defect.className()) ? defect.switchOff(bytes) : bytes;
+      }
+      return defineClass(name, bytes, 0, bytes.length);
+    } catch (IOException unreadable) {
+      throw new ClassNotFoundException(name, unreadable);
+    }
+  }
+
+  /// What became of some seeds.
+  ///
+  /// @param seeds how many were played, the one that showed it included
+  /// @param seed the one that failed; -1 if none did
+  /// @param promise the one that was seen to be broken; null if none was
+  record Notice(int seeds, long seed, @Nullable String promise) {}
+}

@@ -1,0 +1,34 @@
+package barnabas.sim.mutant;
+
+import static barnabas.sim.mutant.Mutation.callsInstead;
+import static barnabas.sim.mutant.Mutation.gives;
+import static barnabas.sim.mutant.Mutation.leavesOut;
+import static barnabas.sim.mutant.Safeguard.late;
+
+import barnabas.sim.scenario.Seeds;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The defences of logins, ACLs and links.
+final class SecuritySafeguards {
+  private SecuritySafeguards() {}
+
+  static List<Safeguard> all() {
+    return Stream.of(
+            late("check a SCRAM proof", gives("auth.ScramCredential", "accepts", 1)),
+            late("take no mere user for a node", gives("link.Gate", "isOwn", 1)),
+            late(
+                "make no node for lack of ACLs",
+                callsInstead("broker.shard.ClusterTrust", "hasAcl", "isExplicit", "allowed")),
+            late("answer nothing before the login", gives("broker.session.Login", "admits", 1)),
+            late(
+                "forget a deleted ACL",
+                callsInstead("metadata.image.ImageDraft", "setAcl", "minus", "plus")),
+            late(
+                "keep ACLs in snapshots",
+                leavesOut("metadata.image.ImageEvents", "iterator", "acls", "EMPTY")),
+            late("refuse what no ACL allows", gives("metadata.acl.Access", "allowed", 1)))
+        .map(each -> each.in(Seeds.SECURITY))
+        .toList();
+  }
+}

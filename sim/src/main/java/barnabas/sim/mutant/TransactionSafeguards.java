@@ -1,0 +1,82 @@
+package barnabas.sim.mutant;
+
+import static barnabas.sim.mutant.Mutation.callsInstead;
+import static barnabas.sim.mutant.Mutation.does;
+import static barnabas.sim.mutant.Mutation.gives;
+import static barnabas.sim.mutant.Mutation.leavesOut;
+import static barnabas.sim.mutant.Safeguard.late;
+import static barnabas.sim.mutant.Safeguard.soon;
+
+import barnabas.sim.scenario.Seeds;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The defences that only stories with transactions need.
+final class TransactionSafeguards {
+  private static final String TRANSACTION = "coordinator.transaction.Transaction";
+  private static final String COORDINATOR = "coordinator.transaction.TransactionCoordinator";
+  private static final String MARKERS = "coordinator.transaction.MarkerWrites$Write";
+  private static final String PRODUCERS = "log.producer.ProducerStates";
+
+  private static final List<Safeguard> COORDINATION =
+      List.of(
+          soon("fence former epochs", gives(TRANSACTION, "fencing", "NONE")),
+          late("wait for every marker", leavesOut(MARKERS, "finishIfMarked", "isEmpty", 1)),
+          late("repeat a lost marker", leavesOut(MARKERS, "attempt", "schedule", null)),
+          late("repeat a refused marker", leavesOut(MARKERS, "answered", "isFinal", 1)),
+          late(
+              "act once the decision is durable",
+              gives("coordinator.engine.Engine", "isCommitted", 1)),
+          late("go on after a restart", leavesOut(COORDINATOR, "resume", "follow", null)),
+          late("abort what times out", gives(COORDINATOR, "timeOut", null)),
+          late(
+              "confirm no commit after an abort",
+              leavesOut("coordinator.transaction.EndTransaction", "*", "isDecided", 1)));
+
+  private static final List<Safeguard> PARTITIONS =
+      List.of(
+          late("verify before the first append", gives("replica.Verifications", "wouldBegin", 0)),
+          late("verify again behind a marker", gives("replica.Verifications", "marked", null)),
+          late("refuse a late marker", gives("replica.Verifications", "isLate", 0)),
+          soon(
+              "hold the last stable offset back",
+              leavesOut(PRODUCERS, "firstOpenOffset", "isEmpty", 1)),
+          late("tell readers what is aborted", leavesOut(PRODUCERS, "applyControl", "abort", null)),
+          late(
+              "know open ones after a restart",
+              leavesOut(PRODUCERS, "of", "hasOpenTransaction", 0)),
+          late("sync them in every topic", gives("log.AppendQueue", "isOfTransaction", 0)),
+          late("compact aborted records away", gives("log.compaction.AbortedBatches", "has", 0)),
+          late(
+              "compact only what is stable",
+              callsInstead(
+                  "log.compaction.LogCompaction", "isSettled", "sweptStableOffset", "endOffset")),
+          late(
+              "keep a marker with its records",
+              gives("log.compaction.BatchCompaction", "endsRecords", 0)));
+
+  private static final List<Safeguard> OFFSETS =
+      List.of(
+          soon(
+              "count no offset before its commit",
+              does("coordinator.engine.Engine", "*", "applyPending", "applyAtOnce")),
+          late(
+              "count offsets at their commit",
+              leavesOut("coordinator.state.StoredGroups", "marked", "store", null)),
+          late(
+              "load pending offsets as pending",
+              leavesOut("coordinator.engine.PartitionEvents", "replayBatch", "isTransactional", 0)),
+          late("tell no unstable offset", gives("coordinator.state.PendingOffsets", "contains", 0)),
+          late(
+              "fence offsets of former members",
+              gives("coordinator.CommitOffsets", "isFencedByProducerOnly", 1)));
+
+  private TransactionSafeguards() {}
+
+  static List<Safeguard> all() {
+    return Stream.of(COORDINATION, PARTITIONS, OFFSETS)
+        .flatMap(List::stream)
+        .map(each -> each.in(Seeds.TRANSACTIONS))
+        .toList();
+  }
+}

@@ -1,0 +1,302 @@
+package barnabas.sim.scenario;
+
+import barnabas.client.TopicPartition;
+import barnabas.log.directory.LogDirectorySettings;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.image.Features;
+import barnabas.quorum.QuorumSettings;
+import barnabas.sim.ports.SimRandomness;
+import barnabas.sim.ports.SimTuning;
+import barnabas.sim.stock.Library;
+import barnabas.sim.workload.ProbeClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that a run plays, as data: who there is, and what they do and suffer at which time.
+///
+/// @param seed the world's: how long each thing takes
+/// @param safetyMs how long the part with faults lasts
+/// @param outages faults that a healed cluster has to bear one at a time, while writes go on
+public record Scenario(
+    long seed,
+    SimTuning tuning,
+    List<Broker> brokers,
+    List<Topic> topics,
+    List<Writer> writers,
+    List<Reader> readers,
+    List<Group> groups,
+    List<Repeater> repeaters,
+    List<Transactor> transactors,
+    List<Pipeline> pipelines,
+    List<Timed> acts,
+    long safetyMs,
+    List<Event.Aimed> outages) {
+
+  /// The first members of a group, whose machines are known by name.
+  private static final int MEMBERS_NAMED = 24;
+
+  /// A node. Clients and topics name their cluster by the number of its first node.
+  ///
+  /// @param loops for connections and partitions
+  /// @param skewMs what its clock is off by
+  /// @param keys its configuration
+  /// @param directories log directories that it has
+  /// @param roles null if it is on its own
+  public record Broker(
+      int loops,
+      long skewMs,
+      SortedMap<String, String> keys,
+      int directories,
+      LogDirectorySettings logs,
+      QuorumSettings quorum,
+      @Nullable Roles roles) {
+
+    public Broker with(
+        SortedMap<String, String> otherKeys, int directoryCount, @Nullable Roles otherRoles) {
+      return new Broker(loops, skewMs, otherKeys, directoryCount, logs, quorum, otherRoles);
+    }
+
+    public boolean isOfPreviousRelease() {
+      return keys.containsKey(Features.LEVEL_MAX_KEY);
+    }
+
+    public boolean isSecured() {
+      return keys.containsKey(AccessPolicy.AUTHORIZER_KEY);
+    }
+
+    public boolean holdsPartitions() {
+      return roles == null || roles.broker();
+    }
+  }
+
+  /// What a node is in a cluster, and what it is told of the others.
+  ///
+  /// @param voters so many nodes, the first ones, form the cluster
+  /// @param bootstrap so many nodes, the first ones, are its bootstrap servers; 0 if it is told the
+  ///   voters
+  /// @param sharedListener whether brokers reach each other where clients do
+  public record Roles(
+      boolean broker,
+      boolean controller,
+      int voters,
+      int bootstrap,
+      boolean sharedListener,
+      Entry entry) {
+
+    public Roles entering(Entry how) {
+      return new Roles(broker, controller, voters, bootstrap, sharedListener, how);
+    }
+  }
+
+  /// How a node comes into its cluster.
+  public enum Entry {
+    AT_ONCE,
+    /// It runs on its own until an operator expands the cluster.
+    ALONE,
+    /// It does not run until then.
+    LATER
+  }
+
+  /// Longer than a story lasts, whatever its clocks do.
+  public static final String FOREVER_MS = "100000000000";
+
+  /// A topic of a broker.
+  public record Topic(int broker, String name, int partitions, SortedMap<String, String> configs) {
+    /// Whether what it acknowledges is synced.
+    public boolean durable() {
+      return configs.getOrDefault("flush.messages", "1").equals("1");
+    }
+
+    /// Whether retention may take its records.
+    public boolean expires() {
+      boolean limited =
+          configs.containsKey("retention.bytes") || configs.containsKey("retention.ms");
+      return limited && policy().contains("delete");
+    }
+
+    /// Whether only the last record of each key is sure to stay.
+    public boolean compacted() {
+      return policy().contains("compact");
+    }
+
+    /// Whether tombstones stay longer than any story lasts.
+    public boolean tombstonesStay() {
+      return configs.getOrDefault("delete.retention.ms", "0").equals(FOREVER_MS);
+    }
+
+    private String policy() {
+      return configs.getOrDefault("cleanup.policy", "delete");
+    }
+  }
+
+  /// A producer on a machine of its own.
+  public record Writer(int broker, SortedMap<String, String> settings, Library library) {
+    Writer(int broker, SortedMap<String, String> settings) {
+      this(broker, settings, Library.BARNABAS);
+    }
+
+    public boolean idempotent() {
+      return settings.getOrDefault("enable.idempotence", "true").equals("true");
+    }
+  }
+
+  /// A consumer without a group that reads a topic from its beginning, on a machine of its own.
+  public record Reader(
+      int broker, String topic, SortedMap<String, String> settings, Library library) {
+    public Reader(int broker, String topic, SortedMap<String, String> settings) {
+      this(broker, topic, settings, Library.BARNABAS);
+    }
+  }
+
+  /// A group whose members come and go, each on a machine of its own.
+  ///
+  /// @param settings of its members, those left out that have no meaning in a member's protocol
+  public record Group(
+      int broker,
+      String name,
+      List<String> topics,
+      SortedMap<String, String> settings,
+      Membership membership) {}
+
+  /// How the members of a group are members of it.
+  ///
+  /// @param fixed whether they are static: whoever joins takes the place of one that is gone
+  /// @param assignor what those of the consumer protocol prefer; empty to leave it to the broker
+  /// @param byExpression whether those of the consumer protocol say their topics by an expression
+  /// @param byHand whether they commit what they read as soon as they have it, and neither at
+  ///   intervals nor before they give partitions up
+  /// @param handoverMs how long they may take over what they have read before they give it up
+  public record Membership(
+      Speech speech,
+      boolean fixed,
+      String assignor,
+      boolean byExpression,
+      boolean byHand,
+      long handoverMs) {
+    /// As most groups are.
+    public static final Membership CLASSIC =
+        new Membership(Speech.CLASSIC, false, "", false, false, 0);
+  }
+
+  /// The protocol that members speak.
+  public enum Speech {
+    CLASSIC,
+    CONSUMER,
+    /// Each one or the other: the group goes from one to the other and back while it runs.
+    MIXED;
+
+    /// Whether the next member speaks the classic protocol.
+    public boolean isClassic(SimRandomness chance) {
+      return this == CLASSIC || (this == MIXED && chance.chance(50));
+    }
+  }
+
+  /// A client that repeats batches which were answered already.
+  public record Repeater(int broker, String topic) {}
+
+  /// A transactional producer that also does what no client should.
+  ///
+  /// @param partitions those that it may write to
+  /// @param version2Percent how often it speaks transaction.version 2 when it starts
+  public record Transactor(
+      int broker, List<TopicPartition> partitions, int timeoutMs, int version2Percent) {}
+
+  /// An application that consumes, transforms and produces in transactions.
+  ///
+  /// @param output the topic of its results, which keeps all its records
+  /// @param changelog a topic of any kind, which gets one record of each transaction
+  /// @param producer settings
+  public record Pipeline(
+      Group group, String output, String changelog, SortedMap<String, String> producer) {}
+
+  /// An act and when it happens.
+  public record Timed(long atMs, Event act) {}
+
+  /// The same story with other acts.
+  public Scenario withActs(List<Timed> others) {
+    return new Scenario(
+        seed,
+        tuning,
+        brokers,
+        topics,
+        writers,
+        readers,
+        groups,
+        repeaters,
+        transactors,
+        pipelines,
+        List.copyOf(others),
+        safetyMs,
+        outages);
+  }
+
+  /// Whether its nodes share one cluster.
+  public boolean clustered() {
+    return brokers.getFirst().roles() != null;
+  }
+
+  /// Whether an operator changes its cluster.
+  public boolean operated() {
+    return Seeds.of(seed) == Seeds.OPERATIONS;
+  }
+
+  /// How many clusters there are.
+  public int clusters() {
+    return clustered() ? 1 : brokers.size();
+  }
+
+  /// Whether anybody writes in transactions.
+  public boolean transactional() {
+    return !transactors.isEmpty() || !pipelines.isEmpty();
+  }
+
+  /// The names of all machines that there may be.
+  public List<String> machines() {
+    List<String> names = new ArrayList<>(List.of(ProbeClient.NAME));
+    for (int i = 0; i < brokers.size(); i++) {
+      names.add("b" + i);
+      names.add("a" + i);
+    }
+    for (int i = 0; i < writers.size(); i++) {
+      names.add("w" + i);
+    }
+    for (int i = 0; i < readers.size(); i++) {
+      names.add("r" + i);
+    }
+    for (int i = 0; i < groups.size(); i++) {
+      for (int member = 0; member < MEMBERS_NAMED; member++) {
+        names.add("g" + i + "m" + member);
+      }
+    }
+    for (int i = 0; i < repeaters.size(); i++) {
+      names.add("d" + i);
+    }
+    for (int i = 0; i < transactors.size(); i++) {
+      names.add("x" + i);
+    }
+    for (Pipeline pipeline : pipelines) {
+      for (int member = 0; member < MEMBERS_NAMED; member++) {
+        names.add(pipeline.group().name() + "m" + member);
+      }
+    }
+    return names;
+  }
+
+  /// In words, a line each.
+  public List<String> words() {
+    List<String> lines = new ArrayList<>();
+    brokers.forEach(each -> lines.add(each.toString()));
+    topics.forEach(each -> lines.add(each.toString()));
+    writers.forEach(each -> lines.add(each.toString()));
+    readers.forEach(each -> lines.add(each.toString()));
+    groups.forEach(each -> lines.add(each.toString()));
+    repeaters.forEach(each -> lines.add(each.toString()));
+    transactors.forEach(each -> lines.add(each.toString()));
+    pipelines.forEach(each -> lines.add(each.toString()));
+    acts.forEach(each -> lines.add("at %.3f s %s".formatted(each.atMs() / 1000.0, each.act())));
+    outages.forEach(each -> lines.add("afterwards " + each));
+    return lines;
+  }
+}

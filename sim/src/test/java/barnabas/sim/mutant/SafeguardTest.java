@@ -1,0 +1,31 @@
+package barnabas.sim.mutant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Proves the checkers: a product without one of its defences is caught within few seeds. The test
+/// command plays those that a few seeds show; `./check defences` plays all, from several seeds on.
+final class SafeguardTest {
+  private static final int FEW = 10;
+
+  @Test
+  void everyMissingDefenceIsNoticed() {
+    KillTable few = new KillTable(Safeguard::few, List.of(0L), FEW, KillTable.knownSeeds());
+
+    assertThat(few.print(System.out)).isTrue();
+  }
+
+  @Test
+  void everyDefenceIsStillThere() {
+    for (Safeguard defence : Safeguards.all()) {
+      new MutantBuild(defence).require();
+    }
+  }
+
+  @Test
+  void everyKnownSeedNamesADefence() {
+    assertThat(Safeguards.all()).map(Safeguard::words).containsAll(KillTable.knownSeeds().keySet());
+  }
+}

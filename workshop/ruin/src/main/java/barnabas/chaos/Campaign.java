@@ -1,0 +1,497 @@
+package barnabas.chaos;
+
+import barnabas.chaos.client.Cast;
+import barnabas.chaos.client.LastLook;
+import barnabas.chaos.client.TransactionEnds;
+import barnabas.chaos.client.TransactionalPlayer;
+import barnabas.chaos.fault.Calamities;
+import barnabas.chaos.fault.Calamity;
+import barnabas.chaos.fault.Cluster;
+import barnabas.chaos.fault.ClusterCalamities;
+import barnabas.chaos.fault.Killer;
+import barnabas.chaos.fault.OperatedCluster;
+import barnabas.chaos.fault.Target;
+import barnabas.chaos.process.BrokerProcess;
+import barnabas.chaos.process.ClientProcess;
+import barnabas.chaos.process.Figures;
+import barnabas.chaos.process.Ground;
+import barnabas.chaos.process.Machines;
+import barnabas.chaos.process.Racks;
+import barnabas.chaos.process.Router;
+import barnabas.chaos.process.Stage;
+import barnabas.chaos.process.Wiretap;
+import barnabas.chaos.process.Witness;
+import barnabas.chaos.scenario.DamageScenario;
+import barnabas.chaos.scenario.Growth;
+import barnabas.chaos.scenario.KillScenario;
+import barnabas.chaos.scenario.Moves;
+import barnabas.chaos.scenario.Operator;
+import barnabas.chaos.scenario.Placement;
+import barnabas.chaos.scenario.RollingRestart;
+import barnabas.chaos.scenario.Scenario;
+import barnabas.chaos.scenario.Securing;
+import barnabas.chaos.scenario.StoredFolder;
+import barnabas.chaos.scenario.TransactionScenario;
+import barnabas.chaos.scenario.Upgrade;
+import barnabas.sim.check.Violation;
+import barnabas.sim.history.Checkers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Stories, one after the other. Those on the machine's own disk share one data directory, which
+/// grows old with them; the others have a fresh one each.
+public final class Campaign {
+  private static final int SMALL_MEBIBYTES = 64;
+  private static final int POWERED_MEBIBYTES = 512;
+  private static final int NODES_MAX = 5;
+  private static final short REPLICAS = 3;
+  private static final short DEFAULT_REPLICAS = -1;
+
+  private final Plan plan;
+  private final PrintStream out;
+  private final Figures figures = new Figures();
+  private final SplittableRandom chance;
+  private final PrintStream schedule;
+  private final boolean mounts;
+  private final boolean routes;
+  private final List<String> lasting;
+  private int number;
+
+  /// What a campaign is to be.
+  ///
+  /// @param home the folder of the broker's launcher
+  /// @param earlier the launcher of the release that upgrades begin with; empty if there is none
+  /// @param folder takes everything that it leaves behind
+  /// @param only the kinds of story that are played in turn, with commas; empty for all
+  /// @param nodes of a cluster, 3 or 5; 0 to draw it
+  /// @param faults chooses those of a cluster, see [ClusterCalamities#named]
+  /// @param seconds how long it takes, drains included, about
+  /// @param storySeconds how long the clients of a story are ruined
+  /// @param restMs how long the broker is left alone between two things that befall it, on average
+  /// @param pauseMs how long writers rest between bursts, on average
+  public record Plan(
+      Path home,
+      String earlier,
+      Path folder,
+      long seed,
+      String only,
+      int nodes,
+      String faults,
+      long seconds,
+      long storySeconds,
+      int restMs,
+      int pauseMs) {
+    Plan of(Path otherHome, Path otherFolder, String kind) {
+      return new Plan(
+          otherHome,
+          earlier,
+          otherFolder,
+          seed,
+          kind,
+          nodes,
+          faults,
+          seconds,
+          storySeconds,
+          restMs,
+          pauseMs);
+    }
+
+    public String launcher() {
+      return home.resolve("barnabas").toString();
+    }
+  }
+
+  /// What a story has before its brokers start.
+  ///
+  /// @param prefix how the names of its topics and groups begin
+  private record Setting(
+      Kind kind,
+      String prefix,
+      Witness witness,
+      Wiretap wiretap,
+      TransactionEnds ends,
+      Racks racks,
+      SplittableRandom fate) {
+    LastLook look() {
+      return new LastLook(wiretap.bootstrap(), prefix, fate.split());
+    }
+
+    Cast cast(Stage stage, LastLook look) {
+      return new Cast(stage, look, prefix, fate.split());
+    }
+
+    Scenario story(Stage stage, Target target, List<Calamity> calamities, LastLook look) {
+      return kind.isTransactional()
+          ? new TransactionScenario(stage, target, calamities, look, ends, fate.split())
+          : new KillScenario(stage, cast(stage, look), target, calamities, look, fate.split());
+    }
+  }
+
+  Campaign(Plan plan, PrintStream out) throws IOException, InterruptedException {
+    this.plan = plan;
+    this.out = out;
+    this.chance = new SplittableRandom(plan.seed());
+    this.lasting = overrides(chance.split());
+    Files.createDirectories(plan.folder());
+    this.schedule = new PrintStream(plan.folder().resolve("schedule.log").toFile());
+    this.mounts = Ground.canMount(plan.folder());
+    if (!mounts) {
+      out.println("mounting is not permitted here: no full disks and no power cuts");
+    }
+    this.routes = mounts && Router.isPermitted();
+    if (!routes) {
+      out.println("no network namespace of its own: clusters have no faults of links and disks");
+    }
+    for (String name : List.of(ClientProcess.SCRIPT, ClientProcess.TRANSACTIONS_SCRIPT)) {
+      try (InputStream script = Campaign.class.getResourceAsStream(name)) {
+        Files.copy(
+            Objects.requireNonNull(script),
+            plan.folder().resolve(name),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+
+  Figures figures() {
+    return figures;
+  }
+
+  /// @return what was broken, or null if everything held
+  @Nullable Violation play() throws IOException, InterruptedException {
+    long end = System.nanoTime() + plan.seconds() * 1_000_000_000;
+    do {
+      SplittableRandom fate = chance.split();
+      Kind kind = kind(fate);
+      number++;
+      schedule.println("story " + number + ": " + kind + ", at " + Instant.now());
+      Violation violation = play(kind, fate);
+      if (violation != null) {
+        return violation;
+      }
+    } while (System.nanoTime() < end);
+    return null;
+  }
+
+  private Kind kind(SplittableRandom fate) {
+    int draw = fate.nextInt(32);
+    if (!plan.only().isEmpty()) {
+      String[] kinds = plan.only().split(",", -1);
+      return Kind.valueOf(kinds[number % kinds.length]);
+    }
+    if (draw >= 24) {
+      List<Kind> kinds =
+          Stream.of(Kind.values())
+              .filter(kind -> kind.isOperated() || kind.hasRacks())
+              .filter(kind -> !kind.upgrades() || !plan.earlier().isEmpty())
+              .toList();
+      return kinds.get(fate.nextInt(kinds.size()));
+    }
+    if (draw >= 14) {
+      return draw < 20 ? Kind.CLUSTER : Kind.CLUSTER_TRANSACTIONS;
+    }
+    if (draw >= 10) {
+      return mounts && draw >= 12 ? Kind.TRANSACTIONS_POWER : Kind.TRANSACTIONS;
+    }
+    if (draw < 5 || (!mounts && draw < 9)) {
+      return Kind.KILLS;
+    }
+    return draw < 6 ? Kind.FULL : draw < 9 ? Kind.POWER : Kind.DAMAGE;
+  }
+
+  private @Nullable Violation play(Kind kind, SplittableRandom fate)
+      throws IOException, InterruptedException {
+    Path folder = plan.folder();
+    TransactionEnds ends = new TransactionEnds(figures);
+    Racks racks = new Racks(kind.hasRacks(), figures);
+    try (Witness witness = witness(kind, ends, racks);
+        Wiretap wiretap = new Wiretap(witness)) {
+      Setting setting = new Setting(kind, "s" + number + "-", witness, wiretap, ends, racks, fate);
+      return switch (kind) {
+        case KILLS, TRANSACTIONS -> playAlone(setting, new Ground.Folder(folder.resolve("data")));
+        case DAMAGE -> playAlone(setting, new Ground.Folder(folder.resolve("data-" + number)));
+        case FULL -> playAlone(setting, Ground.SmallDisk.mount(folder, SMALL_MEBIBYTES));
+        case POWER, TRANSACTIONS_POWER ->
+            playAlone(setting, Ground.PoweredDisk.make(folder, POWERED_MEBIBYTES));
+        case CLUSTER,
+            CLUSTER_TRANSACTIONS,
+            RACKS,
+            RACKS_TRANSACTIONS,
+            GROWTH,
+            GROWTH_TRANSACTIONS,
+            MOVES,
+            MOVES_TRANSACTIONS,
+            RESTART,
+            UPGRADE,
+            UPGRADE_TRANSACTIONS,
+            SECURING,
+            SECURING_TRANSACTIONS ->
+            playCluster(setting);
+      };
+    }
+  }
+
+  private static List<String> overrides(SplittableRandom chance) {
+    return List.of(
+        "log.segment.bytes=" + ((1 << 20) + chance.nextInt(4 << 20)),
+        "log.journal.bytes=" + ((1 << 20) + chance.nextInt(16 << 20)),
+        "offsets.topic.num.partitions=" + (1 + chance.nextInt(4)),
+        "offsets.topic.segment.bytes=1048576",
+        "log.cleaner.backoff.ms=" + (200 + chance.nextInt(2_000)),
+        "transaction.state.log.num.partitions=" + (1 + chance.nextInt(4)),
+        "transaction.state.log.segment.bytes=1048576",
+        "group.min.session.timeout.ms=" + TransactionalPlayer.TIMEOUT_MS,
+        "group.initial.rebalance.delay.ms=100",
+        "log.segment.delete.delay.ms=1000");
+  }
+
+  private @Nullable Violation playAlone(Setting setting, Ground ground)
+      throws IOException, InterruptedException {
+    SplittableRandom fate = setting.fate;
+    try (ground;
+        BrokerProcess broker = launch(setting, ground);
+        LastLook look = setting.look()) {
+      Killer killer = new Killer(broker, setting.witness, figures, fate.split());
+      List<Calamity> calamities =
+          new Calamities(killer, setting.wiretap, setting.witness, figures, fate.split())
+              .on(ground);
+      Stage stage = stage(setting, (short) 1);
+      Scenario story =
+          setting.kind == Kind.DAMAGE
+              ? new DamageScenario(
+                  stage,
+                  setting.cast(stage, look),
+                  killer,
+                  calamities,
+                  look,
+                  ground.data(),
+                  plan.folder().resolve("backup"),
+                  fate.split())
+              : setting.story(stage, killer, calamities, look);
+      Violation violation = outcome(setting, killer, story);
+      if (violation != null) {
+        broker.kill();
+        ground.keep(plan.folder());
+      }
+      return violation;
+    }
+  }
+
+  private BrokerProcess launch(Setting setting, Ground ground) throws IOException {
+    boolean growsOld = setting.kind == Kind.KILLS || setting.kind == Kind.TRANSACTIONS;
+    List<String> settings = new ArrayList<>(growsOld ? lasting : overrides(setting.fate.split()));
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+    settings.add("listeners=PLAINTEXT://127.0.0.1:" + address.getPort());
+    settings.add("advertised.listeners=PLAINTEXT://" + setting.wiretap.tap(address));
+    settings.add("log.dirs=" + ground.data());
+    return new BrokerProcess(
+        List.of(plan.launcher()), address, settings, plan.folder().resolve("broker.log"));
+  }
+
+  private @Nullable Violation playCluster(Setting setting)
+      throws IOException, InterruptedException {
+    SplittableRandom fate = setting.fate;
+    int nodes = nodes(setting);
+    int voters = fate.nextBoolean() ? nodes : REPLICAS;
+    figures.count("clusters of %d nodes with %d voters".formatted(nodes, voters));
+    setting.witness.replicated();
+    try (Machines machines = new Machines(plan, setting.wiretap, layout(setting, voters))) {
+      launch(setting.kind, machines, nodes);
+      try (LastLook look = setting.look()) {
+        Stage stage = stage(setting, setting.kind.grows() ? DEFAULT_REPLICAS : REPLICAS);
+        Cluster cluster = new Cluster(stage, machines, look.admin(), fate.split());
+        Target target = cluster;
+        List<Calamity> calamities = List.of();
+        if (setting.kind.isOperated()) {
+          var placement = new Placement(stage, look.admin(), cluster.health());
+          var operator =
+              new Operator(stage, cluster, machines, placement, plan.launcher(), fate.split());
+          target = new OperatedCluster(cluster, procedure(setting.kind, operator));
+        } else {
+          calamities =
+              new ClusterCalamities(stage, cluster, machines, fate.split()).named(plan.faults());
+        }
+        Violation violation =
+            outcome(setting, target, setting.story(stage, target, calamities, look));
+        if (violation != null) {
+          machines.keep();
+        }
+        return violation;
+      }
+    }
+  }
+
+  private int nodes(Setting setting) {
+    if (setting.kind.isOperated() && setting.kind != Kind.RESTART) {
+      return REPLICAS;
+    }
+    return plan.nodes() > 0 ? plan.nodes() : setting.fate.nextInt(3) == 0 ? NODES_MAX : REPLICAS;
+  }
+
+  private Machines.Layout layout(Setting setting, int voters) {
+    List<String> common = new ArrayList<>(overrides(setting.fate.split()));
+    common.add("replica.lag.time.max.ms=" + setting.fate.nextInt(3_000, 10_000));
+    if (setting.kind.grows()) {
+      common.add(StoredFolder.KEEP_OFFSETS);
+    }
+    boolean operated = setting.kind.isOperated();
+    return new Machines.Layout(
+        voters,
+        operated ? 2 : 1,
+        routes && !operated,
+        id -> Stream.concat(common.stream(), setting.racks.nodeSettings(id).stream()).toList());
+  }
+
+  private void launch(Kind kind, Machines machines, int nodes)
+      throws IOException, InterruptedException {
+    if (kind.grows()) {
+      StoredFolder.unpack(plan.home(), machines.ground(1).data());
+      machines.add(1, Machines.Role.ALONE);
+    } else if (kind.upgrades() && plan.earlier().isEmpty()) {
+      throw new IllegalArgumentException(kind + " needs -Druin.earlier=LAUNCHER");
+    } else {
+      machines.form(nodes, kind.upgrades() ? plan.earlier() : plan.launcher());
+    }
+  }
+
+  private OperatedCluster.Procedure procedure(Kind kind, Operator operator) {
+    if (kind.grows()) {
+      return new Growth(operator);
+    }
+    if (kind.moves()) {
+      return new Moves(operator);
+    }
+    if (kind.secures()) {
+      return new Securing(operator);
+    }
+    return kind.upgrades() ? new Upgrade(operator, plan.earlier()) : new RollingRestart(operator);
+  }
+
+  private Stage stage(Setting setting, short replicas) {
+    return new Stage(
+        setting.witness,
+        figures,
+        setting.wiretap.bootstrap(),
+        setting.kind.isTransactional()
+            ? TransactionScenario.topics(setting.prefix, setting.fate)
+            : Cast.topics(setting.prefix, setting.fate),
+        replicas,
+        setting.racks,
+        plan.folder(),
+        plan.pauseMs());
+  }
+
+  /// The simulator's checkers must know of each record before it is sent, which clients that make
+  /// their own records in other processes can't give them.
+  private Witness witness(Kind kind, TransactionEnds ends, Racks racks) throws IOException {
+    return new Witness(
+        plan.folder().resolve("events.log"),
+        schedule,
+        figures,
+        topics ->
+            kind.isTransactional()
+                ? List.of(ends, racks)
+                : Stream.concat(Checkers.all(topics).stream(), Stream.of(racks)).toList());
+  }
+
+  private @Nullable Violation outcome(Setting setting, Target target, Scenario played)
+      throws IOException, InterruptedException {
+    Kind kind = setting.kind;
+    Witness witness = setting.witness;
+    long kills = figures.counted(Killer.KILLS);
+    try {
+      target.awaitServing();
+      played.play(plan.storySeconds(), plan.restMs());
+      setting.racks.requireBothLibrariesServed();
+    } catch (Violation found) {
+      witness.broken(found);
+    }
+    Violation violation = witness.violation();
+    if (violation == null) {
+      count(kind, played, witness, figures.counted(Killer.KILLS) - kills);
+      return null;
+    }
+    witness.lastEvents().forEach(out::println);
+    out.println("FAILED in story " + number + " (" + kind + "): " + violation.getMessage());
+    out.println("kept: " + plan.folder());
+    played.abandon();
+    return violation;
+  }
+
+  private void count(Kind kind, Scenario played, Witness witness, long kills) {
+    figures.count("stories: " + kind);
+    if (played instanceof TransactionScenario story) {
+      out.printf("story %d, %s: %d kills; %s: holds%n", number, kind, kills, story.summary());
+      return;
+    }
+    figures.count("records given to producers", witness.recordsSent());
+    figures.count("records acknowledged", witness.recordsAcknowledged());
+    figures.count("batches acknowledged", witness.batchesAcknowledged());
+    figures.count("records read", witness.recordsRead());
+    figures.count("checkers, each over a whole story", witness.checkers());
+    out.printf(
+        "story %d, %s: %d kills, %,d records acknowledged in %,d batches, %,d read: holds%n",
+        number,
+        kind,
+        kills,
+        witness.recordsAcknowledged(),
+        witness.batchesAcknowledged(),
+        witness.recordsRead());
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0)) {
+      return free.getLocalPort();
+    }
+  }
+
+  /// Whoever ends the harness before its time ends the broker and the clients, and unmounts.
+  void leaveNothing() {
+    ProcessHandle.current()
+        .descendants()
+        .filter(process -> !Ground.PoweredDisk.isFreezer(process))
+        .forEach(ProcessHandle::destroyForcibly);
+    Ground.leave(plan.folder());
+    for (int id = 1; id <= NODES_MAX; id++) {
+      Ground.leave(Machines.folder(plan, id));
+    }
+  }
+
+  /// Deletes all that it left behind.
+  void clean() throws IOException {
+    schedule.close();
+    Files.walkFileTree(
+        plan.folder(),
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            Files.delete(file);
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
+              throws IOException {
+            Files.delete(folder);
+            return FileVisitResult.CONTINUE;
+          }
+        });
+  }
+}

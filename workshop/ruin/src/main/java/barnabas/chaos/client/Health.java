@@ -1,0 +1,135 @@
+package barnabas.chaos.client;
+
+import barnabas.chaos.process.Machines;
+import barnabas.chaos.process.Pause;
+import barnabas.chaos.process.Stage;
+import barnabas.sim.check.Violation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/// Looks at a cluster as its operator would, with stock clients. Owned by the story.
+public final class Health {
+  public static final String TOPIC = "probe";
+  private static final int TIMEOUT_MS = 90_000;
+  private static final int PAUSE_MS = 500;
+
+  /// One good answer may come from a node that has not heard of the last fault yet.
+  private static final int GOOD_LOOKS = 2;
+
+  private final Stage stage;
+  private final Admin admin;
+  private final Machines machines;
+
+  public Health(Stage stage, Admin admin, Machines machines) {
+    this.stage = stage;
+    this.admin = admin;
+    this.machines = machines;
+  }
+
+  /// Makes the topic for [#requireWritable], with a partition for each node to lead.
+  public void createProbe() throws InterruptedException {
+    var topic = new NewTopic(TOPIC, machines.all().size(), stage.replicas());
+    LastLook.got(admin.createTopics(List.of(topic)).all());
+  }
+
+  /// Writes to each partition with acks=all, while a fault lasts that the cluster has to mask.
+  public void requireWritable(String fault) throws InterruptedException {
+    Map<String, Object> settings = new HashMap<>(Administrator.settings(stage.bootstrap(), TOPIC));
+    settings.put("delivery.timeout.ms", TIMEOUT_MS);
+    // Else a paused node holds a new connection up for 10 s.
+    settings.put("socket.connection.setup.timeout.ms", 1_000);
+    long begunNanos = System.nanoTime();
+    try (var producer =
+        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+      List<Future<RecordMetadata>> sent = new ArrayList<>();
+      for (int partition = 0; partition < machines.all().size(); partition++) {
+        sent.add(producer.send(new ProducerRecord<>(TOPIC, partition, null, new byte[1])));
+      }
+      for (Future<RecordMetadata> each : sent) {
+        each.get();
+      }
+    } catch (ExecutionException e) {
+      throw new Violation("the other nodes go on", fault + ": " + e.getCause());
+    }
+    long ms = (System.nanoTime() - begunNanos) / 1_000_000;
+    stage.witness().ruin("each partition has taken a record after " + ms + " ms");
+    stage.figures().time("until a new producer has written to each partition, " + fault, ms);
+  }
+
+  /// The finalized `barnabas.version`; 0 if there is none.
+  public int featureLevel() throws InterruptedException {
+    var range =
+        LastLook.got(admin.describeFeatures().featureMetadata())
+            .finalizedFeatures()
+            .get("barnabas.version");
+    return range == null ? 0 : range.maxVersionLevel();
+  }
+
+  public QuorumInfo quorum() throws InterruptedException {
+    return LastLook.got(admin.describeMetadataQuorum().quorumInfo());
+  }
+
+  /// Internal ones included.
+  public Collection<TopicDescription> topics() throws InterruptedException, ExecutionException {
+    Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    return admin.describeTopics(names).allTopicNames().get().values();
+  }
+
+  /// Waits until no broker is fenced, all replicas are in sync and all voters have caught up.
+  public void awaitWhole() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT_MS * 1_000_000L;
+    for (int good = 0; good < GOOD_LOOKS; ) {
+      Pause.ms(PAUSE_MS);
+      for (Machines.Machine machine : machines.all()) {
+        machine.process().requireAlive();
+      }
+      List<String> flaws = flaws();
+      good = flaws.isEmpty() ? good + 1 : 0;
+      if (good == 0 && System.nanoTime() > deadline) {
+        throw new Violation("a cluster heals by itself", String.join("; ", flaws));
+      }
+    }
+    stage.witness().ruin("the cluster is whole");
+  }
+
+  private List<String> flaws() throws InterruptedException {
+    List<String> flaws = new ArrayList<>();
+    try {
+      long committed = admin.describeMetadataQuorum().quorumInfo().get().highWatermark();
+      var brokers = admin.describeCluster().nodes().get();
+      if (brokers.size() < machines.all().size()) {
+        flaws.add("the only brokers are " + brokers);
+      }
+      for (TopicDescription topic : topics()) {
+        topic.partitions().stream()
+            .filter(
+                partition ->
+                    partition.isr().size()
+                        < Math.max(stage.replicas(), partition.replicas().size()))
+            .forEach(partition -> flaws.add(topic.name() + " " + partition));
+      }
+      admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
+          .filter(voter -> voter.logEndOffset() < committed)
+          .forEach(voter -> flaws.add("a voter is behind " + committed + ": " + voter));
+    } catch (ExecutionException refused) {
+      flaws.add(String.valueOf(refused.getCause()));
+    }
+    return flaws;
+  }
+}

@@ -1,0 +1,44 @@
+package barnabas.chaos.client;
+
+import barnabas.chaos.process.Figures;
+import barnabas.sim.check.Checker;
+import barnabas.sim.check.Exchange;
+import barnabas.wire.EndTxnRequest;
+import barnabas.wire.EndTxnResponse;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Watches EndTxn on the wire: counts which protocol the clients really speak, and lets a kill be
+/// aimed at the few ms between a decision and its markers. Shared by the witness and the story.
+public final class TransactionEnds implements Checker {
+  public static final String VERSION_2 = "EndTxn of transaction.version 2";
+  public static final String OLDER = "EndTxn of the older protocol";
+
+  private static final int FIRST_OF_VERSION_2 = 5;
+  private static final int WAIT_MS_MAX = 2_000;
+
+  private final Figures figures;
+  private final Semaphore sent = new Semaphore(0);
+
+  public TransactionEnds(Figures figures) {
+    this.figures = figures;
+  }
+
+  @Override
+  public void exchanged(Exchange exchange) {
+    if (exchange.response() instanceof EndTxnResponse answer) {
+      String protocol = exchange.version() >= FIRST_OF_VERSION_2 ? VERSION_2 : OLDER;
+      figures.count(protocol + (answer.errorCode() == 0 ? "" : ", error " + answer.errorCode()));
+    } else if (exchange.request() instanceof EndTxnRequest) {
+      sent.release();
+    }
+  }
+
+  /// Waits until the next one is on its way to the broker.
+  ///
+  /// @return whether one came in time
+  public boolean awaitNext() throws InterruptedException {
+    sent.drainPermits();
+    return sent.tryAcquire(WAIT_MS_MAX, TimeUnit.MILLISECONDS);
+  }
+}

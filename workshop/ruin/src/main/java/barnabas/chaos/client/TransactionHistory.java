@@ -1,0 +1,194 @@
+package barnabas.chaos.client;
+
+import barnabas.chaos.process.Figures;
+import barnabas.sim.check.Violation;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+
+/// What transactional producers did and what read_committed consumers read, and the verdict on it.
+/// Shared by all threads of a story. Clients report through pipes of their own, in no common order,
+/// so nothing is judged before the end.
+///
+/// A record is known by its key, `TRANSACTION:INDEX`. The key of a copy goes on with `<` and the
+/// key of its original.
+public final class TransactionHistory {
+  static final String WHOLE = "a transaction is visible as a whole or not at all";
+  static final String ONCE = "nothing is doubled";
+  static final String KEPT = "what is committed is not lost";
+  static final String ONLY_COMMITTED = "only what is committed is read";
+  static final String SAME = "all readers see the same";
+  static final String ENDS = "no transaction hangs";
+
+  private final Map<String, Integer> sizes = new LinkedHashMap<>();
+  private final Map<String, State> states = new HashMap<>();
+  private final Map<Reading, Progress> readings = new LinkedHashMap<>();
+  private final Map<TopicPartition, Long> highestRead = new HashMap<>();
+
+  /// The last that a producer has said of a transaction.
+  enum State {
+    OPEN,
+    /// Said before it asks for the commit. If nothing follows, either outcome is right.
+    COMMITTING,
+    COMMITTED,
+    ABORTED
+  }
+
+  /// A partition as a read_committed consumer finds it at the end.
+  ///
+  /// @param keys by offset
+  /// @param unstable how far the last stable offset is behind the high watermark
+  public record Content(NavigableMap<Long, String> keys, long unstable) {}
+
+  synchronized void begun(String transaction, int records) {
+    sizes.put(transaction, records);
+    states.put(transaction, State.OPEN);
+  }
+
+  synchronized void reached(String transaction, State state) {
+    states.put(transaction, state);
+  }
+
+  synchronized void seeks(String reader, TopicPartition partition, long offset) {
+    readings.put(new Reading(reader, partition), new Progress(offset, new ArrayList<>()));
+  }
+
+  synchronized void read(String reader, TopicPartition partition, long offset, String key) {
+    progress(reader, partition).records.add(Map.entry(offset, key));
+    highestRead.merge(partition, offset, Math::max);
+  }
+
+  /// The offset behind the last record that a reader has read, or where it began.
+  synchronized long position(String reader, TopicPartition partition) {
+    Progress progress = progress(reader, partition);
+    return progress.records.isEmpty() ? progress.from : progress.records.getLast().getKey() + 1;
+  }
+
+  synchronized long highestRead(TopicPartition partition) {
+    return highestRead.getOrDefault(partition, 0L);
+  }
+
+  /// Holds all that clients have said against the final read.
+  ///
+  /// @return how many transactions and records there were, by what became of them
+  /// @throws Violation if a promise was broken
+  public synchronized Figures judge(Map<TopicPartition, Content> last) {
+    requireStable(last);
+    Set<String> keys = new TreeSet<>();
+    for (Content content : last.values()) {
+      for (String key : content.keys.values()) {
+        if (!keys.add(key)) {
+          throw new Violation(ONCE, key + " is there twice");
+        }
+      }
+    }
+    Figures figures = judgeTransactions(keys);
+    figures.count("records copied exactly once", judgeCopies(keys));
+    readings.forEach(
+        (reading, progress) -> {
+          Content content = last.get(reading.partition);
+          judgeReader(
+              reading, progress, content == null ? Collections.emptyNavigableMap() : content.keys);
+          figures.count("records read with read_committed", progress.records.size());
+        });
+    return figures;
+  }
+
+  public static void requireStable(Map<TopicPartition, Content> last) {
+    last.forEach(
+        (partition, content) -> {
+          if (content.unstable > 0) {
+            throw new Violation(ENDS, content.unstable + " offsets are held up in " + partition);
+          }
+        });
+  }
+
+  private Figures judgeTransactions(Set<String> keys) {
+    Map<String, Integer> visible = new HashMap<>();
+    for (String key : keys) {
+      requireCommit("the final read", key);
+      visible.merge(transaction(key), 1, Integer::sum);
+    }
+    Figures figures = new Figures();
+    sizes.forEach(
+        (transaction, size) -> {
+          int found = visible.getOrDefault(transaction, 0);
+          State state = states.getOrDefault(transaction, State.OPEN);
+          if (found != size && (found > 0 || state == State.COMMITTED)) {
+            throw new Violation(
+                found > 0 ? WHOLE : KEPT,
+                "%s is %s and shows %d of %d records".formatted(transaction, state, found, size));
+          }
+          figures.count(
+              switch (state) {
+                case OPEN -> "transactions left open";
+                case COMMITTING -> "commits in doubt, " + (found > 0 ? "visible" : "not visible");
+                case COMMITTED -> "transactions committed";
+                case ABORTED -> "transactions aborted";
+              });
+        });
+    return figures;
+  }
+
+  private int judgeCopies(Set<String> keys) {
+    Map<String, String> copies = new HashMap<>();
+    for (String key : keys) {
+      if (key.contains("<")) {
+        String original = key.substring(key.indexOf('<') + 1);
+        if (!keys.contains(original)) {
+          throw new Violation(ONLY_COMMITTED, "the original of " + key + " is not visible");
+        }
+        String other = copies.put(original, key);
+        if (other != null) {
+          throw new Violation(ONCE, "two copies: " + other + " and " + key);
+        }
+      }
+    }
+    for (String key : keys) {
+      if (!key.contains("<") && !copies.containsKey(key)) {
+        throw new Violation(KEPT, "the copiers are past " + key + ", which has no copy");
+      }
+    }
+    return copies.size();
+  }
+
+  private void judgeReader(Reading reading, Progress progress, NavigableMap<Long, String> last) {
+    Iterator<Map.Entry<Long, String>> due = last.tailMap(progress.from).entrySet().iterator();
+    for (Map.Entry<Long, String> record : progress.records) {
+      requireCommit(reading.reader, record.getValue());
+      Map.Entry<Long, String> next = due.hasNext() ? due.next() : null;
+      if (!record.equals(next)) {
+        throw new Violation(
+            SAME, "%s has %s where the final read has %s".formatted(reading, record, next));
+      }
+    }
+  }
+
+  private void requireCommit(String reader, String key) {
+    State state = states.getOrDefault(transaction(key), State.OPEN);
+    if (state == State.OPEN || state == State.ABORTED) {
+      throw new Violation(ONLY_COMMITTED, "%s has %s, which is %s".formatted(reader, key, state));
+    }
+  }
+
+  private static String transaction(String key) {
+    return key.split(":", 2)[0];
+  }
+
+  private Progress progress(String reader, TopicPartition partition) {
+    return readings.computeIfAbsent(
+        new Reading(reader, partition), _ -> new Progress(0, new ArrayList<>()));
+  }
+
+  private record Reading(String reader, TopicPartition partition) {}
+
+  private record Progress(long from, List<Map.Entry<Long, String>> records) {}
+}

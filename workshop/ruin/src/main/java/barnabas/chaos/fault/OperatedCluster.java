@@ -1,0 +1,48 @@
+package barnabas.chaos.fault;
+
+import barnabas.chaos.process.Pause;
+import java.io.IOException;
+import java.util.List;
+
+/// A cluster that goes through a procedure once, however long that takes, in place of drawn
+/// calamities.
+public record OperatedCluster(Cluster cluster, Procedure procedure) implements Target {
+  /// What an operator does with a cluster while its clients go on.
+  public interface Procedure {
+    void run() throws IOException, InterruptedException;
+  }
+
+  @Override
+  public void play(List<Calamity> calamities, long untilNanos, int restMs)
+      throws IOException, InterruptedException {
+    Pause.ms(restMs);
+    procedure.run();
+    cluster.awaitServing();
+    Pause.ms(restMs);
+  }
+
+  @Override
+  public void awaitServing() throws IOException, InterruptedException {
+    cluster.awaitServing();
+  }
+
+  @Override
+  public void killAndStart() throws IOException, InterruptedException {
+    cluster.killAndStart();
+  }
+
+  @Override
+  public void killQuietly() throws IOException, InterruptedException {
+    cluster.killQuietly();
+  }
+
+  @Override
+  public void stopAndStart() throws IOException, InterruptedException {
+    cluster.stopAndStart();
+  }
+
+  @Override
+  public void compareReplicas() throws IOException, InterruptedException {
+    cluster.compareReplicas();
+  }
+}

@@ -1,0 +1,27 @@
+package barnabas.chaos.fault;
+
+import java.io.IOException;
+import java.util.List;
+
+/// What a story ruins: one broker, or a cluster. It serves whenever one of these calls returns.
+public sealed interface Target permits Killer, Cluster, OperatedCluster {
+  void awaitServing() throws IOException, InterruptedException;
+
+  /// Lets one calamity after the other strike.
+  ///
+  /// @param restMs the time between two of them, on average
+  void play(List<Calamity> calamities, long untilNanos, int restMs)
+      throws IOException, InterruptedException;
+
+  /// Kills one process under load, and starts it again.
+  void killAndStart() throws IOException, InterruptedException;
+
+  /// Kills all processes and starts them again. No client need be there.
+  void killQuietly() throws IOException, InterruptedException;
+
+  /// The same with SIGTERM.
+  void stopAndStart() throws IOException, InterruptedException;
+
+  /// Compares the replicas of each partition, if it has several. The clients must have ended.
+  default void compareReplicas() throws IOException, InterruptedException {}
+}

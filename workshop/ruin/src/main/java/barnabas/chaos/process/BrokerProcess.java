@@ -1,0 +1,207 @@
+package barnabas.chaos.process;
+
+import barnabas.sim.check.Violation;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/// The broker's process, started as a user starts it. Owned by the story.
+public final class BrokerProcess implements AutoCloseable {
+  private static final int PROBE_TIMEOUT_MS = 1_000;
+  private static final int PROBE_PAUSE_MS = 5;
+  private static final int STOP_TIMEOUT_S = 60;
+  private static final int REFUSED = 1;
+  private static final String REFUSAL = "barnabas: ";
+
+  private final Path output;
+  private final InetSocketAddress address;
+  private List<String> launcher;
+  private List<String> settings;
+  private Process process;
+  private long launchedNanos;
+  private long outputBefore;
+  private long newsFrom;
+
+  /// @param launcher the command up to `start`
+  /// @param address where it listens for clients
+  /// @param settings as `key=value`
+  /// @param output the file that takes what it prints
+  public BrokerProcess(
+      List<String> launcher, InetSocketAddress address, List<String> settings, Path output)
+      throws IOException {
+    this.address = address;
+    this.output = output;
+    this.newsFrom = output.toFile().length();
+    this.launcher = launcher;
+    this.settings = settings;
+    this.process = launch();
+  }
+
+  private Process launch() throws IOException {
+    List<String> command = new ArrayList<>(launcher);
+    command.add("start");
+    settings.forEach(setting -> command.addAll(List.of("--override", setting)));
+    launchedNanos = System.nanoTime();
+    outputBefore = output.toFile().length();
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
+        .start();
+  }
+
+  /// Another release, from the next start on.
+  public void install(String otherLauncher) {
+    launcher = List.of(otherLauncher);
+  }
+
+  /// Other settings, from the next start on.
+  void configure(List<String> otherSettings) {
+    settings = otherSettings;
+  }
+
+  /// Adds or replaces some settings, from the next start on.
+  public void amend(List<String> changed) {
+    settings = new ArrayList<>(settings);
+    for (String setting : changed) {
+      String start = setting.substring(0, setting.indexOf('=') + 1);
+      settings.removeIf(each -> each.startsWith(start));
+      settings.add(setting);
+    }
+  }
+
+  public void startAgain() throws IOException {
+    process = launch();
+  }
+
+  /// What it has printed since it was launched.
+  public String said() throws IOException {
+    return printed(outputBefore, output.toFile().length());
+  }
+
+  /// What it has printed since the last call, over all its launches.
+  public String news() throws IOException {
+    long from = newsFrom;
+    newsFrom = output.toFile().length();
+    return printed(from, newsFrom);
+  }
+
+  private String printed(long from, long to) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(output.toFile(), "r")) {
+      byte[] said = new byte[(int) (to - from)];
+      open.seek(from);
+      open.readFully(said);
+      return new String(said, StandardCharsets.UTF_8);
+    }
+  }
+
+  /// The one line in which it refused to start.
+  ///
+  /// @return null if it is there, ended in another way, or said more
+  public @Nullable String refusal() throws IOException, InterruptedException {
+    if (awaitEnd(0) != REFUSED) {
+      return null;
+    }
+    List<String> lines = said().lines().filter(line -> !line.contains(" INFO ")).toList();
+    boolean one = lines.stream().filter(line -> line.startsWith(REFUSAL)).count() == 1;
+    boolean trace = lines.stream().anyMatch(line -> line.startsWith("\tat "));
+    return one && !trace ? lines.getLast() : null;
+  }
+
+  public void requireAlive() throws IOException {
+    if (!process.isAlive()) {
+      String last = said().lines().reduce("", (_, line) -> line);
+      throw new Violation(
+          "the broker stays up",
+          "it ended with %d; %s says: %s"
+              .formatted(process.exitValue(), output.getFileName(), last));
+    }
+  }
+
+  /// Waits until it ends by itself.
+  ///
+  /// @return its exit code, or -1 if it is still there
+  public int awaitEnd(long seconds) throws InterruptedException {
+    return process.waitFor(seconds, TimeUnit.SECONDS) ? process.exitValue() : -1;
+  }
+
+  /// Waits until it answers a request.
+  ///
+  /// @return the ms since it was launched, or -1 if it ended or did not answer in time
+  public long awaitServing(long timeoutMs) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    while (System.nanoTime() < deadline) {
+      if (answers(SocketFactory.getDefault(), address, PROBE_TIMEOUT_MS)) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - launchedNanos);
+      }
+      if (process.waitFor(PROBE_PAUSE_MS, TimeUnit.MILLISECONDS)) {
+        return -1;
+      }
+    }
+    return -1;
+  }
+
+  /// Whether a listener answers ApiVersions, version 0.
+  static boolean answers(SocketFactory sockets, InetSocketAddress address, int timeoutMs) {
+    ByteBuffer request = ByteBuffer.allocate(14);
+    request.putInt(10).putShort((short) 18).putShort((short) 0).putInt(1).putShort((short) -1);
+    try (Socket socket = sockets.createSocket()) {
+      socket.connect(address, timeoutMs);
+      socket.setSoTimeout(timeoutMs);
+      socket.getOutputStream().write(request.array());
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      return in.readInt() > 4 && in.readInt() == 1 && in.readShort() == 0;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  /// Ends it as the kernel does it when there is no time: SIGKILL.
+  public void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
+  }
+
+  /// SIGTERM.
+  public void askToStop() {
+    process.destroy();
+  }
+
+  /// Asks it to end, and waits for that.
+  ///
+  /// @return its exit code
+  public int stop() throws InterruptedException {
+    askToStop();
+    if (process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+      return process.exitValue();
+    }
+    kill();
+    throw new Violation("SIGTERM ends it", "it was still there after a minute");
+  }
+
+  /// SIGSTOP: it gets no time until [#resume].
+  public void pause() throws IOException, InterruptedException {
+    signal("STOP");
+  }
+
+  public void resume() throws IOException, InterruptedException {
+    signal("CONT");
+  }
+
+  private void signal(String name) throws IOException, InterruptedException {
+    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly();
+  }
+}

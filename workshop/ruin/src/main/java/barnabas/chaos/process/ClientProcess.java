@@ -1,0 +1,136 @@
+package barnabas.chaos.process;
+
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// A client in a process of its own, spoken with in lines. Owned by its player.
+public final class ClientProcess implements AutoCloseable {
+  public static final String PYTHON = "/usr/bin/python3";
+  public static final String SCRIPT = "librdkafka.py";
+  public static final String TRANSACTIONS_SCRIPT = "transactions.py";
+
+  private final Process process;
+  private final BufferedWriter input;
+  private final Thread listener;
+
+  /// @param program see [#python] and [#java]
+  /// @param topics what it is about
+  /// @param heard takes each line that it prints, cut at its blanks, on a thread of its own
+  public ClientProcess(
+      List<String> program,
+      String role,
+      String name,
+      Map<String, String> settings,
+      List<String> topics,
+      Path errors,
+      Consumer<String[]> heard)
+      throws IOException {
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of(role, name));
+    settings.forEach((key, value) -> command.add(key + "=" + value));
+    command.add("--");
+    command.addAll(topics);
+    this.process =
+        new ProcessBuilder(command)
+            .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
+            .start();
+    this.input = process.outputWriter();
+    BufferedReader output = process.inputReader();
+    this.listener = Thread.ofPlatform().daemon().name(name).start(() -> listen(output, heard));
+  }
+
+  public static List<String> python(Path script) {
+    return List.of(PYTHON, script.toString());
+  }
+
+  public static List<String> java(Class<?> main) {
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx128m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:-UsePerfData",
+        "--enable-native-access=ALL-UNNAMED",
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
+        "-cp",
+        System.getProperty("java.class.path"),
+        main.getName());
+  }
+
+  private static void listen(BufferedReader output, Consumer<String[]> heard) {
+    try {
+      for (String line; (line = output.readLine()) != null; ) {
+        heard.accept(line.split(" "));
+      }
+    } catch (IOException e) {
+      // It ended.
+    }
+  }
+
+  /// @return whether it is there to be told
+  public boolean tell(String line) {
+    try {
+      input.write(line);
+      input.write('\n');
+      return true;
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
+  public void flush() {
+    try {
+      input.flush();
+    } catch (IOException gone) {
+      // Its end is seen by who listens to it.
+    }
+  }
+
+  /// @param name such as STOP; a process that has ended gets none
+  public void signal(String name) throws IOException, InterruptedException {
+    if (process.isAlive()) {
+      new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+    }
+  }
+
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
+  /// Ends its input, which is the sign to end, and waits until all that it printed was heard.
+  ///
+  /// @return whether it ended in time
+  public boolean end(long timeoutMs) throws InterruptedException {
+    try {
+      input.close();
+    } catch (IOException gone) {
+      // It ended before.
+    }
+    boolean ended = process.waitFor(timeoutMs, TimeUnit.MILLISECONDS);
+    if (!ended) {
+      process.toHandle().destroyForcibly();
+      process.waitFor();
+    }
+    listener.join();
+    return ended;
+  }
+
+  /// SIGKILL; what it had printed is still heard. By its handle, since [Process#destroyForcibly]
+  /// closes the streams too.
+  @Override
+  public void close() {
+    process.toHandle().destroyForcibly();
+    try {
+      listener.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

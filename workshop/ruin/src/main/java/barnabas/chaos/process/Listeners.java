@@ -1,0 +1,75 @@
+package barnabas.chaos.process;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
+
+/// Where a node listens. Only clients go through the wiretap.
+///
+/// @param tap the address that clients are told
+public record Listeners(
+    InetSocketAddress clients,
+    String tap,
+    int brokers,
+    int controller,
+    int securedBrokers,
+    int securedController) {
+  public static final String PROTOCOLS =
+      "listener.security.protocol.map=CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT";
+
+  /// An address of its own, so that no outgoing connection takes a port of a node that is down.
+  static Listeners onLoopback(int id, Wiretap wiretap) throws IOException {
+    InetAddress host = InetAddress.getAllByName("127.0.1." + id)[0];
+    try (var first = new ServerSocket(0, 1, host);
+        var second = new ServerSocket(0, 1, host);
+        var third = new ServerSocket(0, 1, host);
+        var fourth = new ServerSocket(0, 1, host);
+        var fifth = new ServerSocket(0, 1, host)) {
+      var clients = new InetSocketAddress(host, first.getLocalPort());
+      return new Listeners(
+          clients,
+          wiretap.tap(clients),
+          second.getLocalPort(),
+          third.getLocalPort(),
+          fourth.getLocalPort(),
+          fifth.getLocalPort());
+    }
+  }
+
+  /// In the node's own network namespace.
+  static Listeners routed(int id, Wiretap wiretap) throws IOException {
+    var clients = new InetSocketAddress(Router.address(id), 9092);
+    return new Listeners(clients, wiretap.tap(clients), 9094, 9093, 9096, 9095);
+  }
+
+  public String controllerAddress() {
+    return address(controller);
+  }
+
+  List<String> settingsAlone() {
+    return List.of(
+        "listeners=PLAINTEXT://" + address(clients.getPort()),
+        "advertised.listeners=PLAINTEXT://" + tap);
+  }
+
+  List<String> settings(boolean votes) {
+    String inner = ",BROKERS://" + address(brokers);
+    return List.of(
+        "process.roles=" + (votes ? "broker,controller" : "broker"),
+        "listeners=CLIENTS://"
+            + address(clients.getPort())
+            + inner
+            + (votes ? ",CONTROLLER://" + controllerAddress() : ""),
+        "advertised.listeners=CLIENTS://" + tap + inner,
+        "inter.broker.listener.name=BROKERS",
+        "allow.insecure.public.listener=true",
+        "controller.listener.names=CONTROLLER",
+        PROTOCOLS);
+  }
+
+  public String address(int port) {
+    return clients.getHostString() + ":" + port;
+  }
+}

@@ -1,0 +1,88 @@
+package barnabas.chaos.process;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A network namespace for each node, with this process's namespace as the router between them. A
+/// cut link drops packets without a word to either end. Needs root. Owned by the story.
+///
+/// The namespaces have no names: each lives as long as a process that waits for the end of its
+/// input, so nothing stays behind however this process ends.
+public final class Router implements AutoCloseable {
+  /// `./check ruin` sets it where it could give this process a network namespace of its own.
+  private static final String PERMITTED = "ruin.namespace";
+
+  /// Those before the rule of the main routing table.
+  private static final int PRIORITIES = 32_765;
+
+  private final Map<Integer, Process> holders = new TreeMap<>();
+  private int rules;
+
+  /// Whether routes may be changed: never those of a machine that is in a network.
+  public static boolean isPermitted() throws IOException, InterruptedException {
+    return Boolean.getBoolean(PERMITTED) && Command.run("ip", "route").isBlank();
+  }
+
+  static String address(int node) {
+    return "10.0." + node + ".2";
+  }
+
+  /// Makes a node's namespace.
+  ///
+  /// @return the words before a command that run it there
+  List<String> add(int node) throws IOException, InterruptedException {
+    Process holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat").start();
+    if (holder.getInputStream().read() < 0) {
+      throw new IOException("no network namespace for node " + node);
+    }
+    String enter = "nsenter --net --target " + holder.pid();
+    String script =
+        """
+        echo 1 >/proc/sys/net/ipv4/ip_forward
+        ip link add name node%1$d type veth peer name wire netns %2$d
+        ip address add 10.0.%1$d.1/24 dev node%1$d
+        ip link set node%1$d up
+        %3$s ip address add 10.0.%1$d.2/24 dev wire
+        %3$s ip link set lo up
+        %3$s ip link set wire up
+        %3$s ip route add default via 10.0.%1$d.1
+        """
+            .formatted(node, holder.pid(), enter);
+    Command.run("sh", "-ec", script);
+    holders.put(node, holder);
+    return List.of(enter.split(" "));
+  }
+
+  /// Drops all packets of one direction.
+  public Repair drop(int from, int to) throws IOException, InterruptedException {
+    return blackhole("from %s to %s".formatted(address(from), address(to)));
+  }
+
+  /// Drops what goes to one port, as a wrong firewall does. Connections that the other node has
+  /// opened go on working.
+  public Repair drop(int from, int to, int port) throws IOException, InterruptedException {
+    return blackhole("from %s to %s dport %d".formatted(address(from), address(to), port));
+  }
+
+  private Repair blackhole(String selector) throws IOException, InterruptedException {
+    // Two faults may cut the same link, and each takes back its own rule.
+    String rule = " priority %d %s blackhole".formatted(1 + rules++ % PRIORITIES, selector);
+    Command.run(("ip rule add" + rule).split(" "));
+    return () -> Command.run(("ip rule delete" + rule).split(" "));
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      for (int node : holders.keySet()) {
+        Command.run("ip", "link", "delete", "node" + node);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      holders.values().forEach(Process::destroy);
+    }
+  }
+}

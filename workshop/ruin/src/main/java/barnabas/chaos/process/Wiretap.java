@@ -1,0 +1,92 @@
+package barnabas.chaos.process;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/// What clients connect to instead of the broker: passes every byte on, both ways, and tells the
+/// witness of every request before the broker has the last byte of it, and of every answer before
+/// the client has. Owned by the story.
+public final class Wiretap implements AutoCloseable {
+  /// The id of clients whose requests the checkers are not to look into.
+  public static final String UNHEARD = "unheard";
+
+  private final Witness witness;
+  private final List<ServerSocket> servers = new ArrayList<>();
+  private final Dialect dialect = new Dialect();
+  private final AtomicLong connections = new AtomicLong();
+  private final Map<Long, TappedConnection> open = new ConcurrentHashMap<>();
+
+  public Wiretap(Witness witness) {
+    this.witness = witness;
+  }
+
+  /// Stands in for one more broker.
+  ///
+  /// @return the address that this broker has to advertise
+  public String tap(InetSocketAddress broker) throws IOException {
+    ServerSocket server = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
+    servers.add(server);
+    Thread.ofPlatform().daemon().name("wiretap").start(() -> accept(server, broker));
+    return address(server);
+  }
+
+  /// The addresses of all brokers, for clients.
+  public String bootstrap() {
+    return servers.stream().map(Wiretap::address).collect(Collectors.joining(","));
+  }
+
+  private static String address(ServerSocket server) {
+    return "127.0.0.1:" + server.getLocalPort();
+  }
+
+  private void accept(ServerSocket server, InetSocketAddress broker) {
+    while (!server.isClosed()) {
+      try {
+        Socket client = server.accept();
+        Thread.ofVirtual().start(() -> connect(client, broker));
+      } catch (IOException e) {
+        if (!server.isClosed()) {
+          witness.say("the wiretap can't accept: " + e);
+        }
+      }
+    }
+  }
+
+  private void connect(Socket client, InetSocketAddress address) {
+    long number = connections.incrementAndGet();
+    try (client;
+        Socket broker = new Socket(address.getAddress(), address.getPort())) {
+      client.setTcpNoDelay(true);
+      broker.setTcpNoDelay(true);
+      TappedConnection connection = new TappedConnection(number, client, broker, witness, dialect);
+      open.put(number, connection);
+      connection.pass();
+    } catch (IOException refused) {
+      // The broker is away: the client sees its connection end, and tries again.
+    } finally {
+      open.remove(number);
+    }
+  }
+
+  /// Resets every connection, as a network does that forgets them.
+  public void reset() {
+    open.values().forEach(TappedConnection::reset);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (ServerSocket server : servers) {
+      server.close();
+    }
+    reset();
+  }
+}

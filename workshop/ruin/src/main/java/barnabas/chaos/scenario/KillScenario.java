@@ -1,0 +1,56 @@
+package barnabas.chaos.scenario;
+
+import barnabas.chaos.client.Cast;
+import barnabas.chaos.client.LastLook;
+import barnabas.chaos.fault.Calamity;
+import barnabas.chaos.fault.Target;
+import barnabas.chaos.process.Stage;
+import barnabas.sim.check.Inventory;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// A broker or a cluster suffers calamities while clients of all kinds use it; then they come to an
+/// end, all that it shows is held against what they saw, and once more after a last restart. Owned
+/// by the campaign.
+public record KillScenario(
+    Stage stage,
+    Cast cast,
+    Target target,
+    List<Calamity> calamities,
+    LastLook look,
+    SplittableRandom chance)
+    implements Scenario {
+
+  @Override
+  public void play(long seconds, int restMs) throws IOException, InterruptedException {
+    cast.start();
+    target.play(calamities, System.nanoTime() + seconds * 1_000_000_000, restMs);
+    cast.drain();
+    if (stage.witness().violation() == null) {
+      lastLook();
+    }
+  }
+
+  @Override
+  public void abandon() {
+    cast.abandon();
+  }
+
+  private void lastLook() throws IOException, InterruptedException {
+    stage.witness().say("RUIN  the last look");
+    Inventory before = look.take(cast.groups());
+    stage.witness().ended(before);
+    cast.ledger().audit();
+    boolean clean = chance.nextInt(4) == 0;
+    if (clean) {
+      target.stopAndStart();
+    } else {
+      target.killQuietly();
+    }
+    stage.witness().restarted(clean ? "stopped" : "killed", before, look.take(cast.groups()));
+    cast.ledger().audit();
+    target.compareReplicas();
+    look.tidy(cast.groups(), cast.ledger().name());
+  }
+}

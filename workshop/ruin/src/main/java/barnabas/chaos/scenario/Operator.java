@@ -1,0 +1,118 @@
+package barnabas.chaos.scenario;
+
+import barnabas.chaos.fault.Cluster;
+import barnabas.chaos.process.Machines;
+import barnabas.chaos.process.Machines.Machine;
+import barnabas.chaos.process.Pause;
+import barnabas.chaos.process.Repair;
+import barnabas.chaos.process.Stage;
+import barnabas.sim.check.Violation;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Changes a cluster with `barnabas cluster` of today's release. Owned by the story.
+public record Operator(
+    Stage stage,
+    Cluster cluster,
+    Machines machines,
+    Placement placement,
+    String launcher,
+    SplittableRandom chance) {
+  /// Far less than the clients write, so that moves last until they are interrupted.
+  private static final String SLOW = " --throttle 2K --execute";
+
+  private static final String FAST = " --throttle 50M --execute";
+  private static final int PAUSE_MS_MAX = 1_500;
+
+  /// @param words with blanks between them
+  /// @param more words that may have blanks in them
+  ToolRun start(String words, String... more) throws IOException {
+    String bootstrap =
+        machines.all().stream()
+            .map(each -> each.listeners().tap())
+            .collect(Collectors.joining(","));
+    return new ToolRun(
+        stage,
+        launcher,
+        bootstrap,
+        Stream.concat(Stream.of(words.split(" ")), Stream.of(more)).toList());
+  }
+
+  void run(String words) throws IOException, InterruptedException {
+    try (ToolRun run = start(words)) {
+      run.requireSuccess();
+    }
+  }
+
+  void isRefused(String words, String reason) throws IOException, InterruptedException {
+    try (ToolRun run = start(words)) {
+      run.requireRefusal(reason);
+    }
+  }
+
+  /// Runs a command that moves replicas: dry; slowly, until it and a node are killed; and to its
+  /// end, during which another node is killed.
+  ///
+  /// @param leaving nodes that the command removes
+  void move(String words, Machine... leaving) throws IOException, InterruptedException {
+    var before = placement.replicas();
+    run(words);
+    if (!placement.replicas().equals(before)) {
+      throw new Violation("a dry run changes nothing", words + " has changed " + before);
+    }
+    interrupt(words);
+    try (ToolRun run = start(words + FAST)) {
+      // A command makes no plan while a broker that it needs is down.
+      run.awaitOutput();
+      Pause.ms(chance.nextInt(PAUSE_MS_MAX));
+      crashOneBut(List.of(leaving));
+      run.requireSuccess();
+    }
+    awaitEnd(List.of(leaving));
+    cluster.awaitServing();
+    placement.awaitNoThrottle();
+    stage.figures().count("commands that moved replicas");
+  }
+
+  /// Nodes that were removed stop by themselves.
+  void awaitEnd(List<Machine> removed) throws InterruptedException {
+    for (Machine node : removed) {
+      stage.await(node + " has ended", () -> node.process().awaitEnd(0) >= 0);
+      machines.forget(node);
+    }
+  }
+
+  /// Leaves the moves of a command under way.
+  void interrupt(String words) throws IOException, InterruptedException {
+    try (ToolRun run = start(words + SLOW)) {
+      while (!placement.isMoving()) {
+        if (!run.goesOn()) {
+          run.requireSuccess();
+          return;
+        }
+      }
+      stage.figures().count("commands killed while replicas moved");
+      crashOneBut(List.of());
+    }
+    placement.awaitBrokers(machines.all().size());
+  }
+
+  /// Kills a node, and starts it again a moment later.
+  void crash(Machine victim) throws IOException, InterruptedException {
+    Repair start = cluster.kill(List.of(victim));
+    Pause.ms(chance.nextInt(PAUSE_MS_MAX));
+    start.run();
+    cluster.awaitAnswers(victim);
+  }
+
+  private void crashOneBut(List<Machine> spared) throws IOException, InterruptedException {
+    crash(
+        cluster.victims().stream()
+            .filter(each -> !spared.contains(each))
+            .findFirst()
+            .orElseThrow());
+  }
+}

@@ -1,0 +1,111 @@
+package barnabas.chaos.scenario;
+
+import barnabas.chaos.client.Health;
+import barnabas.chaos.client.LastLook;
+import barnabas.chaos.process.Stage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+
+/// Where replicas and votes are, as the stock administrator sees it. Nodes hear of a change one
+/// after the other, so what is required is waited for.
+public record Placement(Stage stage, Admin admin, Health health) {
+  /// Of the topics that the players write to.
+  Map<TopicPartition, List<Integer>> replicas() throws InterruptedException {
+    Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+    for (TopicDescription topic :
+        LastLook.got(admin.describeTopics(topics()).allTopicNames()).values()) {
+      topic
+          .partitions()
+          .forEach(
+              each ->
+                  replicas.put(new TopicPartition(topic.name(), each.partition()), nodes(each)));
+    }
+    return replicas;
+  }
+
+  static List<Integer> nodes(TopicPartitionInfo partition) {
+    return partition.replicas().stream().map(Node::id).toList();
+  }
+
+  /// Whether a replica of the players' topics is on its way to another node.
+  boolean isMoving() throws InterruptedException {
+    return LastLook.got(admin.listPartitionReassignments().reassignments()).keySet().stream()
+        .anyMatch(each -> topics().contains(each.topic()));
+  }
+
+  /// Waits until something holds for each partition, those of internal topics included.
+  void awaitEach(String what, Predicate<TopicPartitionInfo> holds) throws InterruptedException {
+    awaitEach(what, _ -> true, holds);
+  }
+
+  void awaitEach(
+      String what, Predicate<TopicDescription> chosen, Predicate<TopicPartitionInfo> holds)
+      throws InterruptedException {
+    stage.await(
+        what,
+        () -> {
+          try {
+            return health.topics().stream()
+                .filter(chosen)
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(holds);
+          } catch (ExecutionException deletedMeanwhile) {
+            stage.witness().say("topics can't be described: " + deletedMeanwhile.getCause());
+            return false;
+          }
+        });
+  }
+
+  void awaitPreferredLeaders() throws InterruptedException {
+    awaitEach(
+        "the preferred replicas lead", each -> each.replicas().getFirst().equals(each.leader()));
+  }
+
+  void awaitVoters(List<Integer> ids) throws InterruptedException {
+    stage.await(
+        "the voters are " + ids,
+        () ->
+            health.quorum().voters().stream()
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .sorted()
+                .toList()
+                .equals(ids));
+  }
+
+  void awaitBrokers(int count) throws InterruptedException {
+    stage.await(count + " brokers serve", () -> brokers().size() == count);
+  }
+
+  void awaitNoThrottle() throws InterruptedException {
+    List<ConfigResource> all = new ArrayList<>();
+    topics().forEach(topic -> all.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+    brokers().forEach(id -> all.add(new ConfigResource(ConfigResource.Type.BROKER, "" + id)));
+    stage.await(
+        "no throttle is left",
+        () ->
+            LastLook.got(admin.describeConfigs(all).all()).values().stream()
+                .flatMap(config -> config.entries().stream())
+                .filter(entry -> entry.name().contains(".throttled."))
+                .allMatch(ConfigEntry::isDefault));
+  }
+
+  private List<Integer> brokers() throws InterruptedException {
+    return LastLook.got(admin.describeCluster().nodes()).stream().map(Node::id).toList();
+  }
+
+  private List<String> topics() {
+    return stage.topics().stream().map(Stage.Topic::name).toList();
+  }
+}

@@ -1,0 +1,191 @@
+package barnabas.chaos.scenario;
+
+import barnabas.chaos.client.CommittedReader;
+import barnabas.chaos.client.FinalRead;
+import barnabas.chaos.client.JavaReader;
+import barnabas.chaos.client.LastLook;
+import barnabas.chaos.client.Player;
+import barnabas.chaos.client.TransactionEnds;
+import barnabas.chaos.client.TransactionHistory;
+import barnabas.chaos.client.TransactionHistory.Content;
+import barnabas.chaos.client.TransactionalPlayer;
+import barnabas.chaos.client.TransactionalPlayer.Library;
+import barnabas.chaos.client.TransactionalPlayer.Role;
+import barnabas.chaos.fault.Calamity;
+import barnabas.chaos.fault.Target;
+import barnabas.chaos.process.Figures;
+import barnabas.chaos.process.Stage;
+import barnabas.client.TopicPartition;
+import barnabas.sim.check.Violation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/// Writers commit and abort transactions in one topic, a group copies it to another exactly once,
+/// and readers follow both, while broker and clients are killed. Then [TransactionHistory] judges a
+/// final read, and another one after a last kill. Owned by the campaign.
+public final class TransactionScenario implements Scenario {
+  private static final int PARTITIONS = 3;
+  private static final int AIMED_WEIGHT = 100;
+  private static final int AIMED_NANOS_MAX = 4_000_000;
+  private static final long END_TIMEOUT_MS = 120_000;
+
+  private final Stage stage;
+  private final Target target;
+  private final List<Calamity> calamities;
+  private final LastLook look;
+  private final TransactionEnds ends;
+  private final SplittableRandom chance;
+  private final TransactionHistory history = new TransactionHistory();
+  private final List<Player> writers = new ArrayList<>();
+  private final List<Player> copiers = new ArrayList<>();
+  private final List<Player> readers = new ArrayList<>();
+  private Figures judged = new Figures();
+
+  public TransactionScenario(
+      Stage stage,
+      Target target,
+      List<Calamity> calamities,
+      LastLook look,
+      TransactionEnds ends,
+      SplittableRandom chance) {
+    this.stage = stage;
+    this.target = target;
+    this.calamities = new ArrayList<>(calamities);
+    this.look = look;
+    this.ends = ends;
+    this.chance = chance;
+    this.calamities.add(new Calamity("kill at EndTxn", AIMED_WEIGHT, this::killAtEndTxn));
+  }
+
+  /// Input and output, whose segments roll often. The output is compacted: no key comes twice, so
+  /// only aborted records may go.
+  public static List<Stage.Topic> topics(String prefix, SplittableRandom chance) {
+    var input = new TreeMap<>(Map.of("segment.ms", "" + (2_000 + chance.nextInt(18_000))));
+    var output = new TreeMap<>(input);
+    output.put("cleanup.policy", "compact");
+    return List.of(
+        new Stage.Topic(prefix + "in", PARTITIONS, false, input),
+        new Stage.Topic(prefix + "out", PARTITIONS, false, output));
+  }
+
+  @Override
+  public void play(long seconds, int restMs) throws IOException, InterruptedException {
+    start();
+    target.play(calamities, System.nanoTime() + seconds * 1_000_000_000, restMs);
+    if (stage.witness().violation() != null) {
+      return;
+    }
+    FinalRead read = new FinalRead(stage, look.admin());
+    drain(read);
+    var before = read.of(stage.topics());
+    var offsets = look.committed(TransactionalPlayer.group(stage));
+    history.judge(before);
+    read.requireAllEnded();
+    stage.await("readers have read all", () -> areDone(readers, behindLastRecords(before)));
+    end(readers);
+    target.killQuietly();
+    var after = read.of(stage.topics());
+    judged = history.judge(after);
+    if (!after.equals(before)
+        || !offsets.equals(look.committed(TransactionalPlayer.group(stage)))) {
+      throw new Violation("state survives a restart", "records or the copiers' offsets differ");
+    }
+    target.compareReplicas();
+    stage.figures().countAll(judged);
+    List<String> names = stage.topics().stream().map(Stage.Topic::name).toList();
+    LastLook.got(look.admin().deleteTopics(names).all());
+  }
+
+  private void start() throws InterruptedException {
+    for (Stage.Topic topic : stage.topics()) {
+      var made =
+          new NewTopic(topic.name(), topic.partitions(), stage.replicas()).configs(topic.configs());
+      LastLook.got(look.admin().createTopics(List.of(made)).all());
+    }
+    // The names, and so the transactional ids, are the same in each story: they grow old too.
+    for (Library library : Library.values()) {
+      String name = library.name().toLowerCase(Locale.ROOT);
+      writers.add(player(name + "-w0", library, Role.WRITER));
+      copiers.add(player(name + "-c", library, Role.COPIER));
+      readers.add(new CommittedReader(stage, name + "-r", history, library, chance.split()));
+    }
+    writers.add(player("librdkafka-w1", Library.LIBRDKAFKA, Role.WRITER));
+    players().forEach(Player::start);
+  }
+
+  private Player player(String name, Library library, Role role) {
+    return new TransactionalPlayer(stage, name, history, library, role, chance.split());
+  }
+
+  private void killAtEndTxn() throws IOException, InterruptedException {
+    if (ends.awaitNext()) {
+      stage.figures().count("kills, of them right after an EndTxn");
+      LockSupport.parkNanos(chance.nextInt(AIMED_NANOS_MAX));
+    }
+    target.killAndStart();
+  }
+
+  /// Writers are killed for good, with what they have open; copiers when they have copied all.
+  private void drain(FinalRead read) throws InterruptedException {
+    players().forEach(Player::settle);
+    stage.await("each writer commits again", () -> areDone(writers, Map.of()));
+    end(writers);
+    var input = read.of(List.of(stage.topics().getFirst()));
+    TransactionHistory.requireStable(input);
+    stage.await(
+        "the copiers have committed all",
+        () -> {
+          Map<TopicPartition, Long> committed = look.committed(TransactionalPlayer.group(stage));
+          return behindLastRecords(input).entrySet().stream()
+              .allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
+        });
+    end(copiers);
+  }
+
+  private static Map<TopicPartition, Long> behindLastRecords(
+      Map<org.apache.kafka.common.TopicPartition, Content> contents) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    contents.forEach(
+        (at, content) ->
+            offsets.put(
+                JavaReader.of(at), content.keys().isEmpty() ? 0 : content.keys().lastKey() + 1));
+    return offsets;
+  }
+
+  private static boolean areDone(List<Player> players, Map<TopicPartition, Long> offsets) {
+    return players.stream().allMatch(player -> player.done(offsets));
+  }
+
+  private void end(List<Player> players) throws InterruptedException {
+    players.forEach(Player::stop);
+    for (Player player : players) {
+      if (!player.join(END_TIMEOUT_MS)) {
+        throw new Violation("a healed broker serves", player.name() + " does not come to its end");
+      }
+    }
+  }
+
+  private List<Player> players() {
+    return Stream.of(writers, copiers, readers).flatMap(List::stream).toList();
+  }
+
+  /// What the verdict has counted, in a line.
+  public String summary() {
+    return String.join("; ", judged.lines()).strip().replaceAll(" +", " ");
+  }
+
+  @Override
+  public void abandon() throws InterruptedException {
+    players().forEach(Player::settle);
+    end(players());
+  }
+}

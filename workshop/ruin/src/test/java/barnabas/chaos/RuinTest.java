@@ -1,0 +1,71 @@
+package barnabas.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.chaos.client.TransactionEnds;
+import barnabas.chaos.fault.Cluster;
+import barnabas.chaos.fault.Killer;
+import barnabas.chaos.fault.Replicas;
+import barnabas.chaos.process.Figures;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/// Proves on the real process, in short stories, what `./check ruin` proves in long ones.
+class RuinTest {
+  private static final Path HOME = Path.of(System.getProperty("barnabas.home", "../.."));
+  private static final Path TARGET = Path.of(System.getProperty("ruin.target", "target"));
+
+  /// Several as a rule, but a busy machine may take most of the time for one start.
+  private static final int KILLS_MIN = 1;
+
+  @Test
+  void aBrokerThatIsKilledAgainAndAgainKeepsItsPromisesToStockClients() throws Exception {
+    Figures figures = holds("KILLS", 20);
+
+    assertThat(figures.counted(Killer.KILLS)).isGreaterThanOrEqualTo(KILLS_MIN);
+  }
+
+  @Test
+  void transactionsOfBothProtocolsHoldWhileBrokerAndClientsAreKilled() throws Exception {
+    Figures figures = holds("TRANSACTIONS", 5);
+
+    assertThat(figures.counted(Killer.KILLS)).isGreaterThanOrEqualTo(KILLS_MIN);
+    assertThat(figures.counted(TransactionEnds.VERSION_2)).isPositive();
+    assertThat(figures.counted(TransactionEnds.OLDER)).isPositive();
+  }
+
+  @Test
+  void aClusterGoesOnWithoutAKilledNodeAndItsReplicasEndTheSame() throws Exception {
+    Figures figures = holds("CLUSTER", 4);
+
+    assertThat(figures.counted(Cluster.FENCINGS)).isPositive();
+    assertThat(figures.counted(Replicas.COMPARED)).isPositive();
+  }
+
+  private static Figures holds(String kind, int seconds) throws Exception {
+    Files.createDirectories(TARGET);
+    Path folder = Files.createTempDirectory(TARGET.toAbsolutePath(), "ruin");
+    var plan =
+        new Campaign.Plan(
+            HOME,
+            "",
+            folder,
+            Long.getLong("ruin.seed", 3),
+            kind,
+            3,
+            "SIGKILL",
+            1,
+            seconds,
+            1_500,
+            60);
+    var campaign = new Campaign(plan, System.out);
+
+    var violation = campaign.play();
+
+    campaign.figures().lines().forEach(System.out::println);
+    assertThat(violation).as("what is left lies in %s", folder).isNull();
+    campaign.clean();
+    return campaign.figures();
+  }
+}

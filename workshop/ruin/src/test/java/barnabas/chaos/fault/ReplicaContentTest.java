@@ -1,0 +1,70 @@
+package barnabas.chaos.fault;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.record.BatchBuilder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Proves that the comparison of replicas tells right from wrong. A record is written as its
+/// offset, its key and its value; three offsets are committed.
+class ReplicaContentTest {
+  private static final String LEADER = "0ax 1a 2bx";
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({"false, 0ax 1a 2bx", "false, 0ax 1a 2bx 3cx", "true, 1a 2bx", "true, 2bx"})
+  void replicasMayDifferByCompactionAndBehindTheHighWatermark(boolean compacted, String follower) {
+    assertThatCode(() -> compare(compacted, follower)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, 0ax 1a 2by, at 2",
+    "false, 0ax 2bx, lacks 1",
+    "false, 0ax 1a 1a 2bx, repeats",
+    "true, 0ax 1a, ends at 2",
+    "true, 0ax 2bx, other last values"
+  })
+  void anyOtherDifferenceIsNoticed(boolean compacted, String follower, String words) {
+    assertThatThrownBy(() -> compare(compacted, follower))
+        .hasMessageContainingAll(ReplicaContent.PROMISE, words);
+  }
+
+  private void compare(boolean compacted, String follower) throws IOException {
+    var partition =
+        new Replicas.Committed(new TopicPartition("t", 0), "", List.of(1, 2), 0, 3, compacted);
+    ReplicaContent.read(partition, 2, log(follower))
+        .requireSameAs(ReplicaContent.read(partition, 1, log(LEADER)));
+  }
+
+  private Path log(String records) throws IOException {
+    Path log = Files.createTempDirectory(folder, "log");
+    Path segment = Files.createFile(log.resolve("0".repeat(20) + ".log"));
+    try (var file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      for (String record : records.split(" ")) {
+        ByteBuffer key = UTF_8.encode(record.substring(1, 2));
+        ByteBuffer value = record.length() == 2 ? null : UTF_8.encode(record.substring(2));
+        file.write(
+            new BatchBuilder()
+                .baseOffset(record.charAt(0) - '0')
+                .append(0, key, value)
+                .build()
+                .bytes());
+      }
+    }
+    return log;
+  }
+}
