@@ -20,37 +20,37 @@
   <modules>
     <module>workshop/generator</module>
     <module>workshop/prelink</module>
-    <module>wire</module>
-    <module>record</module>
-    <module>world</module>
-    <module>sim/ports</module>
-    <module>log</module>
-    <module>auth</module>
-    <module>link</module>
-    <module>quorum</module>
-    <module>metadata</module>
-    <module>replica</module>
-    <module>coordinator</module>
-    <module>broker</module>
-    <module>client</module>
-    <module>sim</module>
-    <module>sockets</module>
-    <module>security</module>
-    <module>application</module>
-    <module>connect/shared</module>
-    <module>connect/installer</module>
-    <module>connect/worker</module>
-    <module>sql/core</module>
-    <module>sql/flink</module>
-    <module>sql/server</module>
-    <module>host</module>
-    <module>testkit</module>
+    <module>core/wire</module>
+    <module>core/record</module>
+    <module>core/world</module>
+    <module>workshop/sim/ports</module>
+    <module>core/log</module>
+    <module>core/auth</module>
+    <module>core/link</module>
+    <module>core/quorum</module>
+    <module>core/metadata</module>
+    <module>core/replica</module>
+    <module>core/coordinator</module>
+    <module>core/broker</module>
+    <module>core/client</module>
+    <module>workshop/sim</module>
+    <module>runtime/sockets</module>
+    <module>runtime/security</module>
+    <module>sdk/application</module>
+    <module>services/connect/shared</module>
+    <module>services/connect/installer</module>
+    <module>services/connect/worker</module>
+    <module>services/sql/core</module>
+    <module>services/sql/flink</module>
+    <module>services/sql/server</module>
+    <module>runtime/host</module>
+    <module>sdk/testkit</module>
     <module>tools</module>
     <module>workshop/releases</module>
     <module>workshop/rules</module>
     <module>workshop/fuzz</module>
     <module>workshop/compat</module>
-    <module>workshop/ruin</module>
+    <module>workshop/chaos</module>
     <module>workshop/bench</module>
   </modules>
 

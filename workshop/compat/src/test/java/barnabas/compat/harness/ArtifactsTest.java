@@ -36,7 +36,7 @@ class ArtifactsTest {
   @TempDir static Path compiled;
 
   private static Path client() {
-    return BuiltBroker.ROOT.resolve("application/target/artifact/application.jar");
+    return BuiltBroker.ROOT.resolve("sdk/application/target/artifact/application.jar");
   }
 
   /// With all warnings, so that nothing is missing that the jars refer to; as an application for

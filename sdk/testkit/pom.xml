@@ -1,0 +1,113 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.barnabas</groupId>
+    <artifactId>barnabas</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>testkit</artifactId>
+  <description>A broker inside a unit test</description>
+  <properties>
+    <forkCount>2</forkCount>
+    <prelink.phase>package</prelink.phase>
+    <artifact.phase>verify</artifact.phase>
+    <artifact.install.phase>install</artifact.install.phase>
+  </properties>
+  <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>prelink</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>dev.barnabas</groupId><artifactId>host</artifactId>
+      <exclusions>
+        <!-- A test asks for no page of metrics, and the application may have another version of the library. -->
+        <exclusion><groupId>io.prometheus</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- Their native parts are bound to their packages' names, so they can't be moved out of the way of the
+         application's, and a client that compresses has brought the ones that it needs. -->
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><optional>true</optional></dependency>
+    <!-- For those who use the extension; they have it. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- One jar with all of the broker. What it brings of others' is moved to packages of its own. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <createDependencyReducedPom>true</createDependencyReducedPom>
+              <dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
+              <artifactSet>
+                <includes>
+                  <include>dev.barnabas:*</include>
+                  <include>org.pcollections:pcollections</include>
+                  <include>com.google.re2j:re2j</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation><pattern>org.pcollections</pattern><shadedPattern>barnabas.shaded.pcollections</shadedPattern></relocation>
+                <relocation><pattern>com.google.re2j</pattern><shadedPattern>barnabas.shaded.re2j</shadedPattern></relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries><Automatic-Module-Name>barnabas.testkit</Automatic-Module-Name></manifestEntries>
+                </transformer>
+              </transformers>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>simplelogger.properties</exclude>
+                    <exclude>META-INF/services/org.slf4j.*</exclude>
+                    <!-- The process of its own, with its log and its page of metrics. -->
+                    <exclude>barnabas/host/Main.class</exclude>
+                    <exclude>barnabas/host/LocalCluster*.class</exclude>
+                    <exclude>barnabas/host/LaunchedProcess*.class</exclude>
+                    <exclude>barnabas/host/os/Exec.class</exclude>
+                    <exclude>barnabas/host/Server.class</exclude>
+                    <exclude>barnabas/host/disk/HugePages.class</exclude>
+                    <exclude>barnabas/host/os/CLibrary.class</exclude>
+                    <exclude>barnabas/host/disk/HeldFile.class</exclude>
+                    <exclude>barnabas/host/disk/GradualDeletion*.class</exclude>
+                    <exclude>barnabas/host/disk/NativeFileMeans*.class</exclude>
+                    <exclude>barnabas/host/Connect*.class</exclude>
+                    <exclude>barnabas/host/Child*.class</exclude>
+                    <exclude>barnabas/host/Sql*.class</exclude>
+                    <exclude>barnabas/host/child/**</exclude>
+                    <exclude>barnabas/host/sql/**</exclude>
+                    <exclude>barnabas/connect/**</exclude>
+                    <exclude>barnabas/host/connect/**</exclude>
+                    <exclude>barnabas/host/http/**</exclude>
+                    <exclude>barnabas/host/logging/**</exclude>
+                    <exclude>barnabas/host/metrics/**</exclude>
+                    <exclude>**/module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Behind the shading, whose jar it links. -->
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,77 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.barnabas</groupId>
+    <artifactId>barnabas</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>sql-flink</artifactId>
+  <description>The process that runs queries on Apache Flink</description>
+
+  <dependencies>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>sql-core</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>connect-shared</artifactId></dependency>
+    <!-- What is excluded is never loaded. The ZooKeeper jar must stay: above parallelism 1 Flink uses a class of it. -->
+    <dependency>
+      <groupId>org.apache.flink</groupId><artifactId>flink-clients</artifactId>
+      <exclusions>
+        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-hadoop-fs</artifactId></exclusion>
+        <exclusion><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId><artifactId>flink-statebackend-rocksdb</artifactId>
+      <exclusions>
+        <exclusion><groupId>org.apache.flink</groupId><artifactId>flink-hadoop-fs</artifactId></exclusion>
+        <exclusion><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId></dependency>
+  </dependencies>
+
+  <!-- target/dist is the class path of this process. -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><outputDirectory>${project.build.directory}/dist</outputDirectory></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <prependGroupId>true</prependGroupId>
+              <outputDirectory>${project.build.directory}/dist</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>jvm-options</id>
+            <phase>package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/dist</outputDirectory>
+              <resources><resource><directory>src/main/dist</directory></resource></resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
