@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record Typed(SqlType type, Evaluator evaluator) {
 
   /// Throws a `RuntimeException` for a row that it has no value for.
-  interface Evaluator {
+  public interface Evaluator {
     @Nullable Object of(@Nullable Object[] row);
   }
 
