@@ -5,6 +5,7 @@ import barnabas.broker.shard.Shard;
 import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.EpochHistory;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
@@ -83,7 +84,7 @@ public final class Replicas {
     PartitionState state = image.get().partition(id);
     Replica leader = state == null ? null : of(id).get(state.leader());
     PartitionLog log = leader == null ? null : leader.look();
-    if (log != null && log.settings().synced()) {
+    if (leader != null && log != null && leader.promisesSync(log)) {
       commit.committed(log.committedHint(), epochBefore(log, log.committedHint()));
       check(id);
     }
@@ -151,6 +152,12 @@ public final class Replicas {
       return log;
     }
 
+    /// A new replica of a reassignment syncs every record, even if its topic does not ask for that.
+    boolean promisesSync(PartitionLog own) {
+      Map<String, String> configs = image.get().configs(ConfigResource.topic(partition.topic()));
+      return own.settings().synced() && configs.getOrDefault("flush.messages", "1").equals("1");
+    }
+
     @Override
     public void leads() {
       PartitionState newest = image.get().partition(id);
@@ -171,7 +178,7 @@ public final class Replicas {
       if (partition.leadership().replicas().size() > 1) {
         leaders.leads(process, name, partition.leadership().leaderEpoch());
       }
-      if (own.settings().synced()) {
+      if (promisesSync(own)) {
         commits
             .computeIfAbsent(id, _ -> new CommittedIsSynced(name))
             .committed(end, epochBefore(own, end));

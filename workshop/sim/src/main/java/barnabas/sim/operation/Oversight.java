@@ -114,8 +114,10 @@ final class Oversight {
 
   private void changed(TopicPartition name, PartitionState was, PartitionState is) {
     boolean internal = ClusterRoutes.isInternal(name.topic());
-    if (internal && !was.replicas().containsAll(is.original())) {
-      // Internal topics grow by themselves.
+    boolean grows =
+        !was.replicas().containsAll(is.original()) || (is.move() == null && !is.adding().isEmpty());
+    if (internal && grows) {
+      // Internal topics grow by themselves, also onto a broker that a reassignment has just left.
       moves.allow(name, is.original());
       moves.allow(name, is.target());
       moves.accepted(name, null);

@@ -94,10 +94,12 @@ public final class StockConsumer {
         reset(position, leader);
       } else if (position.batchEpoch >= 0 && position.validatedEpoch < leader.epoch()) {
         validate(position, leader);
+      } else if (position.replicaId != Brokers.NO_LEADER
+          && !brokers.isReady(position.replicaId, IN_FLIGHT_MAX)) {
+        // Without new metadata and a backoff, the leader would name the same replica at once.
+        position.replicaId = Brokers.NO_LEADER;
+        retry(position);
       } else {
-        if (!brokers.isReady(position.replicaId, IN_FLIGHT_MAX)) {
-          position.replicaId = Brokers.NO_LEADER;
-        }
         int source = position.replicaId == Brokers.NO_LEADER ? leader.id() : position.replicaId;
         fetches
             .computeIfAbsent(source, _ -> new TreeMap<>())
