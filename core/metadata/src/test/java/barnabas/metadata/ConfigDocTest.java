@@ -15,7 +15,7 @@ class ConfigDocTest {
   private static final Path ROOT = root();
   private static final Path PAGE = ROOT.resolve("docs/configuration-keys.md");
   private static final Path CATALOGUE =
-      ROOT.resolve("core/metadata/src/main/resources/barnabas/metadata/config.keys");
+      ROOT.resolve("core/metadata/src/main/resources/barnabas/metadata/config/config.keys");
 
   private record Key(
       String kind,
@@ -96,7 +96,7 @@ class ConfigDocTest {
             # Configuration keys
 
             [Configuration](configuration.md) says how to set them. Sizes are in bytes. A test writes this page from
-            `core/metadata/src/main/resources/barnabas/metadata/config.keys`.
+            `core/metadata/src/main/resources/barnabas/metadata/config/config.keys`.
 
             ## Topics
 

@@ -1,5 +1,6 @@
 package barnabas.chaos;
 
+import barnabas.chaos.process.Plan;
 import barnabas.chaos.process.ClientProcess;
 import barnabas.chaos.process.Command;
 import barnabas.sim.check.Violation;
@@ -35,9 +36,9 @@ public final class Main {
     System.exit(run(plan(minutes, seed), minutes) ? 0 : 1);
   }
 
-  private static Campaign.Plan plan(double minutes, long seed) throws IOException {
+  private static Plan plan(double minutes, long seed) throws IOException {
     Path home = Path.of(System.getProperty("barnabas.home", "."));
-    return new Campaign.Plan(
+    return new Plan(
         home,
         System.getProperty("ruin.earlier", ""),
         folder(),
@@ -56,7 +57,7 @@ public final class Main {
     return given.isEmpty() ? Files.createTempDirectory("barnabas-ruin-") : Path.of(given);
   }
 
-  private static boolean run(Campaign.Plan plan, double minutes)
+  private static boolean run(Plan plan, double minutes)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
     Campaign campaign = new Campaign(plan, System.out);

@@ -1,5 +1,6 @@
 package barnabas.chaos;
 
+import barnabas.chaos.process.Plan;
 import barnabas.chaos.fault.Calamities;
 import barnabas.chaos.fault.Killer;
 import barnabas.chaos.process.MutantHome;
@@ -36,7 +37,7 @@ final class SafeguardCheck {
 
   /// @param words part of the names of those that are taken away, empty for all
   /// @return how many were not noticed
-  static int run(Campaign.Plan plan, String words) throws IOException, InterruptedException {
+  static int run(Plan plan, String words) throws IOException, InterruptedException {
     int missed = 0;
     for (Safeguard defence : Safeguards.all()) {
       Kind kind = SHOWN.get(defence.words());
@@ -47,7 +48,7 @@ final class SafeguardCheck {
     return missed;
   }
 
-  private static @Nullable Violation noticed(Campaign.Plan plan, Safeguard defence, Kind kind)
+  private static @Nullable Violation noticed(Plan plan, Safeguard defence, Kind kind)
       throws IOException, InterruptedException {
     Path folder = plan.folder().resolve(defence.words().replaceAll("[^a-z]+", "-"));
     Path home = MutantHome.make(plan.home(), folder.resolve("home"), defence.off());

@@ -1,5 +1,6 @@
 package barnabas.chaos;
 
+import barnabas.chaos.process.Plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.chaos.client.TransactionEnds;
@@ -47,7 +48,7 @@ class RuinTest {
     Files.createDirectories(TARGET);
     Path folder = Files.createTempDirectory(TARGET.toAbsolutePath(), "ruin");
     var plan =
-        new Campaign.Plan(
+        new Plan(
             HOME,
             "",
             folder,

@@ -18,7 +18,6 @@ import java.util.Map;
 public final class Main {
 
   static final String BARNABAS = "Barnabas";
-  public static final String KAFKA = "Apache Kafka";
 
   public static void main(String[] args) throws Exception {
     List<Suite> suites =
@@ -30,10 +29,10 @@ public final class Main {
     Map<String, Suite.Played> atKafka;
     if (kafka.isEmpty()) {
       try (ApacheKafka broker = ApacheKafka.start()) {
-        atKafka = play(suites, KAFKA, broker.address());
+        atKafka = play(suites, ApacheKafka.NAME, broker.address());
       }
     } else {
-      atKafka = play(suites, KAFKA, kafka);
+      atKafka = play(suites, ApacheKafka.NAME, kafka);
     }
     Map<String, Suite.Played> atBarnabas;
     try (BuiltBroker broker = BuiltBroker.start()) {

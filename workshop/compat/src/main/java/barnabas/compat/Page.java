@@ -85,7 +85,7 @@ final class Page {
     List<String> failed = new ArrayList<>();
     for (String scenario : scenarios) {
       String here = why(suite, scenario, Main.BARNABAS, ours);
-      String there = why(suite, scenario, Main.KAFKA, theirs);
+      String there = why(suite, scenario, ApacheKafka.NAME, theirs);
       if (here.isEmpty() && there.isEmpty()) {
         passed.add(scenario);
       } else {

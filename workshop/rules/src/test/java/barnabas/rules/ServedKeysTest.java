@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ServedKeysTest {
 
   private static final Path CATALOGUE =
-      Sources.ROOT.resolve("core/metadata/src/main/resources/barnabas/metadata/config.keys");
+      Sources.ROOT.resolve("core/metadata/src/main/resources/barnabas/metadata/config/config.keys");
 
   private static final Pattern TEXT = Pattern.compile("\"([a-z.][a-z0-9.]*)\"");
 

@@ -1,6 +1,5 @@
 package barnabas.broker.shard;
 
-import barnabas.broker.Node;
 import barnabas.metadata.image.Configs;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +19,7 @@ public final class ReplicaSelector {
   public static void warnIfUnknown(Configs configs) {
     String name = name(configs);
     if (!name.isEmpty() && !name.equals(RACK_AWARE) && !name.endsWith("LeaderSelector")) {
-      LoggerFactory.getLogger(Node.class)
+      LoggerFactory.getLogger(ReplicaSelector.class)
           .warn(
               "{}={} is not known, so consumers read from leaders. For racks, set {}",
               KEY,

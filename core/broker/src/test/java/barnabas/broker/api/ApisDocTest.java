@@ -88,7 +88,7 @@ class ApisDocTest {
 
   private static List<Head> heads() throws IOException {
     TreeMap<Integer, Head> heads = new TreeMap<>();
-    try (Stream<Path> files = Files.list(HANDLERS)) {
+    try (Stream<Path> files = Files.walk(HANDLERS)) {
       for (Path file : files.sorted().toList()) {
         if (file.getFileName().toString().matches("\\w+Handler\\.java")
             && !file.getFileName().toString().equals("Handler.java")) {
@@ -130,7 +130,7 @@ class ApisDocTest {
         advertised,
         matcher.group(6) == null ? "" : matcher.group(6),
         notes,
-        file.getFileName().toString());
+        HANDLERS.relativize(file).toString());
   }
 
   private static Path root() {

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// The topics in which brokers keep their own state. They have the form that the broker needs,
 /// whoever creates them: a client's Metadata request, an administrator or the broker itself.
 public final class InternalTopics {
-  public static final List<String> NAMES =
-      List.of(
-          TopicNames.CONSUMER_OFFSETS, TopicNames.TRANSACTION_STATE, TopicNames.SHARE_GROUP_STATE);
 
   private static final Form OFFSETS =
       new Form("offsets.topic", Map.of("cleanup.policy", "compact"));
@@ -117,7 +114,7 @@ public final class InternalTopics {
     if (Cordons.covers(image, Objects.requireNonNull(image.brokers().get(brokerId)))) {
       return;
     }
-    for (String name : NAMES) {
+    for (String name : TopicNames.INTERNAL) {
       Topic topic = image.topic(name);
       int wanted = replicasWanted(configs, image, name);
       for (int index = 0; topic != null && index < topic.partitions().size(); index++) {

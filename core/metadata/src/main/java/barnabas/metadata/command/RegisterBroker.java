@@ -1,8 +1,6 @@
 package barnabas.metadata.command;
 
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.controller.BrokerSessions;
-import barnabas.metadata.controller.HeartbeatSender;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.Broker.AbsentDirectory;
 import barnabas.metadata.image.Broker.Endpoint;
@@ -59,6 +57,8 @@ public record RegisterBroker(
     List<PartitionId> lost,
     @Nullable String interBrokerListener)
     implements Command<RegisterBroker.Answer> {
+  public static final String HEARTBEAT_INTERVAL_KEY = "broker.heartbeat.interval.ms";
+  public static final String SESSION_TIMEOUT_KEY = "broker.session.timeout.ms";
 
   /// The static keys that are registered, since later controllers decide by them.
   private static final List<String> SHARED_KEYS =
@@ -67,8 +67,8 @@ public record RegisterBroker(
           MinIsr.TRANSACTIONS_KEY,
           Elections.UNCLEAN_KEY,
           Cordons.KEY,
-          HeartbeatSender.INTERVAL_KEY,
-          BrokerSessions.TIMEOUT_KEY,
+          HEARTBEAT_INTERVAL_KEY,
+          SESSION_TIMEOUT_KEY,
           "log.flush.interval.messages");
 
   public RegisterBroker {

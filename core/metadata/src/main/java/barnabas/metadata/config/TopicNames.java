@@ -1,5 +1,6 @@
 package barnabas.metadata.config;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Kafka's rules for the names of topics.
@@ -16,6 +17,9 @@ public final class TopicNames {
   /// What clients call the log of the cluster's metadata, which is no topic.
   public static final String CLUSTER_METADATA = "__cluster_metadata";
 
+  /// The internal topics.
+  public static final List<String> INTERNAL = List.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
+
   /// The longest name.
   public static final int LENGTH_MAX = 249;
 
@@ -23,9 +27,7 @@ public final class TopicNames {
 
   /// Whether it is one of Kafka's own topics.
   public static boolean internal(String name) {
-    return name.equals(CONSUMER_OFFSETS)
-        || name.equals(TRANSACTION_STATE)
-        || name.equals(SHARE_GROUP_STATE);
+    return INTERNAL.contains(name);
   }
 
   /// What is wrong with a name, or null if nothing is.

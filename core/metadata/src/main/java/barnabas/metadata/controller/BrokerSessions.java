@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// Hears the brokers' heartbeats and, while this node is the active controller, fences and unfences
 /// them. Owned by the quorum's loop.
 public final class BrokerSessions implements LinkHandler {
-  public static final String TIMEOUT_KEY = "broker.session.timeout.ms";
 
   /// A session lasts for at least so many heartbeats, whatever is configured.
   private static final int SESSION_BEATS_MIN = 3;
@@ -166,8 +165,8 @@ public final class BrokerSessions implements LinkHandler {
   private long timeoutMs(Broker broker) {
     Configs its = configs.of(broker);
     long setMs =
-        (its.fixed().containsKey(TIMEOUT_KEY) ? its : configs)
-            .brokerNumber(ClusterImage.EMPTY, TIMEOUT_KEY);
+        (its.fixed().containsKey(RegisterBroker.SESSION_TIMEOUT_KEY) ? its : configs)
+            .brokerNumber(ClusterImage.EMPTY, RegisterBroker.SESSION_TIMEOUT_KEY);
     return Math.max(setMs, SESSION_BEATS_MIN * HeartbeatSender.intervalMs(its));
   }
 

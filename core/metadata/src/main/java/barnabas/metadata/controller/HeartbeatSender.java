@@ -1,5 +1,6 @@
 package barnabas.metadata.controller;
 
+import barnabas.metadata.command.RegisterBroker;
 import barnabas.link.Dialer;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// Tells the active controller that this broker is alive. Owned by the quorum's loop, so that
 /// heartbeats wait for no client and no disk.
 public final class HeartbeatSender implements LinkHandler {
-  public static final String INTERVAL_KEY = "broker.heartbeat.interval.ms";
 
   /// The controller is asked for an echo after so many heartbeats without one.
   private static final int ECHO_AFTER_BEATS = 4;
@@ -78,7 +78,7 @@ public final class HeartbeatSender implements LinkHandler {
 
   /// How often a node with this configuration sends one.
   public static long intervalMs(Configs configs) {
-    return Math.max(1, configs.brokerNumber(ClusterImage.EMPTY, INTERVAL_KEY));
+    return Math.max(1, configs.brokerNumber(ClusterImage.EMPTY, RegisterBroker.HEARTBEAT_INTERVAL_KEY));
   }
 
   /// Dials anew, also to the same node: it may have lost its power, and the link with it. While no

@@ -1,6 +1,6 @@
 package barnabas.metadata.image;
 
-import barnabas.metadata.command.InternalTopics;
+import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.schema.BrokerRegistered;
 import barnabas.metadata.schema.BrokerRemoved;
@@ -168,7 +168,7 @@ public record ClusterDelta(
       if (MinIsr.ofBrokers(before) != MinIsr.ofBrokers(after)) {
         configs.add(ConfigResource.ALL_BROKERS);
       }
-      for (String name : InternalTopics.NAMES) {
+      for (String name : TopicNames.INTERNAL) {
         if (before.topic(name) != null && MinIsr.of(before, name) != MinIsr.of(after, name)) {
           configs.add(ConfigResource.topic(name));
         }

@@ -1,6 +1,6 @@
 package barnabas.chaos.client;
 
-import barnabas.chaos.client.TransactionalPlayer.Library;
+import barnabas.chaos.process.Library;
 import barnabas.chaos.process.ClientProcess;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.Stage;

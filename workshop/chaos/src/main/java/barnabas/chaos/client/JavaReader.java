@@ -1,6 +1,6 @@
 package barnabas.chaos.client;
 
-import barnabas.chaos.client.TransactionalPlayer.Library;
+import barnabas.chaos.process.Library;
 import barnabas.chaos.process.Stage;
 import barnabas.client.TopicPartition;
 import barnabas.sim.history.Values;

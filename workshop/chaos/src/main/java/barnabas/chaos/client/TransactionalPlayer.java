@@ -1,5 +1,6 @@
 package barnabas.chaos.client;
 
+import barnabas.chaos.process.Library;
 import barnabas.chaos.process.ClientProcess;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.Stage;
@@ -25,11 +26,6 @@ public final class TransactionalPlayer extends Life {
   private int ids;
   private volatile boolean began;
   private volatile boolean recovered;
-
-  public enum Library {
-    JAVA,
-    LIBRDKAFKA
-  }
 
   public enum Role {
     WRITER,

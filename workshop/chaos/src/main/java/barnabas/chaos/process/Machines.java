@@ -1,6 +1,5 @@
 package barnabas.chaos.process;
 
-import barnabas.chaos.Campaign;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Machines implements AutoCloseable {
   private static final int DISK_MEBIBYTES = 1_024;
 
-  private final Campaign.Plan plan;
+  private final Plan plan;
   private final @Nullable Router router;
   private final Wiretap wiretap;
   private final Layout layout;
@@ -50,7 +49,7 @@ public final class Machines implements AutoCloseable {
     LATE_CONTROLLER
   }
 
-  public Machines(Campaign.Plan plan, Wiretap wiretap, Layout layout) {
+  public Machines(Plan plan, Wiretap wiretap, Layout layout) {
     this.plan = plan;
     this.wiretap = wiretap;
     this.layout = layout;
@@ -143,7 +142,7 @@ public final class Machines implements AutoCloseable {
         : Ground.PoweredDisk.make(folder, DISK_MEBIBYTES);
   }
 
-  public static Path folder(Campaign.Plan plan, int id) {
+  public static Path folder(Plan plan, int id) {
     return plan.folder().resolve("node-" + id);
   }
 

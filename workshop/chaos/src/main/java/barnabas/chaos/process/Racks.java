@@ -1,6 +1,5 @@
 package barnabas.chaos.process;
 
-import barnabas.chaos.client.TransactionalPlayer.Library;
 import barnabas.sim.check.Checker;
 import barnabas.sim.check.Exchange;
 import barnabas.sim.check.Violation;

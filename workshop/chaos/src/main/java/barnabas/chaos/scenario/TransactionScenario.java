@@ -9,7 +9,7 @@ import barnabas.chaos.client.TransactionEnds;
 import barnabas.chaos.client.TransactionHistory;
 import barnabas.chaos.client.TransactionHistory.Content;
 import barnabas.chaos.client.TransactionalPlayer;
-import barnabas.chaos.client.TransactionalPlayer.Library;
+import barnabas.chaos.process.Library;
 import barnabas.chaos.client.TransactionalPlayer.Role;
 import barnabas.chaos.fault.Calamity;
 import barnabas.chaos.fault.Target;

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /// An Apache Kafka in a process of its own, with its own defaults, to compare with.
 public final class ApacheKafka implements Broker {
+  public static final String NAME = "Apache Kafka";
+
 
   public static final String VERSION = "4.4.0";
 

@@ -1,6 +1,5 @@
 package barnabas.compat.harness;
 
-import barnabas.compat.Main;
 import java.io.IOException;
 
 /// One of the two brokers, in a process of its own.
@@ -20,7 +19,7 @@ public sealed interface Broker extends AutoCloseable permits ApacheKafka, BuiltB
 
   /// Whether this program is played against Apache Kafka.
   static boolean isKafka() {
-    return Main.KAFKA.equals(System.getenv(VARIABLE));
+    return ApacheKafka.NAME.equals(System.getenv(VARIABLE));
   }
 
   String address();

@@ -50,21 +50,21 @@ public final class Suites {
             "Kafka's tools and clients with ACLs",
             Pace.QUICK,
             "kafka-tools",
-            "SecuredScenarios"),
+            "security.SecuredScenarios"),
         secured(
-            "logins", "Five clients with TLS and SASL", Pace.LONG, "kafka-tools", "LoginScenarios"),
+            "logins", "Five clients with TLS and SASL", Pace.LONG, "kafka-tools", "security.LoginScenarios"),
         secured(
             "streams-rights",
             "Kafka Streams with least rights",
             Pace.LONG,
             "streams",
-            "StreamsRightsScenarios"),
+            "streams.StreamsRightsScenarios"),
         secured(
             "connect-rights",
             "Kafka Connect with least rights",
             Pace.LONG,
             "connect",
-            "ConnectRightsScenarios"));
+            "connect.ConnectRightsScenarios"));
   }
 
   /// On a [SecuredBroker] that the program starts.
@@ -224,11 +224,11 @@ public final class Suites {
   }
 
   private static Suite streams(String name, Pace pace, String main) {
-    return java(name, "Kafka Streams", "4.3.1", pace, "streams", "barnabas.compat." + main);
+    return java(name, "Kafka Streams", "4.3.1", pace, "streams", "barnabas.compat.streams." + main);
   }
 
   private static Suite connect(String name, Pace pace, String main) {
-    return java(name, "Kafka Connect", "4.3.1", pace, "connect", "barnabas.compat." + main);
+    return java(name, "Kafka Connect", "4.3.1", pace, "connect", "barnabas.compat.connect." + main);
   }
 
   /// Between the broker and an Apache Kafka that the program starts beside it.

@@ -8,7 +8,6 @@ import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.stock.Library;
-import barnabas.sim.workload.ProbeClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -33,6 +32,9 @@ public record Scenario(
     List<Timed> acts,
     long safetyMs,
     List<Event.Aimed> outages) {
+
+  /// The name of the client that probes whether partitions accept writes.
+  public static final String PROBE = "probe";
 
   /// The first members of a group, whose machines are known by name.
   private static final int MEMBERS_NAMED = 24;
@@ -254,7 +256,7 @@ public record Scenario(
 
   /// The names of all machines that there may be.
   public List<String> machines() {
-    List<String> names = new ArrayList<>(List.of(ProbeClient.NAME));
+    List<String> names = new ArrayList<>(List.of(PROBE));
     for (int i = 0; i < brokers.size(); i++) {
       names.add("b" + i);
       names.add("a" + i);

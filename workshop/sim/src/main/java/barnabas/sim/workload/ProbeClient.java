@@ -1,5 +1,6 @@
 package barnabas.sim.workload;
 
+import barnabas.sim.scenario.Scenario;
 import barnabas.client.Delivery;
 import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
@@ -18,14 +19,13 @@ import java.util.stream.IntStream;
 /// An impatient producer that writes one record to each partition of a topic, with acks=all. Owned
 /// by the run; the producer by its loop.
 public final class ProbeClient extends Client {
-  public static final String NAME = "probe";
   private static final int VALUE_BYTES = 20;
 
   private final Producer producer;
   private final SortedSet<Integer> waiting = new TreeSet<>();
 
   public ProbeClient(Stage stage) {
-    super(stage, NAME, 0);
+    super(stage, Scenario.PROBE, 0);
     SortedMap<String, String> own =
         new TreeMap<>(
             Map.of(

@@ -1,0 +1,7 @@
+package barnabas.chaos.process;
+
+/// The client library that a workload uses.
+public enum Library {
+  JAVA,
+  LIBRDKAFKA
+}
