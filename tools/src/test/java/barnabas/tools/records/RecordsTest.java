@@ -10,7 +10,7 @@ import barnabas.record.Header;
 import barnabas.tools.Broker;
 import barnabas.tools.Main;
 import barnabas.tools.Ran;
-import barnabas.tools.connection.RawProducer;
+import barnabas.tools.RawProducer;
 import barnabas.tools.output.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,5 +1,5 @@
 /// The simulator: whole nodes, the same [barnabas.broker.Node] that `host` runs, with the clients
-/// of `client`, in one thread and from one seed. Owned by whoever runs a [barnabas.sim.Run].
+/// of `client`, in one thread and from one seed. Owned by whoever runs a [barnabas.sim.run.Run].
 ///
 /// A seed draws a [barnabas.sim.scenario.Scenario]: brokers, topics, clients, and a list of acts,
 /// each a deed of a client or a fault, at a time. A run plays it in two phases: under faults

@@ -7,7 +7,6 @@ import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
 import barnabas.sim.scenario.Event;
-import barnabas.sim.scenario.Scenery;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;

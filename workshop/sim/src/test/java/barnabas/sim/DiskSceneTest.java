@@ -9,7 +9,6 @@ import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
 import barnabas.sim.scenario.Event;
-import barnabas.sim.scenario.Scenery;
 import barnabas.wire.ErrorCode;
 import java.util.EnumSet;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.scenario.Event;
-import barnabas.sim.scenario.Scenery;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;
 import java.util.List;

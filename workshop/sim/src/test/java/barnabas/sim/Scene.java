@@ -20,8 +20,6 @@ import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Chronicle;
 import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenario;
-import barnabas.sim.scenario.Scenery;
-import barnabas.sim.workload.Asking;
 import barnabas.sim.workload.Cast;
 import barnabas.sim.workload.InventoryTaker;
 import barnabas.sim.workload.Stage;
@@ -36,7 +34,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// One broker, its clients and all checkers in a calm world, told step by step by a test: what
-/// [Run] draws from a seed, a scene says aloud. Used once.
+/// `Run` draws from a seed, a scene says aloud. Used once.
 ///
 /// Disk operations pass the scene's snares first: at the one that a snare waits for, the process is
 /// killed or the power cut, before it is done.

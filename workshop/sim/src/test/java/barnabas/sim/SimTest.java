@@ -3,6 +3,9 @@ package barnabas.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.generator.ScenarioGenerator;
+import barnabas.sim.run.Run;
+import barnabas.sim.run.Tally;
+import barnabas.sim.run.Verdict;
 import barnabas.sim.scenario.Build;
 import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Seeds;

@@ -7,7 +7,6 @@ import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimMedium.Image;
 import barnabas.sim.scenario.Event;
-import barnabas.sim.scenario.Scenery;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.sim.check.Inventory;
 import barnabas.sim.scenario.Event;
-import barnabas.sim.scenario.Scenery;
 import org.junit.jupiter.api.Test;
 
 /// Proves, one scripted story each, what a broker does when its clock jumps and when it gets no

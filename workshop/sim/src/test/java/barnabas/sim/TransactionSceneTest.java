@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.client.TopicPartition;
 import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenario;
-import barnabas.sim.scenario.Scenery;
 import barnabas.sim.scenario.Sometimes;
 import java.util.List;
 import org.junit.jupiter.api.Test;

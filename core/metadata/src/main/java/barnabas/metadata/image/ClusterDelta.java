@@ -1,7 +1,7 @@
 package barnabas.metadata.image;
 
-import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.schema.BrokerRegistered;
 import barnabas.metadata.schema.BrokerRemoved;
 import barnabas.metadata.schema.BrokerStateSet;
@@ -63,7 +63,7 @@ public record ClusterDelta(
   }
 
   /// The change that these events made.
-  static ClusterDelta of(
+  public static ClusterDelta of(
       long index, ClusterImage before, ClusterImage after, List<? extends Event> events) {
     Touched touched = new Touched();
     events.forEach(event -> touched.event(event, after));

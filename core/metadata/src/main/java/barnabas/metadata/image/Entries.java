@@ -36,7 +36,7 @@ public final class Entries {
   ///
   /// @throws MalformedMessageException also when a newer release wrote it: it is refused rather
   ///   than misread
-  static List<Event> decode(ByteBuffer bytes) {
+  public static List<Event> decode(ByteBuffer bytes) {
     Reader in = new Reader(bytes);
     byte version = in.int8();
     if (version != VERSION) {
@@ -52,7 +52,7 @@ public final class Entries {
   }
 
   /// An image as the events that make it of the empty one, in pieces made as they are asked for.
-  static Iterable<ByteBuffer> pieces(ClusterImage image, long index) {
+  public static Iterable<ByteBuffer> pieces(ClusterImage image, long index) {
     return () -> new Pieces(new ImageEvents(image, index).iterator());
   }
 

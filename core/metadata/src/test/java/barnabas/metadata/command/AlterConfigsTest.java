@@ -11,13 +11,13 @@ import static barnabas.wire.ErrorCode.NONE;
 import static barnabas.wire.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.AlterConfigs.Change;
 import barnabas.metadata.command.AlterConfigs.Operation;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.ImageEvents;
-import barnabas.metadata.image.Rulings;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;

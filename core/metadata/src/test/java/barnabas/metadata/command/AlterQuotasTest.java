@@ -3,11 +3,11 @@ package barnabas.metadata.command;
 import static barnabas.metadata.config.QuotaEntity.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.AlterQuotas.Change;
 import barnabas.metadata.command.AlterQuotas.Operation;
 import barnabas.metadata.config.QuotaEntity;
 import barnabas.metadata.config.Verdict;
-import barnabas.metadata.image.Rulings;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,12 +12,12 @@ import static barnabas.wire.ErrorCode.TOPIC_ALREADY_EXISTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.TopicNames;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.PartitionState;
-import barnabas.metadata.image.Rulings;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;

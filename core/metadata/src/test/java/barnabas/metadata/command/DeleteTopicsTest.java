@@ -8,8 +8,8 @@ import static barnabas.wire.ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.DeleteTopics.Wanted;
-import barnabas.metadata.image.Rulings;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;

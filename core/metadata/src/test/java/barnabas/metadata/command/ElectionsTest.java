@@ -6,13 +6,13 @@ import static barnabas.metadata.image.Broker.State.STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
-import barnabas.metadata.image.Rulings;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;

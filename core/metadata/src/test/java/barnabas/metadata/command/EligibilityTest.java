@@ -5,6 +5,7 @@ import static barnabas.metadata.image.Broker.State.FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterImage;
@@ -12,7 +13,6 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
-import barnabas.metadata.image.Rulings;
 import barnabas.sim.ports.SimRandomness;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package barnabas.metadata.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.AlterConfigs.Deed;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.TopicNames;
@@ -10,7 +11,6 @@ import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionId;
-import barnabas.metadata.image.Rulings;
 import barnabas.metadata.image.Topic;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.TopicCreated;

@@ -5,6 +5,7 @@ import static barnabas.metadata.image.Broker.State.ACTIVE;
 import static barnabas.metadata.image.Broker.State.FENCED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.metadata.Rulings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
@@ -12,7 +13,6 @@ import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
-import barnabas.metadata.image.Rulings;
 import barnabas.metadata.schema.Event;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;

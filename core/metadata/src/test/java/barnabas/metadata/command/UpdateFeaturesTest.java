@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.UpdateFeatures.Allowed;
 import barnabas.metadata.command.UpdateFeatures.Update;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Features;
-import barnabas.metadata.image.Rulings;
 import barnabas.metadata.schema.BrokerRegistered;
 import barnabas.metadata.schema.BrokerStateSet;
 import barnabas.metadata.schema.FeatureSet;

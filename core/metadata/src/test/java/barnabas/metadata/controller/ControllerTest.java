@@ -3,6 +3,7 @@ package barnabas.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.command.CreateTopics;
 import barnabas.metadata.command.DeleteTopics;
@@ -17,7 +18,6 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Entries;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
-import barnabas.metadata.image.Rulings;
 import barnabas.metadata.image.Topic;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimNode;

@@ -3,6 +3,7 @@ package barnabas.metadata.image;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.DeleteTopics;
 import barnabas.metadata.command.MovePartitions;

@@ -5,6 +5,7 @@ import static barnabas.metadata.command.AlterConfigs.Deed.SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.command.CreatePartitions;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.TopicNames;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.metadata.House;
+import barnabas.metadata.Rulings;
 import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.schema.BrokerEpochsTaken;
 import barnabas.metadata.schema.BrokerRegistered;

@@ -40,13 +40,13 @@ public final class BuiltBroker implements Broker {
     return start(newFolder("data"), setup);
   }
 
-  static Path newFolder(String prefix) throws IOException {
+  public static Path newFolder(String prefix) throws IOException {
     Files.createDirectories(TARGET);
     return Files.createTempDirectory(TARGET.toAbsolutePath(), prefix);
   }
 
   /// A broker on a folder that may have data.
-  static BuiltBroker start(Path data, Setup setup) throws IOException, InterruptedException {
+  public static BuiltBroker start(Path data, Setup setup) throws IOException, InterruptedException {
     var broker = new BuiltBroker(data, Ports.free(), setup);
     try {
       broker.awaitAnswer();
@@ -75,7 +75,7 @@ public final class BuiltBroker implements Broker {
     return process.pid();
   }
 
-  Path data() {
+  public Path data() {
     return data;
   }
 
@@ -85,7 +85,7 @@ public final class BuiltBroker implements Broker {
   }
 
   /// Asks the process to end with SIGTERM and gives its exit code.
-  int stop() throws InterruptedException {
+  public int stop() throws InterruptedException {
     process.destroy();
     return process.waitFor(STOP_TIMEOUT_S, TimeUnit.SECONDS) ? process.exitValue() : -1;
   }

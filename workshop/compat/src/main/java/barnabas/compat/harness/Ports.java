@@ -27,7 +27,7 @@ public final class Ports {
     }
   }
 
-  static boolean listens(int port) {
+  public static boolean listens(int port) {
     try (var socket = new Socket(HOST, port)) {
       return socket.isConnected();
     } catch (IOException notYet) {

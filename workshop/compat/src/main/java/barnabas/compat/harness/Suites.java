@@ -52,7 +52,11 @@ public final class Suites {
             "kafka-tools",
             "security.SecuredScenarios"),
         secured(
-            "logins", "Five clients with TLS and SASL", Pace.LONG, "kafka-tools", "security.LoginScenarios"),
+            "logins",
+            "Five clients with TLS and SASL",
+            Pace.LONG,
+            "kafka-tools",
+            "security.LoginScenarios"),
         secured(
             "streams-rights",
             "Kafka Streams with least rights",
@@ -269,7 +273,7 @@ public final class Suites {
   }
 
   /// Brings the jars together that a folder's POM names.
-  static Preparation jars(Path folder, Path jars) {
+  public static Preparation jars(Path folder, Path jars) {
     return new Preparation(
         jars.resolve("complete"),
         List.of(

@@ -91,7 +91,7 @@ public final class ThreeNodes implements AutoCloseable {
     return String.join(",", addresses.values());
   }
 
-  Admin admin() {
+  public Admin admin() {
     return admin;
   }
 

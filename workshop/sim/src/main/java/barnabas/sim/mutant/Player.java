@@ -1,8 +1,8 @@
 package barnabas.sim.mutant;
 
-import barnabas.sim.Run;
 import barnabas.sim.generator.ScenarioGenerator;
 import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.run.Run;
 import barnabas.sim.scenario.Build;
 import java.util.EnumSet;
 import java.util.Set;

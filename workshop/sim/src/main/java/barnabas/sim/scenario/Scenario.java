@@ -135,7 +135,7 @@ public record Scenario(
 
   /// A producer on a machine of its own.
   public record Writer(int broker, SortedMap<String, String> settings, Library library) {
-    Writer(int broker, SortedMap<String, String> settings) {
+    public Writer(int broker, SortedMap<String, String> settings) {
       this(broker, settings, Library.BARNABAS);
     }
 

@@ -77,7 +77,8 @@ public final class InventoryTaker {
   }
 
   /// The same where not all records are the simulator's.
-  InventoryTaker(SimWorld world, Routes routes, Topics topics, int fetchBytes, RecordIds ids) {
+  public InventoryTaker(
+      SimWorld world, Routes routes, Topics topics, int fetchBytes, RecordIds ids) {
     this.ids = ids;
     this.world = world;
     this.topics = topics;

@@ -33,7 +33,7 @@ public final class RawClient implements ClientContext.Transport {
   private final Map<Network.Address, Line> lines = new HashMap<>();
   private int lastCorrelationId;
 
-  RawClient(SimNode node, Network network, Routes routes) {
+  public RawClient(SimNode node, Network network, Routes routes) {
     this(node, network, routes, TIMEOUT_MS);
   }
 
@@ -49,7 +49,8 @@ public final class RawClient implements ClientContext.Transport {
   }
 
   /// Sends a request; the answer, or null if there was none in time.
-  void call(RequestMessage request, short version, Consumer<@Nullable ResponseMessage> answer) {
+  public void call(
+      RequestMessage request, short version, Consumer<@Nullable ResponseMessage> answer) {
     call(routes.of(request), request, version, answer);
   }
 

@@ -1,0 +1,197 @@
+package barnabas.compat.connect;
+
+import static barnabas.compat.harness.Scenarios.RECOVERY_S;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.compat.Cli;
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
+import barnabas.compat.harness.Scenarios;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// Debezium's source for PostgreSQL: its upgrade, wrong settings, and an outbox. The upgrade comes
+/// first, since it has to find the new version not installed.
+@Tag("connectors")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class PostgresSourceTest {
+  private static final String OLD = "3.6.1.Final";
+  private static final String NEW = "3.7.1.Final";
+  private static final int EVENTS_COUNT = 600;
+  private static final int KEYS_COUNT = 15;
+
+  private static Shop shop;
+  private static BuiltBroker broker;
+  private static Cli cli;
+
+  @BeforeAll
+  static void start() throws Exception {
+    shop = new Shop();
+    // The worker knows no other names, and asks no name server about a wrong one.
+    Path hosts = Files.writeString(shop.folder.resolve("hosts"), "127.0.0.1 localhost\n");
+    broker = BuiltBroker.start("connect.jvm.options=-Djdk.net.hosts.file=" + hosts);
+    cli = Cli.of(broker);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    for (AutoCloseable server : new AutoCloseable[] {broker, shop}) {
+      if (server != null) {
+        server.close();
+      }
+    }
+  }
+
+  @Test
+  @Order(1)
+  void anUpgradeWhileRowsAreWrittenLosesAndDoublesNone() throws Exception {
+    cli.run("connect add " + Shop.PLUGIN + OLD + " --file " + shop.settings());
+    try (var changes = new Changes(broker, Shop.TOPIC)) {
+      changes.await(Shop.FIRST_ROWS);
+      Process writer = shop.startWriter();
+      changes.await(Shop.FIRST_ROWS + 50);
+
+      String said = cli.run("connect upgrade shop " + NEW);
+      Scenarios.await(
+          "a change by " + NEW,
+          RECOVERY_S,
+          () -> versions(changes.toTheEnd().reversed().subList(0, 10)).equals(List.of(NEW)));
+      shop.stop(writer);
+
+      changes.assertAre(shop.journal());
+      assertThat(versions(changes.toTheEnd())).containsExactly(OLD, NEW);
+      assertThat(said).contains("upgraded shop: RUNNING");
+      assertThat(cli.run("connect list")).contains(NEW).doesNotContain(OLD);
+    }
+  }
+
+  @Test
+  void aWrongPasswordIsRefusedBeforeTheStart() {
+    assertThat(refusal("database.password=" + shop.secret("wrong")))
+        .contains("password authentication failed for user \"debezium\"");
+  }
+
+  @Test
+  void anUnknownHostIsRefusedBeforeTheStart() {
+    assertThat(refusal("database.hostname=nowhere.invalid")).contains("database.hostname:");
+  }
+
+  @Test
+  void aPortWhereNobodyListensIsRefusedBeforeTheStart() throws Exception {
+    try (var deaf = new Socket()) {
+      deaf.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+
+      assertThat(refusal("database.port=" + deaf.getLocalPort()))
+          .contains("127.0.0.1:" + deaf.getLocalPort() + " refused");
+    }
+  }
+
+  @Test
+  void anOutboxBecomesATopicForEachKindWithEachKeyInOrder() throws Exception {
+    shop.database.sql(
+        """
+        CREATE TABLE outbox (id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
+          aggregatetype text NOT NULL, aggregateid text NOT NULL, payload jsonb);
+        GRANT SELECT ON outbox TO debezium;
+        CREATE PUBLICATION outbox FOR TABLE outbox;
+        """);
+    writeEvents(0, KEYS_COUNT);
+    cli.run("connect add " + Shop.PLUGIN + NEW + " --file " + outboxSettings());
+    try (var orders = new Changes(broker, "events.order");
+        var customers = new Changes(broker, "events.customer")) {
+      customers.await(KEYS_COUNT);
+
+      writeEvents(KEYS_COUNT, EVENTS_COUNT);
+
+      assertEachKeyInOrder(orders.await(EVENTS_COUNT), "order");
+      assertEachKeyInOrder(customers.await(EVENTS_COUNT), "customer");
+    }
+  }
+
+  /// What `connect add` says to one wrong setting, once it is clear that nothing was started.
+  private static String refusal(String setting) {
+    Program.Ended ended =
+        cli.attempt(
+            "connect add " + Shop.PLUGIN + NEW + " --name wrong --file " + shop.settings(),
+            "--set",
+            setting);
+    assertThat(ended.code()).as(ended.output()).isNotZero();
+    assertThat(ended.output()).contains("nothing was changed").doesNotContain(Shop.PASSWORD);
+    assertThat(cli.run("connect list")).doesNotContain("wrong");
+    return ended.output();
+  }
+
+  private static List<String> versions(List<ConsumerRecord<String, String>> records) {
+    return records.stream()
+        .filter(record -> record.value() != null)
+        .map(record -> Changes.payload(record.value()).at("/source/version").asText())
+        .distinct()
+        .toList();
+  }
+
+  private static Path outboxSettings() throws Exception {
+    return Files.writeString(
+        shop.folder.resolve("outbox.properties"),
+        Files.readString(shop.settings()).replace("=shop", "=outbox").replace(".orders", ".outbox")
+            + """
+            transforms=route
+            transforms.route.type=io.debezium.transforms.outbox.EventRouter
+            transforms.route.route.topic.replacement=events.${routedByValue}
+            key.converter=org.apache.kafka.connect.storage.StringConverter
+            value.converter=org.apache.kafka.connect.storage.StringConverter
+            topic.creation.default.partitions=4
+            topic.creation.default.replication.factor=-1
+            """);
+  }
+
+  /// A transaction for each number. Behind the first ones, it deletes its events at once.
+  private static void writeEvents(int from, int until) {
+    shop.database.sql(
+        """
+        DO $$ BEGIN FOR n IN %d..%d LOOP
+          INSERT INTO outbox (aggregatetype, aggregateid, payload)
+            SELECT kind, kind || '-' || n %% %d, jsonb_build_object('n', n)
+            FROM unnest(ARRAY['order', 'customer']) kind;
+          DELETE FROM outbox WHERE %b;
+          COMMIT;
+        END LOOP; END $$
+        """
+            .formatted(from, until - 1, KEYS_COUNT, from > 0));
+  }
+
+  private static void assertEachKeyInOrder(
+      List<ConsumerRecord<String, String>> events, String kind) {
+    Map<String, List<String>> expected =
+        IntStream.range(0, EVENTS_COUNT)
+            .boxed()
+            .collect(
+                groupingBy(
+                    n -> kind + "-" + n % KEYS_COUNT,
+                    mapping(n -> "{\"n\": " + n + "}", toList())));
+    Map<String, List<String>> found =
+        events.stream().collect(groupingBy(e -> e.key(), mapping(e -> e.value(), toList())));
+    assertThat(found).isEqualTo(expected);
+    assertThat(events.stream().map(e -> e.key() + " " + e.partition()).distinct())
+        .as("each key in one partition")
+        .hasSize(KEYS_COUNT);
+    assertThat(events.stream().map(ConsumerRecord::partition).distinct()).hasSizeGreaterThan(2);
+    assertThat(events).allMatch(event -> event.headers().lastHeader("id") != null);
+  }
+}

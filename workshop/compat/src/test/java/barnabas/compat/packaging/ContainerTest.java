@@ -1,0 +1,210 @@
+package barnabas.compat.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.compat.harness.BuiltBroker;
+import barnabas.compat.harness.Program;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Proves that the launcher starts as in a container: with nothing but the variables of a Kafka
+/// tutorial's compose file, and that the image's health check tells what is.
+class ContainerTest {
+
+  private static final long TIMEOUT_S = 60;
+
+  /// Runs the image's entry point in the current folder, with a volume at Bitnami's path.
+  private static final String BITNAMI =
+      """
+      set -euo pipefail
+      checkout=$1 root=$(pwd -P)/root
+      "$checkout/packaging/image/install" "$root" >owned
+      sed -i "s|^log.dirs=|&$root|" root/etc/barnabas/server.properties
+      mkdir -p root/proc/self
+      echo "2 1 8:1 /volume $root/bitnami/kafka rw - ext4 /dev/sda1 rw" >root/proc/self/mountinfo
+      export PATH=$checkout:$PATH TMPDIR=$root/tmp
+      export KAFKA_CFG_NODE_ID=0 KAFKA_CFG_PROCESS_ROLES=controller,broker
+      export KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@127.0.0.1:$3
+      export KAFKA_CFG_LISTENERS=CLIENT://127.0.0.1:$2,CONTROLLER://127.0.0.1:$3
+      export KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:SASL_PLAINTEXT,CLIENT:SASL_PLAINTEXT
+      export KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER KAFKA_CFG_INTER_BROKER_LISTENER_NAME=CLIENT
+      export KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=PLAIN
+      export KAFKA_CONTROLLER_USER=controller_user KAFKA_CONTROLLER_PASSWORD=of-controllers
+      export KAFKA_CLIENT_USERS=ann,bob KAFKA_CLIENT_PASSWORDS=of-ann,of-bob
+      exec root/opt/barnabas/image/run
+      """;
+
+  @TempDir Path folder;
+  private final int port = freePort();
+
+  @Test
+  void theComposeFileOfATutorialRunsWithTheImageChangedOnly() throws Exception {
+    Process broker = start(compose(), List.of());
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port))) {
+      // Answers from the moment on when the port is open; the client waits for that.
+      String id = admin.describeCluster().clusterId().get(TIMEOUT_S, TimeUnit.SECONDS);
+      var made =
+          admin.createTopics(
+              List.of(new NewTopic("t", java.util.Optional.empty(), java.util.Optional.empty())));
+
+      assertThat(id).isEqualTo("MkU3OEVBNTcwNTJENDM2Qk");
+      assertThat(made.numPartitions("t").get(TIMEOUT_S, TimeUnit.SECONDS)).isEqualTo(3);
+      assertThat(health()).isZero();
+      assertThat(Files.readString(Path.of("/proc/" + broker.pid() + "/cmdline")))
+          .contains("\0-Xmx1G\0");
+    } finally {
+      broker.destroy();
+    }
+
+    assertThat(broker.waitFor(TIMEOUT_S, TimeUnit.SECONDS)).isTrue();
+    assertThat(broker.exitValue()).as(said()).isZero();
+    assertThat(said())
+        .contains("WARN", "zookeeper.connect", "background.threads", "stopped")
+        .doesNotContain("jmx", "heap");
+    assertThat(health()).isNotZero();
+  }
+
+  @Test
+  void bitnamisComposeFileGivesUsersAndKeepsTheDataOnItsVolume() throws Exception {
+    String checkout = BuiltBroker.ROOT.toAbsolutePath().normalize().toString();
+    Process broker =
+        new ProcessBuilder("bash", "-c", BITNAMI, "bash", checkout, "" + port, "" + freePort())
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("said").toFile())
+            .start();
+    try {
+      assertThat(logIn("PLAIN", "ann", "of-ann")).isNotEmpty();
+      assertThat(logIn("SCRAM-SHA-512", "bob", "of-bob")).isNotEmpty();
+      assertThatThrownBy(() -> logIn("PLAIN", "user", "bitnami"))
+          .hasCauseInstanceOf(SaslAuthenticationException.class);
+    } finally {
+      broker.destroy();
+    }
+
+    assertThat(broker.waitFor(TIMEOUT_S, TimeUnit.SECONDS)).isTrue();
+    assertThat(folder.resolve("root/bitnami/kafka/data/barnabas.identity")).exists();
+    assertThat(folder.resolve("root/var/lib/barnabas")).isEmptyDirectory();
+    assertThat(said()).doesNotContain("KAFKA_CLIENT_", "of-ann", "of-controllers");
+  }
+
+  /// Gives the cluster's id.
+  private String logIn(String mechanism, String user, String password) throws Exception {
+    String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("bootstrap.servers", "127.0.0.1:" + port);
+    settings.put("security.protocol", "SASL_PLAINTEXT");
+    settings.put("sasl.mechanism", mechanism);
+    settings.put(
+        "sasl.jaas.config",
+        "org.apache.kafka.common.security.%s required username=\"%s\" password=\"%s\";"
+            .formatted(module, user, password));
+    try (Admin admin = Admin.create(settings)) {
+      return admin.describeCluster().clusterId().get(TIMEOUT_S, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void aWrongVariableIsOneLineAndEndsIt() throws Exception {
+    Map<String, String> wrong = compose();
+    wrong.put("KAFKA_NUM_PARTITIONS", "many");
+
+    Process broker = start(wrong, List.of());
+
+    assertThat(broker.waitFor(TIMEOUT_S, TimeUnit.SECONDS)).isTrue();
+    assertThat(broker.exitValue()).isEqualTo(1);
+    assertThat(said().lines())
+        .containsExactly(
+            "barnabas: KAFKA_NUM_PARTITIONS: Invalid value many for configuration num.partitions:"
+                + " it must be a whole number.");
+  }
+
+  @Test
+  void whatStandsBehindTheImagesNameGoesBeforeAllElse() throws Exception {
+    Process broker = start(compose(), List.of("--override", "log.dirs=/proc/nowhere"));
+
+    assertThat(broker.waitFor(TIMEOUT_S, TimeUnit.SECONDS)).isTrue();
+    assertThat(broker.exitValue()).isEqualTo(75);
+    assertThat(said().lines().toList().getLast())
+        .isEqualTo(
+            "barnabas: --override: the data directory /proc/nowhere cannot be made in /proc");
+  }
+
+  private Map<String, String> compose() {
+    return new HashMap<>(
+        Map.ofEntries(
+            Map.entry("KAFKA_NODE_ID", "1"),
+            Map.entry("KAFKA_PROCESS_ROLES", "broker,controller"),
+            Map.entry(
+                "KAFKA_LISTENERS",
+                "PLAINTEXT_HOST://127.0.0.1:%d,CONTROLLER://:29093".formatted(port)),
+            Map.entry("KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT_HOST://127.0.0.1:" + port),
+            Map.entry("KAFKA_CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
+            Map.entry("KAFKA_INTER_BROKER_LISTENER_NAME", "PLAINTEXT_HOST"),
+            Map.entry(
+                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP",
+                "CONTROLLER:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT"),
+            Map.entry("KAFKA_CONTROLLER_QUORUM_VOTERS", "1@localhost:29093"),
+            Map.entry("KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "1"),
+            Map.entry("KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR", "1"),
+            Map.entry("KAFKA_TRANSACTION_STATE_LOG_MIN_ISR", "1"),
+            Map.entry("KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS", "0"),
+            Map.entry("KAFKA_NUM_PARTITIONS", "3"),
+            Map.entry("KAFKA_LOG_DIRS", folder.resolve("data").toString()),
+            Map.entry("KAFKA_HEAP_OPTS", "-Xmx1G"),
+            Map.entry("KAFKA_JMX_PORT", "9101"),
+            Map.entry("KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"),
+            Map.entry("KAFKA_BACKGROUND_THREADS", "4"),
+            Map.entry("CLUSTER_ID", "MkU3OEVBNTcwNTJENDM2Qk")));
+  }
+
+  private Process start(Map<String, String> environment, List<String> arguments)
+      throws IOException {
+    var command =
+        new ArrayList<>(List.of(BuiltBroker.ROOT.resolve("barnabas").toString(), "start"));
+    command.addAll(arguments);
+    var builder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("said").toFile());
+    builder.environment().putAll(environment);
+    return builder.start();
+  }
+
+  private String said() throws IOException {
+    return Files.readString(folder.resolve("said"));
+  }
+
+  /// Runs the health check of the Dockerfile and gives its exit code.
+  private int health() throws IOException {
+    String file = Files.readString(BuiltBroker.ROOT.resolve("Dockerfile"));
+    Matcher check = Pattern.compile("HEALTHCHECK .*\\\\\n +CMD (.*)").matcher(file);
+    assertThat(check.find()).isTrue();
+    String script =
+        "export BARNABAS_BOOTSTRAP_SERVER=127.0.0.1:%d; %s".formatted(port, check.group(1));
+    return Program.run(folder, "", List.of("sh", "-c", script)).code();
+  }
+
+  private static int freePort() {
+    try (var free = new ServerSocket(0)) {
+      return free.getLocalPort();
+    } catch (IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,335 @@
+package barnabas.sim.run;
+
+import barnabas.client.TopicPartition;
+import barnabas.sim.check.Inventory;
+import barnabas.sim.check.Topics;
+import barnabas.sim.check.Violation;
+import barnabas.sim.cluster.BrokerMachine;
+import barnabas.sim.cluster.Convergence;
+import barnabas.sim.fault.Cluster;
+import barnabas.sim.history.Checkers;
+import barnabas.sim.history.History;
+import barnabas.sim.history.LogLines;
+import barnabas.sim.history.Tap;
+import barnabas.sim.operation.Operations;
+import barnabas.sim.operation.Outages;
+import barnabas.sim.operation.PlannedChanges;
+import barnabas.sim.ports.SimFailure;
+import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Build;
+import barnabas.sim.scenario.Chronicle;
+import barnabas.sim.scenario.Director;
+import barnabas.sim.scenario.Event;
+import barnabas.sim.scenario.Operation;
+import barnabas.sim.scenario.Scenario;
+import barnabas.sim.workload.Cast;
+import barnabas.sim.workload.GroupCrowd;
+import barnabas.sim.workload.InventoryTaker;
+import barnabas.sim.workload.Stage;
+import barnabas.sim.workload.TransformerCrowd;
+import barnabas.sim.workload.Visitors;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Plays one story from its beginning to its end. Used once, in one thread.
+public final class Run {
+  private static final String LIVENESS = "a healed cluster serves again";
+  private static final long START_MS = 120_000;
+  private static final long SETTLE_MS = 240_000;
+  private static final long REST_MS = 15_000;
+  private static final long HEAR_MS = 1_000;
+  private static final long LOOK_MS = 20;
+  private static final long ANSWER_NANOS_MAX = 120_000_000_000L;
+
+  /// A batch or two.
+  private static final int SOME_BYTES = 150;
+
+  private final Scenario story;
+  private final SimWorld world;
+  private final Chronicle chronicle;
+  private final History history;
+  private final Cluster cluster;
+  private final Tap.Lines lines;
+  private final Stage stage;
+  private final Cast cast;
+  private final Convergence convergence;
+  private final @Nullable Operations operations;
+
+  private Run(Scenario story, Build build, int linesMax) {
+    this.story = story;
+    this.world = new SimWorld(story.seed(), story.tuning());
+    this.chronicle = new Chronicle(world, linesMax);
+    Topics topics = new Topics();
+    this.history = new History(topics, Checkers.all(topics));
+    this.cluster = new Cluster(world, story, build, chronicle, history);
+    this.lines = new Tap.Lines(history, chronicle);
+    this.stage = new Stage(world, cluster, history, chronicle, lines);
+    this.cast = new Cast(stage, story);
+    this.convergence = new Convergence(world, cluster.insight());
+    this.operations = story.operated() ? new Operations(stage) : null;
+  }
+
+  /// Plays a story.
+  ///
+  /// @param build what it is played with
+  /// @param linesMax how many of the last events are told in words
+  public static Verdict play(Scenario story, Build build, int linesMax) {
+    return play(new Run(story, build, linesMax));
+  }
+
+  /// The same with the log lines of all processes among the events.
+  public static Verdict play(Scenario story, int linesMax, LogLines logs) {
+    Run run = new Run(story, Build.SOUND, linesMax);
+    logs.tell(run.world, run.chronicle);
+    return play(run);
+  }
+
+  private static Verdict play(Run run) {
+    try {
+      run.play();
+      return run.verdict(null, "");
+    } catch (Violation violation) {
+      return run.verdict(violation.promise(), String.valueOf(violation.getMessage()));
+    } catch (SimFailure failure) {
+      return run.verdict(failure);
+    }
+  }
+
+  private void play() {
+    cluster.start();
+    awaitStart("the first start");
+    cluster.insight().expectCalm(true);
+    cast.prepare(story);
+    world.runFor(LOOK_MS);
+    await(START_MS, cast::adminsIdle, () -> "the first topics");
+    cast.enter(story);
+    Director director = new Director(world);
+    if (story.brokers().getFirst().isSecured()) {
+      director.soon(new Visitors(stage)::come);
+    }
+    for (Scenario.Timed timed : story.acts()) {
+      director.later(timed.atMs(), () -> perform(timed.act()));
+    }
+    world.runFor(story.safetyMs());
+    cluster.heal();
+    settle();
+    cast.closeReaders();
+    world.runFor(REST_MS);
+    if (story.clustered()) {
+      tryHealedCluster();
+    }
+    Inventory inventory = inventory(story.clustered() ? 10 * SOME_BYTES : SOME_BYTES);
+    history.ended(inventory);
+    List<List<SimMedium.Image>> copies = story.clustered() ? List.of() : cluster.images();
+    restart(inventory);
+    writeOnceMore();
+    await(SETTLE_MS, cast::changesAreOver, cast::state);
+    if (story.transactional()) {
+      awaitStable();
+    }
+    history.ended(inventory());
+    cast.closeWriters();
+    world.runFor(REST_MS);
+    if (story.clustered()) {
+      convergence.compareReplicas();
+    } else {
+      swapAllDisks(copies, inventory);
+    }
+    cluster.brokers().forEach(BrokerMachine::requireNoBugs);
+  }
+
+  /// Its replicas agree, it stays as it is, and it bears an outage as a new one would.
+  private void tryHealedCluster() {
+    convergence.awaitInSync();
+    convergence.compareReplicas();
+    cluster.insight().expectCalm(true);
+    world.runFor(REST_MS);
+    cluster.insight().expectCalm(false);
+    if (operations != null) {
+      operations.drill(story.topics().getFirst().name());
+    }
+    if (!story.transactional() && world.chance().chance(50)) {
+      new PlannedChanges(stage, story.topics().getFirst().name()).run(story.writers().size());
+    }
+    for (Event.Aimed outage : story.outages()) {
+      new Outages(stage, story.topics().getFirst().name()).bear(outage);
+      awaitStart("a start after " + outage);
+    }
+  }
+
+  private void awaitStart(String which) {
+    await(START_MS, cluster::serves, () -> which + ", of " + cluster.absent());
+    if (story.clustered()) {
+      convergence.awaitInSync();
+    }
+  }
+
+  /// Nobody can tell that all that he has is of an earlier day, or empty: then that day's state is
+  /// there, whole, or nothing is.
+  private void swapAllDisks(List<List<SimMedium.Image>> copies, Inventory before) {
+    int way = world.chance().nextInt(4);
+    if (way == 0) {
+      world.count("all disks swapped for empty ones");
+      cluster.restartOn(
+          copies.stream()
+              .map(disks -> disks.stream().map(_ -> SimMedium.Image.EMPTY).toList())
+              .toList());
+      awaitStart("a start on empty disks");
+      Inventory found = inventory();
+      if (!found.topics().isEmpty() || !found.groups().isEmpty()) {
+        throw new Violation(LIVENESS, "an empty disk holds " + found);
+      }
+    } else if (way == 1) {
+      world.count("all disks swapped for older ones");
+      cluster.restartOn(copies);
+      awaitStart("a start on disks of an earlier day");
+      history.restarted("disks of an earlier day", before, inventory());
+    }
+  }
+
+  private void perform(Event act) {
+    switch (act) {
+      case Event.Fault fault -> cluster.befall(fault);
+      case Event.Aimed aimed -> cluster.aiming().arm(aimed);
+      case Event.Operate(Operation operation) ->
+          Objects.requireNonNull(operations).perform(operation);
+      case Event.Deed deed -> cast.act(deed);
+    }
+  }
+
+  /// The phase without faults: everything has to come to an end, and what is new to be served.
+  private void settle() {
+
+    await(START_MS, cluster::everybodyRuns, () -> "the end of the last pause");
+    if (operations != null) {
+      operations.finish();
+    }
+    awaitStart("a start after the faults");
+    writeOnceMore();
+    cast.groups().stream().filter(GroupCrowd::isEmpty).forEach(GroupCrowd::join);
+    await(SETTLE_MS, cast::changesAreOver, cast::state);
+    if (story.transactional()) {
+      endTransactions();
+    }
+    SortedMap<TopicPartition, Long> ends = ends();
+    await(SETTLE_MS, () -> cast.haveRead(ends), cast::state);
+    cast.groups().forEach(group -> history.caughtUp(group.shape().name(), group.shape().topics()));
+    var overdue = lines.overdue(world.nanos(), ANSWER_NANOS_MAX);
+    if (!overdue.isEmpty()) {
+      throw new Violation(LIVENESS, "not answered: " + overdue);
+    }
+  }
+
+  private SortedMap<TopicPartition, Long> ends() {
+    SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+    for (int i = 0; i < story.clusters(); i++) {
+      ends.putAll(taker(i, InventoryTaker.BYTES_MAX).ends());
+    }
+    return ends;
+  }
+
+  /// Pipelines finish their input, and whatever is left open times out.
+  private void endTransactions() {
+    awaitStable();
+    SortedMap<TopicPartition, Long> ends = ends();
+    for (TransformerCrowd pipeline : cast.pipelines()) {
+      await(SETTLE_MS, () -> pipeline.hasDone(ends), cast::state);
+      pipeline.close();
+    }
+    awaitStable();
+  }
+
+  private void awaitStable() {
+    for (int i = 0; i < story.clusters(); i++) {
+      taker(i, InventoryTaker.BYTES_MAX).awaitStable(SETTLE_MS);
+    }
+  }
+
+  /// Clients hear what they have to do a moment later.
+  private void writeOnceMore() {
+    cast.writeOnceMore(story);
+    world.runFor(HEAR_MS);
+  }
+
+  /// Restarts everything from disk, in one way or another, and compares.
+  private void restart(Inventory before) {
+    int way = world.chance().nextInt(3);
+    String how = way == 0 ? "a kill" : way == 1 ? "a power cut" : "a clean stop";
+    chronicle.say(() -> "everything is restarted after " + how);
+    for (BrokerMachine broker : cluster.brokers()) {
+      switch (way) {
+        case 0 -> broker.end(broker.machine()::kill, 0);
+        case 1 -> broker.end(broker.machine()::cutPower, 0);
+        default -> broker.stop(0);
+      }
+    }
+    awaitStart("a start after " + how);
+    history.restarted(how, before, inventory());
+  }
+
+  private Inventory inventory() {
+    return inventory(InventoryTaker.BYTES_MAX);
+  }
+
+  /// @param fetchBytes how much is read at once: by small pieces reads begin anywhere
+  private Inventory inventory(int fetchBytes) {
+    SortedMap<String, Inventory.Topic> topics = new TreeMap<>();
+    SortedMap<String, SortedMap<TopicPartition, Long>> groups = new TreeMap<>();
+    for (int i = 0; i < story.clusters(); i++) {
+      Inventory one = taker(i, fetchBytes).take();
+      topics.putAll(one.topics());
+      groups.putAll(one.groups());
+    }
+    return new Inventory(topics, groups);
+  }
+
+  private InventoryTaker taker(int broker, int fetchBytes) {
+    return new InventoryTaker(world, cluster.routes(broker), history.topics(), fetchBytes);
+  }
+
+  private void await(long ms, BooleanSupplier condition, Supplier<String> words) {
+    for (long leftMs = ms; !condition.getAsBoolean(); leftMs -= LOOK_MS) {
+      if (leftMs <= 0) {
+        throw new Violation(LIVENESS, "not within %d s: %s".formatted(ms / 1000, words.get()));
+      }
+      world.runFor(LOOK_MS);
+    }
+  }
+
+  private Verdict verdict(SimFailure failure) {
+    Throwable cause = failure.getCause();
+    if (cause instanceof Violation violation) {
+      return verdict(violation.promise(), String.valueOf(violation.getMessage()));
+    }
+    String words = String.valueOf(failure.getMessage());
+    StringBuilder trace = new StringBuilder(words.lines().findFirst().orElse(""));
+    if (cause != null) {
+      trace.append('\n').append(cause);
+      for (StackTraceElement element : cause.getStackTrace()) {
+        trace.append("\n    at ").append(element);
+      }
+    }
+    return verdict("no bug escapes from a loop", trace.toString());
+  }
+
+  private Verdict verdict(@Nullable String promise, String words) {
+    return new Verdict(
+        story,
+        promise,
+        words,
+        world.hash(),
+        world.events(),
+        world.nanos() / 1_000_000,
+        history.recordsAcknowledged(),
+        history.batchesAcknowledged(),
+        history.recordsRead(),
+        world.counts(),
+        chronicle.lines());
+  }
+}

@@ -1,0 +1,174 @@
+package barnabas.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.broker.Node;
+import barnabas.log.directory.LogDirectorySettings;
+import barnabas.log.journal.JournalSettings;
+import barnabas.quorum.QuorumSettings;
+import barnabas.sim.check.Inventory;
+import barnabas.sim.check.Topics;
+import barnabas.sim.cluster.Routes;
+import barnabas.sim.ports.DiskFaults;
+import barnabas.sim.ports.DiskFaults.Kind;
+import barnabas.sim.ports.DiskFaults.Operation;
+import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimTuning;
+import barnabas.sim.ports.SimWorld;
+import barnabas.sim.scenario.Outfit;
+import barnabas.sim.scenario.Scenario;
+import barnabas.sim.workload.InventoryTaker;
+import barnabas.world.DiskFile;
+import barnabas.world.Outcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+
+/// Proves that the folder of an earlier release is whole wherever the first start of this one on it
+/// is cut short. The folder is one that f18e3c6 wrote before it was killed.
+class UpgradeSceneTest {
+  private static final Path FOLDER = Path.of("../releases/src/test/resources/f18e3c6-killed.zip");
+
+  private static final Set<Kind> LOOKS = EnumSet.of(Kind.OPEN, Kind.READ, Kind.LIST);
+
+  /// The files whose versions are raised, or that others rest on.
+  private static final String RAISED =
+      "journal.ring|clean-shutdown.*|checkpoint.*|metadata.*|barn.*";
+
+  private static final Scenario.Broker SHAPE =
+      new Scenario.Broker(
+          2,
+          0,
+          new TreeMap<>(Map.of("node.id", "1", "log.cleaner.enable", "false")),
+          2,
+          new LogDirectorySettings(60_000, 1 << 26, JournalSettings.DEFAULT),
+          new QuorumSettings(700, 10_000, 4 << 20, 64 << 20),
+          null);
+
+  private final SimWorld world = new SimWorld(1, SimTuning.CALM);
+  private final SimNode machine = world.node("b0");
+  private final Outfit outfit = new Outfit(machine, SHAPE, 1);
+  private final List<Snare> snares = new ArrayList<>();
+  private boolean serves;
+
+  @Test
+  void aFolderOfTheFirstReleaseIsWholeWhereverItsFirstStartIsCutShort() throws IOException {
+    List<SimMedium.Image> folder = stored();
+    Inventory whole = startedOn(folder, 0);
+
+    int step = 0;
+    while (snares.isEmpty() || snares.getLast().sprung()) {
+      step++;
+      assertThat(startedOn(folder, step)).as("cut short at step " + step).isEqualTo(whole);
+    }
+
+    assertThat(whole.topics()).containsKeys("codecs", "compacted", "reborn", "short", "trimmed");
+    assertThat(whole.groups()).containsOnlyKeys("classic", "consumer");
+    assertThat(step).isGreaterThan(20);
+  }
+
+  /// Starts on such a folder until the broker serves, and tells what it holds.
+  ///
+  /// @param step the change of a file at which the first start ends: killed or without power
+  private Inventory startedOn(List<SimMedium.Image> folder, int step) {
+    for (int i = 0; i < folder.size(); i++) {
+      outfit.media().get(i).become(folder.get(i));
+      outfit.media().get(i).faults(this::at);
+    }
+    if (step > 0) {
+      Runnable end = step % 2 == 0 ? machine::kill : machine::cutPower;
+      snares.add(new Snare(UpgradeSceneTest::raises, step, end));
+    }
+    start();
+    while (!serves) {
+      try {
+        assertThat(world.runUntil(() -> serves, 60_000)).as("it serves").isTrue();
+        // The last writes of a start come while it serves.
+        world.runFor(100);
+      } catch (Snare.Caught caught) {
+        caught.by().close();
+        start();
+      }
+    }
+    Inventory found =
+        new InventoryTaker(
+                world,
+                Routes.to(outfit.address()),
+                new Topics(),
+                InventoryTaker.BYTES_MAX,
+                (record, _) -> 31L * hash(record.key()) + hash(record.value()))
+            .take();
+    machine.kill();
+    return found;
+  }
+
+  private static int hash(ByteBuffer bytes) {
+    return bytes == null ? 0 : bytes.hashCode();
+  }
+
+  private static boolean raises(Operation operation) {
+    return !LOOKS.contains(operation.kind()) && operation.path().matches(RAISED);
+  }
+
+  private DiskFaults.Fault at(Operation operation) {
+    for (Snare snare : snares) {
+      if (snare.holds(operation)) {
+        throw new Snare.Caught(snare);
+      }
+    }
+    return DiskFaults.Fault.NONE;
+  }
+
+  private void start() {
+    serves = false;
+    new Node(outfit.ports(), outfit.settings(), UpgradeSceneTest::fail)
+        .start(Outcome.of(_ -> serves = true, cause -> fail(cause.getMessage())));
+  }
+
+  private static void fail(String reason) {
+    throw new AssertionError(reason);
+  }
+
+  /// The stored folder's directories, as they are on a disk.
+  private List<SimMedium.Image> stored() throws IOException {
+    for (int i = 0; i < SHAPE.directories(); i++) {
+      String prefix = "data-" + i + "/";
+      machine
+          .disk("data" + i)
+          .run(
+              machine.loop("unpack"),
+              0,
+              folder -> {
+                try (ZipFile zip = new ZipFile(FOLDER.toFile())) {
+                  for (ZipEntry entry : zip.stream().toList()) {
+                    if (entry.getName().startsWith(prefix)) {
+                      String path = entry.getName().substring(prefix.length());
+                      int slash = path.lastIndexOf('/');
+                      if (slash > 0) {
+                        folder.makeFolders(path.substring(0, slash));
+                      }
+                      DiskFile file = folder.open(path);
+                      file.write(0, ByteBuffer.wrap(zip.getInputStream(entry).readAllBytes()));
+                      file.close();
+                    }
+                  }
+                }
+                return prefix;
+              },
+              Outcome.of(_ -> {}, cause -> fail(cause.getMessage())));
+    }
+    world.runFor(1_000);
+    outfit.media().forEach(SimMedium::settle);
+    return outfit.media().stream().map(SimMedium::image).toList();
+  }
+}
