@@ -216,7 +216,8 @@ class SurfaceTest {
   void configurationKeysStay() {
     SortedSet<String> found = new TreeSet<>();
     try (var lines =
-        Files.lines(Path.of("../core/metadata/src/main/resources/barnabas/metadata/config/config.keys"))) {
+        Files.lines(
+            Path.of("../core/metadata/src/main/resources/barnabas/metadata/config/config.keys"))) {
       lines
           .filter(line -> !line.startsWith("#"))
           .map(line -> line.split("\\|", -1))

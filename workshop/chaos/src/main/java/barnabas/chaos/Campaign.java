@@ -1,6 +1,5 @@
 package barnabas.chaos;
 
-import barnabas.chaos.process.Plan;
 import barnabas.chaos.client.Cast;
 import barnabas.chaos.client.LastLook;
 import barnabas.chaos.client.TransactionEnds;
@@ -17,6 +16,7 @@ import barnabas.chaos.process.ClientProcess;
 import barnabas.chaos.process.Figures;
 import barnabas.chaos.process.Ground;
 import barnabas.chaos.process.Machines;
+import barnabas.chaos.process.Plan;
 import barnabas.chaos.process.Racks;
 import barnabas.chaos.process.Router;
 import barnabas.chaos.process.Stage;
@@ -74,7 +74,6 @@ public final class Campaign {
   private final boolean routes;
   private final List<String> lasting;
   private int number;
-
 
   /// What a story has before its brokers start.
   ///

@@ -1,8 +1,8 @@
 package barnabas.chaos;
 
-import barnabas.chaos.process.Plan;
 import barnabas.chaos.process.ClientProcess;
 import barnabas.chaos.process.Command;
+import barnabas.chaos.process.Plan;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,8 +57,7 @@ public final class Main {
     return given.isEmpty() ? Files.createTempDirectory("barnabas-ruin-") : Path.of(given);
   }
 
-  private static boolean run(Plan plan, double minutes)
-      throws IOException, InterruptedException {
+  private static boolean run(Plan plan, double minutes) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     Campaign campaign = new Campaign(plan, System.out);
     Runtime.getRuntime().addShutdownHook(new Thread(campaign::leaveNothing));

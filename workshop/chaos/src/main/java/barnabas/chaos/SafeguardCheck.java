@@ -1,9 +1,9 @@
 package barnabas.chaos;
 
-import barnabas.chaos.process.Plan;
 import barnabas.chaos.fault.Calamities;
 import barnabas.chaos.fault.Killer;
 import barnabas.chaos.process.MutantHome;
+import barnabas.chaos.process.Plan;
 import barnabas.sim.check.Violation;
 import barnabas.sim.mutant.Safeguard;
 import barnabas.sim.mutant.Safeguards;

@@ -1,6 +1,5 @@
 package barnabas.chaos;
 
-import barnabas.chaos.process.Plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.chaos.client.TransactionEnds;
@@ -8,6 +7,7 @@ import barnabas.chaos.fault.Cluster;
 import barnabas.chaos.fault.Killer;
 import barnabas.chaos.fault.Replicas;
 import barnabas.chaos.process.Figures;
+import barnabas.chaos.process.Plan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

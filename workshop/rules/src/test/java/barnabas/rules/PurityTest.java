@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Proves by the class files that core rooms reach clock, threads, locks, chance, sockets and files
-/// through the ports only: what the simulator can't control must not be there.
+/// Proves by the class files that core modules reach clock, threads, locks, chance, sockets and
+/// files through the ports only: what the simulator can't control must not be there.
 class PurityTest {
 
   private static final String[] CORE =
-      Rooms.CORE.stream().map(room -> room + "..").toArray(String[]::new);
+      Packages.CORE.stream().map(room -> room + "..").toArray(String[]::new);
 
   /// Types that bring a clock, a thread, a lock, chance, a socket or a file with them.
   private static final DescribedPredicate<JavaClass> IMPURE =
@@ -74,23 +74,23 @@ class PurityTest {
   }
 
   @Test
-  void coreRoomsTouchTheOutsideThroughPortsOnly() {
+  void coreModulesTouchTheOutsideThroughPortsOnly() {
     noClasses()
         .that()
         .resideInAnyPackage(CORE)
         .should()
         .dependOnClassesThat(IMPURE)
-        .check(Rooms.classes());
+        .check(Packages.classes());
   }
 
   @Test
-  void coreRoomsCallNoMethodThatReadsTheOutside() {
+  void coreModulesCallNoMethodThatReadsTheOutside() {
     noClasses()
         .that()
         .resideInAnyPackage(CORE)
         .should()
         .accessTargetWhere(describe("an impure method", PurityTest::isImpureCall))
-        .check(Rooms.classes());
+        .check(Packages.classes());
   }
 
   private static boolean isImpureCall(JavaAccess<?> access) {
@@ -99,8 +99,8 @@ class PurityTest {
   }
 
   @Test
-  void coreRoomsHaveNoLockAndNoVolatile() {
-    classes().that().resideInAnyPackage(CORE).should(haveNoLocks()).check(Rooms.classes());
+  void coreModulesHaveNoLockAndNoVolatile() {
+    classes().that().resideInAnyPackage(CORE).should(haveNoLocks()).check(Packages.classes());
   }
 
   private static ArchCondition<JavaClass> haveNoLocks() {

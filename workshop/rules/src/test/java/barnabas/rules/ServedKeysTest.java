@@ -61,7 +61,7 @@ class ServedKeysTest {
   /// What a topic is set to is of use only to who asks for it.
   @Test
   void everySettingOfATopicIsAskedForBySomebody() {
-    JavaClass settings = Rooms.classes().get(TopicSettings.class);
+    JavaClass settings = Packages.classes().get(TopicSettings.class);
 
     List<String> unasked =
         Stream.of(TopicSettings.class.getRecordComponents())

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class ApisDocTest {
   private static final Path ROOT = root();
   private static final Path PAGE = ROOT.resolve("docs/apis.md");
-  private static final Path HANDLERS = ROOT.resolve("core/broker/src/main/java/barnabas/broker/api");
+  private static final Path HANDLERS =
+      ROOT.resolve("core/broker/src/main/java/barnabas/broker/api");
   private static final Pattern HEAD =
       Pattern.compile(
           "(\\w+), key (\\d+), versions? (\\d+)(?: to (\\d+))?(?:, advertised from (\\d+))?"

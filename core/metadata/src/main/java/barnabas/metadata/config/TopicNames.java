@@ -18,7 +18,8 @@ public final class TopicNames {
   public static final String CLUSTER_METADATA = "__cluster_metadata";
 
   /// The internal topics.
-  public static final List<String> INTERNAL = List.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
+  public static final List<String> INTERNAL =
+      List.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
 
   /// The longest name.
   public static final int LENGTH_MAX = 249;

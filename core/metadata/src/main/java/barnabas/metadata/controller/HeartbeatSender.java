@@ -1,6 +1,5 @@
 package barnabas.metadata.controller;
 
-import barnabas.metadata.command.RegisterBroker;
 import barnabas.link.Dialer;
 import barnabas.link.Link;
 import barnabas.link.LinkHandler;
@@ -8,6 +7,7 @@ import barnabas.link.Links;
 import barnabas.link.Peer;
 import barnabas.link.Service;
 import barnabas.metadata.command.Handover;
+import barnabas.metadata.command.RegisterBroker;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.ImageFollower;
@@ -78,7 +78,8 @@ public final class HeartbeatSender implements LinkHandler {
 
   /// How often a node with this configuration sends one.
   public static long intervalMs(Configs configs) {
-    return Math.max(1, configs.brokerNumber(ClusterImage.EMPTY, RegisterBroker.HEARTBEAT_INTERVAL_KEY));
+    return Math.max(
+        1, configs.brokerNumber(ClusterImage.EMPTY, RegisterBroker.HEARTBEAT_INTERVAL_KEY));
   }
 
   /// Dials anew, also to the same node: it may have lost its power, and the link with it. While no

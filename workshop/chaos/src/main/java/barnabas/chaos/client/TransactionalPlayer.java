@@ -1,7 +1,7 @@
 package barnabas.chaos.client;
 
-import barnabas.chaos.process.Library;
 import barnabas.chaos.process.ClientProcess;
+import barnabas.chaos.process.Library;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.Stage;
 import barnabas.client.TopicPartition;

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 public final class ApacheKafka implements Broker {
   public static final String NAME = "Apache Kafka";
 
-
   public static final String VERSION = "4.4.0";
 
   private static final long START_TIMEOUT_S = 120;

@@ -65,7 +65,7 @@ public final class InventoryTaker {
   private final RecordIds ids;
 
   /// Tells records apart.
-  interface RecordIds {
+  public interface RecordIds {
     /// @param where names the record in a violation
     long id(Record record, String where);
   }

@@ -1,12 +1,12 @@
 package barnabas.sim.workload;
 
-import barnabas.sim.scenario.Scenario;
 import barnabas.client.Delivery;
 import barnabas.client.Producer;
 import barnabas.client.ProducerRecord;
 import barnabas.client.ProducerSettings;
 import barnabas.sim.check.SentRecord;
 import barnabas.sim.history.Values;
+import barnabas.sim.scenario.Scenario;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,6 @@
+/// The state of one network thread: its metadata image, logs, partitions and controller access. A
+/// broker has one shard per loop.
+///
+/// Start with [Shard].
+@org.jspecify.annotations.NullMarked
+package barnabas.broker.shard;

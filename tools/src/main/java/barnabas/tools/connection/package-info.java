@@ -1,0 +1,5 @@
+/// Connection options and the admin client that commands share.
+///
+/// Start with [Connecting].
+@org.jspecify.annotations.NullMarked
+package barnabas.tools.connection;

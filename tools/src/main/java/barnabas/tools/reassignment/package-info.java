@@ -1,0 +1,6 @@
+/// The commands that move replicas between brokers and log directories, with throttles and
+/// progress.
+///
+/// Start with [MovingCommand].
+@org.jspecify.annotations.NullMarked
+package barnabas.tools.reassignment;

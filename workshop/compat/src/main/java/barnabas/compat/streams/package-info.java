@@ -1,0 +1,5 @@
+/// Test suites for Kafka Streams.
+///
+/// Start with [StreamsScenarios].
+@org.jspecify.annotations.NullMarked
+package barnabas.compat.streams;

@@ -1,0 +1,103 @@
+package barnabas.rules;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// Checks that packages depend one way, stay small, and say where to start reading.
+class PackageOrderTest {
+  private static final int FILES_MAX = 45;
+  private static final String SOURCE_ROOT = "/src/main/java/";
+  private static final Pattern IMPORT =
+      Pattern.compile("(?m)^import (?:static )?(barnabas(?:\\.[a-z]\\w*)+)\\.[A-Z]");
+
+  /// Splitting the client would make its internals public.
+  private static final String CLIENT = "barnabas.client";
+
+  private static final Map<String, List<Path>> FILES =
+      Sources.java().stream()
+          .filter(file -> file.toString().contains(SOURCE_ROOT + "barnabas/"))
+          .collect(groupingBy(PackageOrderTest::packageOf));
+
+  @Test
+  void everyPackageIsListed() {
+    assertThat(FILES.keySet()).containsExactlyInAnyOrderElementsOf(Packages.IN_ORDER);
+  }
+
+  @Test
+  void aClassUsesNoLaterPackage() {
+    List<String> upwards = new ArrayList<>();
+    for (JavaClass type : Packages.classes()) {
+      assertThat(Packages.IN_ORDER).as(type.getName()).contains(type.getPackageName());
+      for (Dependency use : type.getDirectDependenciesFromSelf()) {
+        if (isLater(use.getTargetClass().getPackageName(), type.getPackageName())) {
+          upwards.add(use.getDescription());
+        }
+      }
+    }
+
+    assertThat(upwards).isEmpty();
+  }
+
+  /// Class files do not show the use of constants, and the workshop is not on this class path.
+  @Test
+  void aFileImportsNoLaterPackage() {
+    List<String> upwards = new ArrayList<>();
+    FILES.forEach(
+        (name, files) -> {
+          for (Path file : files) {
+            IMPORT
+                .matcher(Sources.read(file))
+                .results()
+                .filter(imported -> isLater(imported.group(1), name))
+                .forEach(imported -> upwards.add(file.getFileName() + ": " + imported.group(1)));
+          }
+        });
+
+    assertThat(upwards).isEmpty();
+  }
+
+  @Test
+  void noPackageHasTooManyFiles() {
+    assertThat(FILES.keySet())
+        .filteredOn(name -> !name.equals(CLIENT) && FILES.get(name).size() > FILES_MAX)
+        .isEmpty();
+  }
+
+  @Test
+  void everyPackageIsNullCheckedAndSaysWhereToStart() {
+    assertThat(FILES.values())
+        .map(files -> files.getFirst().resolveSibling("package-info.java"))
+        .filteredOn(info -> !Sources.read(info).matches("(?s).*Start with .*NullMarked.*"))
+        .isEmpty();
+  }
+
+  @Test
+  void theProductDoesNotUseTheSimulator() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("barnabas.sim..", "barnabas.chaos..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("barnabas.sim..")
+        .check(Packages.classes());
+  }
+
+  private static boolean isLater(String used, String user) {
+    return Packages.IN_ORDER.indexOf(used) > Packages.IN_ORDER.indexOf(user);
+  }
+
+  private static String packageOf(Path file) {
+    String folder = file.getParent().toString();
+    return folder.substring(folder.indexOf(SOURCE_ROOT) + SOURCE_ROOT.length()).replace('/', '.');
+  }
+}

@@ -1,0 +1,5 @@
+/// Generates a scenario from a seed.
+///
+/// Start with [ScenarioGenerator].
+@org.jspecify.annotations.NullMarked
+package barnabas.sim.generator;

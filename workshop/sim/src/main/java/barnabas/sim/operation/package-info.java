@@ -1,0 +1,5 @@
+/// Operator actions during a run: reassignments, resizing, restarts and upgrades.
+///
+/// Start with [Operations].
+@org.jspecify.annotations.NullMarked
+package barnabas.sim.operation;

@@ -1,0 +1,5 @@
+/// A scenario as a value: the cluster, its clients, and the timed events of one run.
+///
+/// Start with [Scenario].
+@org.jspecify.annotations.NullMarked
+package barnabas.sim.scenario;
