@@ -204,7 +204,7 @@ class SurfaceTest {
   @Test
   void typesAndLabelsOfAllMetricsStay() throws IOException {
     SortedSet<String> found = new TreeSet<>();
-    Matcher row = METRIC_ROW.matcher(Files.readString(Path.of("../docs/monitoring.md")));
+    Matcher row = METRIC_ROW.matcher(Files.readString(Path.of("../docs/reference/metrics.md")));
     while (row.find()) {
       found.add((row.group(1) + " " + row.group(2) + " " + row.group(3).replace("`", "")).strip());
     }

@@ -10,7 +10,7 @@ final class ApiRights {
       """
       # Rights by API
 
-      The [ACLs](acls.md) that each request needs. A client that lacks one gets the error of that
+      The [ACLs](../deploy/security/acls.md) that each request needs. A client that lacks one gets the error of that
       resource type: `TOPIC_`, `GROUP_`, `TRANSACTIONAL_ID_` or `CLUSTER_AUTHORIZATION_FAILED`.
 
       `ApiRightsTest` writes this page. It sends every version of every API without each right of the
@@ -85,7 +85,7 @@ final class ApiRights {
     };
   }
 
-  /// The text of docs/security/rights.md.
+  /// The text of docs/reference/permissions.md.
   static String page(List<ApiKey> served) {
     StringBuilder page = new StringBuilder(INTRODUCTION);
     for (ApiKey key : served) {

@@ -30,9 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every API that is served needs what [ApiRights] says, and tells a stranger nothing. Run with
-/// `-Dapis.write=true` to write docs/security/rights.md anew.
+/// `-Dapis.write=true` to write docs/reference/permissions.md anew.
 class ApiRightsTest {
-  private static final Path PAGE = Path.of("../../docs/security/rights.md");
+  private static final Path PAGE = Path.of("../../docs/reference/permissions.md");
 
   private final GuardedNode guarded = new GuardedNode();
   private final OneNode node = guarded.node;

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// docs/configuration-keys.md is what the catalogue of keys says. Run with `-Dconfig.write=true` to
+/// docs/reference/configuration-keys.md is what the catalogue of keys says. Run with `-Dconfig.write=true` to
 /// write the page anew.
 class ConfigDocTest {
   private static final Path ROOT = root();
-  private static final Path PAGE = ROOT.resolve("docs/configuration-keys.md");
+  private static final Path PAGE = ROOT.resolve("docs/reference/configuration-keys.md");
   private static final Path CATALOGUE =
       ROOT.resolve("core/metadata/src/main/resources/barnabas/metadata/config/config.keys");
 

@@ -198,7 +198,7 @@ final class SqlServers {
   private static String isDown(@Nullable Integer node) {
     return ("%s names node %d, which is not up; start that node again. Only if it is gone for good,"
             + " copy its sql.dir to another broker's machine and then name that one in %1$s:"
-            + " persistent queries can't go on without their checkpoints (docs/sql-operations.md)")
+            + " persistent queries can't go on without their checkpoints (docs/operate/sql.md)")
         .formatted(NODE, node);
   }
 

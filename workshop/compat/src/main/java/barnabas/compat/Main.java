@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Plays the suites against Barnabas and against Apache Kafka, and writes `docs/compat.md`. Ends
+/// Plays the suites against Barnabas and against Apache Kafka, and writes `docs/reference/compatibility.md`. Ends
 /// with 1 if a scenario does not pass somewhere and no reason is given, or if a reason is idle.
 ///
 /// Arguments: names of suites; none plays all. What the page tells of the others stays.

@@ -17,7 +17,7 @@ import java.util.Set;
 /// The page that tells what was done with each client, and what came of it.
 final class Page {
 
-  static final Path FILE = BuiltBroker.ROOT.resolve("docs/compat.md");
+  static final Path FILE = BuiltBroker.ROOT.resolve("docs/reference/compatibility.md");
 
   private static final String HEAD =
       """
@@ -30,9 +30,9 @@ final class Page {
 
       Another test sends both brokers the same requests, in every version of every API that both support, and compares \
       the answers field by field. \
-      [ReasonTable](../workshop/compat/src/test/java/barnabas/compat/answers/ReasonTable.java) explains the differences. \
+      [ReasonTable](../../workshop/compat/src/test/java/barnabas/compat/answers/ReasonTable.java) explains the differences. \
       A third does so with logins, ACLs, SCRAM credentials and requests of users who lack rights; its differences are in \
-      [SecurityReasonTable](../workshop/compat/src/test/java/barnabas/compat/answers/SecurityReasonTable.java).
+      [SecurityReasonTable](../../workshop/compat/src/test/java/barnabas/compat/answers/SecurityReasonTable.java).
 
       | client | version | scenarios | pass on Barnabas | pass on Apache Kafka %s |
       |---|---|---|---|---|

@@ -1,4 +1,4 @@
 /// Coverage-guided fuzzing of what Barnabas parses itself. [barnabas.fuzz.Targets] lists what is
-/// fuzzed, and docs/verification.md says how to run it.
+/// fuzzed, and docs/internals/verification.md says how to run it.
 @org.jspecify.annotations.NullMarked
 package barnabas.fuzz;

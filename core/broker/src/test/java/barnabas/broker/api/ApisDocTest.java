@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// docs/apis.md is what the heads of the handlers say, and they say what is served. Run with
+/// docs/reference/apis.md is what the heads of the handlers say, and they say what is served. Run with
 /// `-Dapis.write=true` to write the page anew.
 class ApisDocTest {
   private static final Path ROOT = root();
-  private static final Path PAGE = ROOT.resolve("docs/apis.md");
+  private static final Path PAGE = ROOT.resolve("docs/reference/apis.md");
   private static final Path HANDLERS =
       ROOT.resolve("core/broker/src/main/java/barnabas/broker/api");
   private static final Pattern HEAD =
@@ -69,7 +69,7 @@ class ApisDocTest {
     StringBuilder page = new StringBuilder(INTRODUCTION);
     for (Head head : heads) {
       page.append(
-          "| %d | [%s](../core/broker/src/main/java/barnabas/broker/api/%s) | %s%s | %s |\n"
+          "| %d | [%s](../../core/broker/src/main/java/barnabas/broker/api/%s) | %s%s | %s |\n"
               .formatted(
                   head.key,
                   head.name,

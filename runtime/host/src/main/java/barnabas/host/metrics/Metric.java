@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that a broker tells of itself, apart from what every JVM does, in the order of the
-/// page. Each is named as its constant. docs/monitoring.md and the dashboard are held to this list
+/// page. Each is named as its constant. docs/reference/metrics.md and the dashboard are held to this list
 /// by a test.
 enum Metric {
   BUILD(INFO, "version node_id cluster_id", "The version that runs, its node id and its cluster."),

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// What the dashboard and docs/monitoring.md name is what a broker tells, and the page names all of
+/// What the dashboard and docs/reference/metrics.md name is what a broker tells, and the page names all of
 /// it.
 class MonitoringDocsTest {
   private static final Path DOCS = docs(Path.of("").toAbsolutePath());
@@ -29,7 +29,7 @@ class MonitoringDocsTest {
   @Test
   void theDashboardIsJsonAndAsksForNothingThatIsNotThere() throws IOException {
     JsonNode dashboard =
-        new ObjectMapper().readTree(DOCS.resolve("monitoring/grafana.json").toFile());
+        new ObjectMapper().readTree(DOCS.resolve("operate/grafana.json").toFile());
 
     assertThat(dashboard.get("panels")).hasSizeGreaterThan(30);
     assertThat(known).containsAll(names(dashboard.toString()));
@@ -43,7 +43,7 @@ class MonitoringDocsTest {
 
   @Test
   void thePageOfMonitoringNamesAllThereIsAndNothingElse() throws IOException {
-    String page = Files.readString(DOCS.resolve("monitoring.md"));
+    String page = Files.readString(DOCS.resolve("reference/metrics.md"));
 
     Set<String> named = names(page);
     named.removeIf("barnabas_partition"::equals);

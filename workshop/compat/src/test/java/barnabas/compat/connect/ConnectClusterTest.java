@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three brokers with TLS, logins and ACLs are three workers. They run with the rights that
-/// docs/connect/workers.md names.
+/// docs/operate/connect-workers.md names.
 @Tag("connectors")
 class ConnectClusterTest {
   private static final List<Integer> IDS = List.of(1, 2, 3);

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Debezium's source for MariaDB, set up as docs/connect/databases.md says.
+/// Debezium's source for MariaDB, set up as docs/develop/connect-databases.md says.
 @Tag("connectors")
 final class MariaDbSourceTest {
   private static final String PLUGIN = "io.debezium:debezium-connector-mariadb:3.7.1.Final";

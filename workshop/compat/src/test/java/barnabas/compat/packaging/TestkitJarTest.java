@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 /// The packaged file is looked at.
 public class TestkitJarTest {
 
-  /// What docs/testing.md says, rounded up.
+  /// What docs/develop/testkit.md says, rounded up.
   private static final long BYTES_MAX = 6_000_000;
 
   public static Path jar() throws IOException {

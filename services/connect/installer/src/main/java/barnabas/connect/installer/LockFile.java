@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /// `plugins.lock`: the jars of each plugin that was ever installed, with their checksums
-/// (docs/connect/plugins.md). Owned by the installer's main thread.
+/// (docs/operate/connect-plugins.md). Owned by the installer's main thread.
 final class LockFile {
   private static final String HEAD =
       """

@@ -2,7 +2,7 @@ package barnabas.sql.type;
 
 /// A version of the SQL language. Stored statements are planned again from their text, so each is
 /// stored with its version, and keeps its column order, names and key bytes in later releases.
-/// docs/sql-language.md lists the differences.
+/// docs/reference/sql-statements.md lists the differences.
 public enum Language {
   /// Of release 0.2, which stored no version.
   V1(""),

@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/// The reference in docs/sql-functions.md is what the definitions say. Run with
+/// The reference in docs/reference/sql-functions.md is what the definitions say. Run with
 /// `-Dfunctions.write=true` to write it anew. What stands above it is written by hand.
 class FunctionDocTest {
   private static final String REFERENCE = "## Reference\n";
 
   @Test
   void thePageSaysWhatTheDefinitionsSay() throws IOException {
-    Path path = root().resolve("docs/sql-functions.md");
+    Path path = root().resolve("docs/reference/sql-functions.md");
     String old = Files.readString(path);
     String page = old.substring(0, old.indexOf(REFERENCE)) + reference();
 
