@@ -77,10 +77,10 @@ class Sql:
         return int(re.findall(pattern, self.broker.log())[-1])
 
     def flink(self):
-        return self.pid(r"Flink process has started, as (\d+)")
+        return self.pid(r"started the Flink process with pid (\d+)")
 
     def server(self):
-        return self.pid(r"SQL server starts as process (\d+)")
+        return self.pid(r"started the SQL server as process (\d+)")
 
 
 def resident_mib(pid):

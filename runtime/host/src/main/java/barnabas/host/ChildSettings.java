@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the settings of Kafka Connect and of SQL have in common. They are read anew for each start
-/// of a process, so a file that was corrected needs no restart of the broker.
+/// Reads the settings that Kafka Connect and SQL have in common. They are read again each time a
+/// child process starts, so correcting a file needs no broker restart.
 ///
-/// @param listening where the node's listeners have come to listen, as `NAME://host:port`
+/// @param listening the node's bound listener addresses, as `NAME://host:port`
 record ChildSettings(
     ServerSettings settings, GivenSettings given, Supplier<List<String>> listening) {
   private static final Logger LOG = LoggerFactory.getLogger(ChildSettings.class);
@@ -45,7 +45,7 @@ record ChildSettings(
   /// Matches no certificate.
   private static final PrincipalRules NO_PRINCIPAL = PrincipalRules.parse("RULE:x^/x/");
 
-  /// The folder that a key names, or else one in the first log directory. It need not exist.
+  /// The directory that a key names, or a default in the first log directory. It need not exist.
   Path directory(String key, String usualName) {
     Path directory =
         text(key).isEmpty()
@@ -58,7 +58,7 @@ record ChildSettings(
     return text(key).isEmpty() ? List.of() : List.of(text(key).split("\\s+", -1));
   }
 
-  /// An HTTP endpoint. It has the first listener's host and TLS, unless it is set.
+  /// An HTTP endpoint. Its host and TLS settings default to those of the first listener.
   ///
   /// @param name as in `listener.name.connect.ssl.keystore.location`
   ListenerSetting listener(String key, String name, int usualPort) throws IOException {
@@ -110,7 +110,7 @@ record ChildSettings(
     return AccessPolicy.of(settings.fixed()) != null;
   }
 
-  /// Else an endpoint would be a way around the logins and rights of the listeners.
+  /// Otherwise an endpoint would bypass the listeners' authentication and ACLs.
   boolean needsLogin() {
     return hasAcls() || settings.listeners().stream().anyMatch(ListenerSetting::authenticates);
   }
@@ -124,7 +124,7 @@ record ChildSettings(
         return usual;
       }
     } catch (IOException _) {
-      // Another program has it. The log and DescribeNode tell the port that is taken instead.
+      // The port is in use. The log and DescribeNode report the port that is chosen instead.
     }
     return new Network.Address(usual.host(), 0);
   }
@@ -158,7 +158,7 @@ record ChildSettings(
         .findFirst();
   }
 
-  /// Explains a login that clients of the first listener don't have.
+  /// Explains why an endpoint requires authentication although the first listener does not.
   Optional<String> loginNotice(String key) {
     if (!needsLogin() || first().authenticates() || listenerWithUsers().isPresent()) {
       return Optional.empty();
@@ -198,7 +198,7 @@ record ChildSettings(
           }
         });
     TlsContext tls = first().tls();
-    // Without a truststore, anybody can get a certificate that the listener takes.
+    // Without a truststore, the listener accepts any publicly issued certificate.
     ServerSecurity security = first().security();
     boolean verifies = security != null && security.hasTrustStore();
     String usual =
@@ -211,10 +211,10 @@ record ChildSettings(
     return all;
   }
 
-  /// A child's own broker is the one that is up as long as it is. Of its listeners, that of the
-  /// brokers is surest to be reached from here.
+  /// The bootstrap address for a child process. A child uses its own broker, which is up whenever
+  /// the child is, and prefers the inter-broker listener as the most likely to be reachable.
   ///
-  /// @param clientKey of the setting that has given the protocol
+  /// @param clientKey the setting that supplied the protocol
   Network.Address broker(String protocol, String clientKey) throws IOException {
     String ofBrokers = listenerOfChildren();
     ListenerSetting chosen =
@@ -280,7 +280,7 @@ record ChildSettings(
     }
   }
 
-  /// What a file has now, to notice a change. Empty if it can't be read, or only once as a pipe.
+  /// A file's current content, for detecting changes. Empty if it is unreadable or a pipe.
   Map<String, String> watched(String key) {
     try {
       return Files.isRegularFile(Path.of(text(key))) ? file(key) : Map.of();
@@ -293,7 +293,7 @@ record ChildSettings(
     return settings.fixed().getOrDefault(key, "").strip();
   }
 
-  /// With the secrets that the node never has.
+  /// All values, including the secrets that are withheld from the node.
   SortedMap<String, String> values() throws IOException {
     try {
       return given.resolved(System.getenv()).values();
@@ -302,7 +302,7 @@ record ChildSettings(
     }
   }
 
-  /// The way from this machine to a listener's advertised address, the most reliable first.
+  /// The route from this machine to a listener's advertised address, most reliable first.
   private enum Route {
     DIRECT,
     /// Through another host, such as a load balancer.

@@ -19,7 +19,7 @@ record ConnectSettings(ChildSettings keys) implements Plans {
   private static final String NAME = "CONNECT";
   private static final int USUAL_PORT = 8083;
 
-  /// Connect gives its clients only the keys behind their own prefixes.
+  /// Connect passes only the keys with these prefixes to its clients.
   private static final List<String> CLIENTS = List.of("", "producer.", "consumer.", "admin.");
 
   @Override
@@ -28,8 +28,8 @@ record ConnectSettings(ChildSettings keys) implements Plans {
     if (whole.toString().contains(",")) {
       // Connect splits `plugin.path` there, and has no way to quote.
       throw new IOException(
-          "Connect can't load plugins from a path with a comma; set connect.dir to another folder"
-              + " than "
+          "Connect cannot load plugins from a path that contains a comma; set connect.dir"
+              + " to a directory other than "
               + whole);
     }
     DataDirectory.prepare(whole);
@@ -69,7 +69,7 @@ record ConnectSettings(ChildSettings keys) implements Plans {
     if (keys.needsLogin()
         && !worker.getOrDefault("connect.protocol", "sessioned").equals("sessioned")) {
       throw new IOException(
-          "connect.protocol must be sessioned, or anybody could pose as a worker");
+          "connect.protocol must be sessioned, otherwise any client could pose as a worker");
     }
     return worker;
   }

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A node's process that the launcher has started, and that can become the launcher again, with the
-/// same arguments and variables. Nothing that a client sends gets into them. Callable on any
-/// thread.
+/// The process of a node that was started by the launcher script. It restarts by executing the
+/// launcher again with the same arguments and environment, which no client input can reach.
+/// Callable on any thread.
 final class LaunchedProcess implements NodeProcess {
 
   /// The launcher of a checkout builds first.
@@ -37,8 +37,8 @@ final class LaunchedProcess implements NodeProcess {
   }
 
   /// @param launcher its path with symbolic links unresolved: an upgrade may point one elsewhere
-  /// @param arguments those behind `start`
-  /// @param restart stops the node, and then runs the replacement; called on a thread of its own
+  /// @param arguments the arguments after `start`
+  /// @param restart stops the node, and then runs the replacement; called on a dedicated thread
   LaunchedProcess(String launcher, List<String> arguments, Consumer<Replacement> restart) {
     this.launcher = launcher;
     this.arguments = List.copyOf(arguments);
@@ -58,13 +58,13 @@ final class LaunchedProcess implements NodeProcess {
   @Override
   public void checkRestart(Loop asking, Outcome<Successor> outcome) {
     if (checking.getAndSet(true)) {
-      outcome.failed(new IOException("another check of its launcher is under way"));
+      outcome.failed(new IOException("another check of its launcher is in progress"));
     } else {
       inThread(() -> asking.post(check(outcome)));
     }
   }
 
-  /// @return what tells the outcome
+  /// @return a task that reports the outcome
   private Runnable check(Outcome<Successor> outcome) {
     try {
       Exec exec = new Exec();
@@ -96,7 +96,7 @@ final class LaunchedProcess implements NodeProcess {
     int exitCode = check.onExit().join().exitValue();
     if (exitCode != 0) {
       throw new IOException(
-          "'%s start --check' ends with code %d: %.1000s"
+          "'%s start --check' exited with code %d: %.1000s"
               .formatted(launcher, exitCode, printed.substring(printed.lastIndexOf('\n') + 1)));
     }
     return printed;

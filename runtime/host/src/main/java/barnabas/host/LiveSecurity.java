@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies a node's dynamic TLS and SASL configs to its listeners. Tasks run one after the other on
+/// Applies a node's dynamic TLS and SASL configs to its listeners. Tasks run sequentially on
 /// virtual threads. Shared by all loops, and guarded by this object.
 final class LiveSecurity implements SecurityUpdates {
   private static final Logger LOG = LoggerFactory.getLogger(LiveSecurity.class);
@@ -145,13 +145,13 @@ final class LiveSecurity implements SecurityUpdates {
         .anyMatch(key::startsWith);
   }
 
-  /// @return the faults of the parts that have kept their settings
+  /// @return the errors of the parts that kept their previous settings
   private List<String> applyAll(Map<String, String> wanted) {
     List<String> faults = new ArrayList<>();
     for (Target target : targets) {
       try {
         if (target.security.live().apply(target.part, wanted, target.use)) {
-          LOG.info("the listener {} is reconfigured: {}", target.name, target.security);
+          LOG.info("reconfigured the listener {}: {}", target.name, target.security);
         }
       } catch (IllegalArgumentException e) {
         LOG.error(
@@ -183,7 +183,7 @@ final class LiveSecurity implements SecurityUpdates {
         last.thenRunAsync(task, Thread::startVirtualThread)
             .exceptionally(
                 bug -> {
-                  LOG.error("a bug in the reconfiguration of listeners", bug);
+                  LOG.error("unexpected error while reconfiguring listeners", bug);
                   return null;
                 });
   }

@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings into force what is changed while the broker runs and concerns the whole process: the
-/// limits of connections, the listeners' TLS and SASL, and how logs are compacted. Owned by the
-/// quorum's loop.
+/// Applies dynamic configs that affect the whole process: connection limits, the listeners' TLS and
+/// SASL, and log cleaner settings. Owned by the quorum's loop.
 public final class LiveSettings {
   private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
 
@@ -51,9 +50,9 @@ public final class LiveSettings {
     this.inForce = settings.fixed();
   }
 
-  /// Follows a node that has not started yet.
+  /// Subscribes to a node's config changes. Call before the node starts.
   ///
-  /// @param loop the quorum's
+  /// @param loop the quorum's loop
   public static void follow(
       Node node,
       Loop loop,
@@ -103,7 +102,7 @@ public final class LiveSettings {
     }
   }
 
-  /// Unless there are no such limits, or others have been asked for since.
+  /// Does nothing if the limits are invalid or have been superseded.
   private void limitConnections(
       SortedMap<String, String> asked, @Nullable ConnectionLimits limits) {
     if (limits != null && !limitsDiffer(asked)) {
@@ -122,7 +121,7 @@ public final class LiveSettings {
       warnings.forEach(LOG::warn);
       return limits;
     } catch (StartRefused e) {
-      LOG.warn("the limits of connections stay as they are: {}", e.getMessage());
+      LOG.warn("keeping the current connection limits: {}", e.getMessage());
       return null;
     }
   }

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// `start --nodes`: a cluster on this machine for trying out, with a process for each node. Owned
-/// by the main thread; a signal's thread stops it.
+/// A local trial cluster for `start --nodes`, with one process per node. Owned by the main thread;
+/// the shutdown hook stops it.
 final class LocalCluster {
   private final LocalClusterPlan plan;
   private final PrintStream out;
@@ -31,7 +31,7 @@ final class LocalCluster {
     this.out = out;
   }
 
-  /// Says what would hold for each node.
+  /// Prints the effective settings of each node.
   void check(ConfigCatalogue catalogue) throws StartRefused {
     for (int id = 1; id <= plan.nodes().count(); id++) {
       out.println((id == 1 ? "" : "\n") + "NODE " + id + "\n");
@@ -39,7 +39,7 @@ final class LocalCluster {
     }
   }
 
-  /// Runs until a signal comes or no node is left.
+  /// Runs until a signal arrives or all nodes have exited.
   void run(ConfigCatalogue catalogue) throws StartRefused, IOException {
     requireFree(catalogue);
     Thread atSignal = Main.stopAtSignal(this::stop);
@@ -58,7 +58,7 @@ final class LocalCluster {
     }
   }
 
-  /// Before any file of a cluster that runs is written over.
+  /// Checks ports and locks first, so that no file of a running cluster is overwritten.
   private void requireFree(ConfigCatalogue catalogue) throws StartRefused, IOException {
     Set<String> warnings = new LinkedHashSet<>();
     for (int id = 1; id <= plan.nodes().count(); id++) {
@@ -70,7 +70,7 @@ final class LocalCluster {
       try {
         Server.withFreePorts(settings);
       } catch (StartRefused e) {
-        throw new StartRefused(e.getMessage() + "; --override port=19092 moves the cluster")
+        throw new StartRefused(e.getMessage() + "; use --override port=19092 to start the cluster on other ports")
             .forNow();
       }
     }
@@ -109,7 +109,7 @@ final class LocalCluster {
           LauncherName.in("./barnabas start "),
           typed(plan.file(ended.nodeId())));
     }
-    throw new StartRefused("none of the nodes that were started here is left");
+    throw new StartRefused("all nodes of this cluster have exited");
   }
 
   private static CompletableFuture<Object> firstToEnd(List<LocalClusterProcess> running) {
@@ -160,7 +160,7 @@ final class LocalCluster {
     out.println("  stop        " + Main.howToStop());
   }
 
-  /// A path as one types it into a shell here.
+  /// Formats a path for a shell in the working directory.
   private static String typed(Path path) {
     Path here = Path.of("").toAbsolutePath();
     String text = (path.startsWith(here) ? here.relativize(path) : path).toString();

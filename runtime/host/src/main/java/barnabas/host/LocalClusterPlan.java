@@ -20,10 +20,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The folders and settings of `start --nodes`. What was given holds for every node; the listener's
-/// port and that of the metrics are the first node's, and `log.dirs` is the folder around all.
+/// The directories and settings for `start --nodes`. The given settings apply to every node, except
+/// that the listener and metrics ports are the first node's and `log.dirs` is the parent of all
+/// nodes' directories.
 ///
-/// @param metrics the first node's address for metrics, if any
+/// @param metrics the first node's metrics address, if any
 record LocalClusterPlan(
     LocalNodes nodes,
     Path folder,
@@ -59,12 +60,14 @@ record LocalClusterPlan(
         || !List.of(LocalNodes.HOST, "localhost").contains(listeners.getFirst().bind().host())) {
       throw StartRefused.of(
           Listeners.BOUND,
-          "--nodes takes one listener on 127.0.0.1; for other addresses start each node by itself");
+          "--nodes requires a single listener on 127.0.0.1; for other addresses, start"
+              + " each node separately");
     }
     if (listeners.getFirst().security() != null) {
       throw StartRefused.of(
           Listeners.BOUND,
-          "--nodes takes a PLAINTEXT listener; for TLS and logins start each node by itself");
+          "--nodes requires a PLAINTEXT listener; for TLS and authentication, start each"
+              + " node separately");
     }
     return listeners.getFirst().bind().port();
   }
@@ -77,7 +80,7 @@ record LocalClusterPlan(
     }
     Path folder = first.directories().getFirst();
     if (first.directories().size() > 1) {
-      throw StartRefused.of("log.dirs", "--nodes takes one folder in log.dirs");
+      throw StartRefused.of("log.dirs", "--nodes requires a single directory in log.dirs");
     }
     if (DataDirectory.isOurs(folder)) {
       throw StartRefused.of(
@@ -135,7 +138,7 @@ record LocalClusterPlan(
     var properties = new Properties();
     properties.putAll(keys(nodeId));
     var text = new StringWriter();
-    properties.store(text, "Written anew by each start with --nodes.");
+    properties.store(text, "Overwritten by each start with --nodes.");
     DataDirectory.prepare(folder(nodeId));
     // A colon needs no escape in a value, and people read this file.
     Files.writeString(file(nodeId), text.toString().replace("\\:", ":"));

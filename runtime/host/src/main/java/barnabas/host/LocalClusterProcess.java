@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// The process of one node of `start --nodes`, as its parent sees it. Callable on any thread.
+/// The parent's handle on one node process of `start --nodes`. Callable on any thread.
 ///
-/// A node stops when its standard input ends. That is a pipe from the parent, so no node outlives
-/// the parent, however that dies.
+/// A node stops when its standard input closes. That is a pipe from the parent, so no node outlives
+/// the parent, however the parent dies.
 final class LocalClusterProcess {
 
   /// The variable that tells a node to watch its standard input, also after it has restarted
@@ -35,7 +35,7 @@ final class LocalClusterProcess {
     this.nodeId = nodeId;
     this.log = log;
     var builder = new ProcessBuilder(command(settings)).redirectError(log.toFile());
-    // They are in the file already, and would count before it.
+    // These are already in the file, and would override it.
     builder.environment().keySet().removeIf(name -> EnvironmentNames.key(name) != null);
     builder.environment().put(CHILD, "true");
     this.process = builder.start();
@@ -53,7 +53,7 @@ final class LocalClusterProcess {
     return words;
   }
 
-  /// In the node's own process: runs a task when the parent is gone or wants it to stop.
+  /// In the node's own process: runs a task when the parent exits or asks the node to stop.
   static void whenParentLetsGo(Runnable task) {
     Runnable waiting =
         () -> {
@@ -107,7 +107,7 @@ final class LocalClusterProcess {
     return exitCode() == 0 ? "was stopped" : "failed with exit code " + exitCode();
   }
 
-  /// Why it ended, by its own account if it gave one.
+  /// The reason for the exit, from the node's log if it printed one.
   String lastWords() throws IOException {
     String prefix = "barnabas: ";
     try (Stream<String> lines = Files.lines(log)) {
@@ -127,7 +127,7 @@ final class LocalClusterProcess {
     }
   }
 
-  /// Kills it if it takes too long, as one does that was suspended.
+  /// Kills the process if it takes too long to stop, as a suspended one does.
   ///
   /// @return whether it stopped cleanly
   boolean awaitStop() {

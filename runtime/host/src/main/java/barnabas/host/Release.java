@@ -6,21 +6,20 @@ import java.util.regex.Pattern;
 
 /// A release of Barnabas.
 ///
-/// @param name such as `0.3.0` or `0.3.0+TIME.COMMIT`; empty if it tells none
-/// @param levelMax the highest level of `barnabas.version` that it knows
+/// @param name such as `0.3.0` or `0.3.0+TIME.COMMIT`; empty if unknown
+/// @param levelMax the highest level of `barnabas.version` that it supports
 public record Release(String name, short levelMax) {
 
-  /// This one. The launcher knows which build it is.
+  /// The running release. The launcher supplies the build's name.
   public static final Release RUNNING =
       new Release(
           System.getProperty("barnabas.release", "0.3.0"),
           Features.highestLevel(Features.SUPPORTED));
 
-  /// Other releases read this line, so its words must stay.
+  /// Other releases parse this line, so it must not change.
   private static final String LINE = "Barnabas %s, which knows barnabas.version up to %s";
 
-  /// The release that has printed this for `start --check`. The first that knew clusters said
-  /// nothing of itself.
+  /// Parses the output of `start --check`. The first release with clusters printed no such line.
   static Release ofCheck(String printed) {
     Matcher line = Pattern.compile(LINE.formatted("(\\S+)", "(\\d{1,4})")).matcher(printed);
     return line.find()

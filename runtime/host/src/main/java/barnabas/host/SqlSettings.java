@@ -75,7 +75,7 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
       return null;
     }
     if (text.contains("://")) {
-      throw new IOException(key + " needs host:port or off; it has TLS if sql.listener has");
+      throw new IOException(key + " must be host:port or off; it uses TLS if sql.listener does");
     }
     Network.Address address =
         text.isEmpty()
@@ -86,7 +86,7 @@ record SqlSettings(ChildSettings keys) implements SqlPlan.Source {
       listener.checkOpen(
           key,
           key + " " + address + " would be open to other machines without encryption",
-          "https:// in front of sql.listener gives it TLS and logins",
+          "an https:// prefix on sql.listener enables TLS and authentication",
           keys.values());
     }
     return listener;

@@ -27,9 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `start --check`: what would hold if a broker were started with these settings. Starts nothing
-/// and writes nothing. The ports and folders of a broker that runs with these folders are no fault,
-/// so that its next settings can be checked beside it.
+/// Implements `start --check`, which validates the settings and prints their effective values. It
+/// starts nothing and writes nothing. Ports and directories held by a broker running on the same
+/// directories are not errors, so new settings can be checked before a restart.
 final class StartCheck {
   private static final String ROW = "  %-40s %s%n";
   private static final long METADATA_BYTES = 256 << 10;
@@ -39,7 +39,7 @@ final class StartCheck {
   private final ConfigCatalogue catalogue;
   private final ServerSettings settings;
 
-  /// Who has the folders now, or null.
+  /// The process that holds the directories, or null.
   private @Nullable String holder;
 
   private StartCheck(GivenSettings given, ConfigCatalogue catalogue) throws StartRefused {
@@ -48,9 +48,9 @@ final class StartCheck {
     this.settings = ServerSettings.checked(given, catalogue);
   }
 
-  /// Prints what would hold.
+  /// Prints the effective settings.
   ///
-  /// @throws StartRefused with one line if the broker would not start
+  /// @throws StartRefused with a one-line message if the broker would not start
   static void run(GivenSettings given, ConfigCatalogue catalogue, PrintStream out)
       throws StartRefused {
     var check = new StartCheck(given, catalogue);
@@ -96,7 +96,7 @@ final class StartCheck {
     List<String> lines = new ArrayList<>();
     for (ListenerSetting listener : settings.listeners()) {
       lines.add(
-          "%s at %s, clients are told %s%s"
+          "%s at %s, advertised as %s%s"
               .formatted(
                   listener.name(),
                   listener.bind(),
@@ -105,7 +105,7 @@ final class StartCheck {
     }
     for (ListenerSetting controller : settings.membership().cluster().controllerListeners()) {
       lines.add(
-          "%s at %s, other nodes are told %s%s"
+          "%s at %s, advertised to other nodes as %s%s"
               .formatted(
                   controller.name(),
                   controller.bind(),
@@ -144,9 +144,9 @@ final class StartCheck {
     List<String> lines = new ArrayList<>();
     lines.add("this is node " + settings.nodeId() + ", " + settings.membership().roleWords());
     cluster.discovery().voters().forEach(voter -> lines.add("voter: " + voter));
-    cluster.discovery().bootstrap().forEach(each -> lines.add("asks for the quorum at " + each));
+    cluster.discovery().bootstrap().forEach(each -> lines.add("discovers the quorum at " + each));
     if (cluster.interBrokerListener() != null) {
-      lines.add("brokers reach each other by the listener " + cluster.interBrokerListener());
+      lines.add("inter-broker listener: " + cluster.interBrokerListener());
     }
     return lines;
   }
@@ -163,8 +163,8 @@ final class StartCheck {
     }
   }
 
-  /// Whether the address is this machine's, and somebody listens there. Java tells why a port can't
-  /// be had only in the words of the system's language.
+  /// Whether the address is local and has a listener. Java reports why a bind failed only in a
+  /// localized message.
   static boolean isListenedAt(Network.Address address) {
     try (var socket = new Socket(Proxy.NO_PROXY)) {
       HostNetwork.checkFree(new Network.Address(address.host(), 0));
@@ -200,7 +200,7 @@ final class StartCheck {
     long allowedBytes = MemoryLimit.bytes();
     ConnectionLimits connections = settings.connectionLimits();
     return List.of(
-        "heap %s; requests and answers %s each; %s"
+        "heap %s; requests and responses %s each; %s"
             .formatted(
                 size(Runtime.getRuntime().maxMemory()),
                 size(NodeConfiguration.requestBytesMax(settings)),

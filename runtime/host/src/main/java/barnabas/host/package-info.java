@@ -1,3 +1,6 @@
-/// The process of a broker: files, configuration, main.
+/// The broker process: reads the settings, creates the real disks, network and loops, and runs a
+/// node and its services on them.
+///
+/// Start with [Main], then [Server].
 @org.jspecify.annotations.NullMarked
 package barnabas.host;

@@ -63,7 +63,7 @@ class SecuritySettingsTest {
           listeners=SASL_PLAINTEXT://:9092 | without encryption
           listeners=SSL://:9092 ssl.client.auth=requested | without authentication
           listeners=SSL://:9092 ssl.client.auth=required ssl.truststore.certificates= | and a trust store
-          metrics.listener=0.0.0.0:9404 | https:// in front
+          metrics.listener=0.0.0.0:9404 | an https:// prefix
           metrics.listener=https://1 listener.name.metrics.ssl.client.auth=requested ssl.truststore.certificates= | need ssl.truststore.location
           sasl.enabled.mechanisms= | sasl.enabled.mechanisms is not set
           sasl.enabled.mechanisms=SCRAM | there are SCRAM-SHA-256
@@ -89,17 +89,17 @@ class SecuritySettingsTest {
       delimiter = '|',
       textBlock =
           """
-          authorizer.class.name= | may do everything
-          super.users= | nobody may create a first ACL
-          super.users=User:a,User:b | which is nobody
+          authorizer.class.name= | has full access
+          super.users= | no user can create the first ACL
+          super.users=User:a,User:b | which matches no principal
           super.users=User:CN=a,emailAddress=b | which is User:CN=a,1.2.840.113549.1.9.1=#160162
-          super.users=admin | which is nobody
+          super.users=admin | which matches no principal
           ssl.client.auth=required | set listener.name.sasl_ssl.ssl.client.auth
           listener.name.sasl.ssl.ssl.client.auth=required | no such listener
           listener.name.sasl_ssl.scram.sha.512.sasl.jaas.config=x | no such listener or mechanism
           listener.name.sasl_ssl.ssl.clientauth=required | unknown key
           listeners=SASL_PLAINTEXT://127.0.0.1:1 | no listener has TLS
-          CLUSTER controller.listener.names=OLD,QUORUM listeners=SASL_SSL://:2,OLD://127.0.0.1:1 | User:ANONYMOUS at OLD
+          CLUSTER controller.listener.names=OLD,QUORUM listeners=SASL_SSL://:2,OLD://127.0.0.1:1 | User:ANONYMOUS on OLD
           initial.users.file=none | no users are created
           """)
   void whatIsProbablyNotMeantCausesAWarning(String change, String words) throws StartRefused {
@@ -135,7 +135,7 @@ class SecuritySettingsTest {
   void aLocalClusterDoesNotTurnASecuredListenerIntoAPlainOne() {
     assertThatThrownBy(
             () -> LocalClusterPlan.of(3, given("listeners=SASL_SSL://127.0.0.1:1"), CATALOGUE))
-        .hasMessageContaining("takes a PLAINTEXT listener");
+        .hasMessageContaining("requires a PLAINTEXT listener");
   }
 
   @Test

@@ -3,26 +3,26 @@ package barnabas.host.child;
 import barnabas.connect.Message;
 import java.io.IOException;
 
-/// A process that the broker has started. Callable on any thread.
+/// A child process of the broker. Callable on any thread.
 public interface Child {
   long pid();
 
-  /// Does not wait. A process that has long stopped reading loses it.
+  /// Sends without blocking. The message is dropped if the process stopped reading long ago.
   void tell(Message message);
 
-  /// Asks it to end.
+  /// Asks the process to exit.
   void stop();
 
   void kill();
 
-  /// Hears a child, on its supervisor's loop: its messages in order, and then its end.
+  /// Receives a child's messages in order, and then its exit, on the supervisor's loop.
   interface Listener {
     void said(Message message);
 
     void ended(int exitCode);
   }
 
-  /// Starts one, or throws a line for the user.
+  /// Starts a child, or throws with a message for the user.
   interface Starter {
     Child start(Listener listener) throws IOException;
   }

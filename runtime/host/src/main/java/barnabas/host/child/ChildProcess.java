@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A process that speaks in [Message]s. Its pipes have threads of their own, so one that neither
-/// reads nor ends holds nobody up. Callable on any thread.
+/// A child process that exchanges [Message]s over its standard streams. The pipes have dedicated
+/// threads, so a hung process blocks no caller. Callable on any thread.
 public final class ChildProcess implements Child {
   private static final Logger LOG = LoggerFactory.getLogger(ChildProcess.class);
   private static final int LINE_LETTERS_MAX = 32 << 10;
 
-  /// Lines that wait for the loop. A process that prints more waits itself.
+  /// Lines queued for the loop. A process that prints more is blocked.
   private static final int WAITING_MAX = 64;
 
   /// Messages that wait for the process to read them.
@@ -51,7 +51,7 @@ public final class ChildProcess implements Child {
           this::thread,
           new ThreadPoolExecutor.DiscardPolicy());
 
-  /// Of the loop.
+  /// Owned by the loop.
   private boolean over;
 
   private ChildProcess(Process process, Loop loop, Listener listener) {
@@ -60,7 +60,7 @@ public final class ChildProcess implements Child {
     this.listener = listener;
   }
 
-  /// @param orders all that it needs to begin
+  /// @param orders the messages that the process needs before it begins
   public static ChildProcess start(
       List<String> command, List<Message> orders, Loop loop, Listener listener) throws IOException {
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -83,7 +83,7 @@ public final class ChildProcess implements Child {
     send(message.line());
   }
 
-  /// Its input stays open: the end of that tells it that the broker is gone.
+  /// Standard input stays open: its end would signal that the broker has exited.
   @Override
   public void stop() {
     process.toHandle().destroy();
@@ -103,7 +103,7 @@ public final class ChildProcess implements Child {
             in.write(lines.getBytes(UTF_8));
             in.flush();
           } catch (IOException e) {
-            LOG.debug("process {} has ended before it read its orders", pid(), e);
+            LOG.debug("process {} exited before reading its input", pid(), e);
           }
         });
   }
@@ -136,16 +136,16 @@ public final class ChildProcess implements Child {
         }
       }
     } catch (IOException e) {
-      LOG.warn("the output of process {} can't be read: {}", pid(), e.getMessage());
+      LOG.warn("failed to read the output of process {}: {}", pid(), e.getMessage());
     }
   }
 
-  /// A message that was cut may lack fields, such as the labels of a metric.
+  /// A truncated message may lack fields, such as the labels of a metric.
   private void heard(String line) {
     if (line.length() < LINE_LETTERS_MAX) {
       passOn(Message.parse(line));
     } else {
-      LOG.debug("a line of process {} is too long, and is dropped", pid());
+      LOG.debug("dropped an oversized line from process {}", pid());
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/// One process, from its start to its end. One that is silent for too long is killed. Owned by the
+/// Monitors one child process from start to exit, and kills it if its heartbeats stop. Owned by the
 /// supervisor's loop.
 final class ChildRun implements Child.Listener {
   private static final int SIGNAL_EXIT_CODE = 128;
@@ -36,8 +36,8 @@ final class ChildRun implements Child.Listener {
   private List<CounterReading> samples = List.of();
   private List<CounterReading> nextSamples = new ArrayList<>();
 
-  /// @param asked whether it was told to stop
-  /// @param readyMs for how long it ran; -1 if it did not come up
+  /// @param asked whether the process was asked to stop
+  /// @param readyMs how long it was ready; -1 if it never became ready
   record End(boolean asked, long readyMs, String reason) {}
 
   private ChildRun(
@@ -62,7 +62,7 @@ final class ChildRun implements Child.Listener {
     var run = new ChildRun(loop, role, owner, changed, ended);
     run.child = starter.start(run);
     run.killAfter(RestartPolicy.START_MS_MAX, role.notReady());
-    role.log().info("{} starts as process {}", role.name(), run.pid());
+    role.log().info("started {} as process {}", role.name(), run.pid());
     return run;
   }
 
@@ -74,7 +74,7 @@ final class ChildRun implements Child.Listener {
     return readyNanos != null && !stopping;
   }
 
-  /// Whether it is ready and its heartbeats come.
+  /// Whether the process is ready and sending heartbeats.
   boolean isUp() {
     return isReady() && !silent;
   }
@@ -83,11 +83,11 @@ final class ChildRun implements Child.Listener {
     return samples;
   }
 
-  /// Does nothing if it stops already.
+  /// Does nothing if the process is already stopping.
   void stop(String why) {
     if (!stopping) {
       stopping = true;
-      log.info("{} stops, since {}", role.name(), why);
+      log.info("stopping {}: {}", role.name(), why);
       owner.gone();
       child().stop();
       killAfter(RestartPolicy.STOP_MS_MAX, "it did not stop");
@@ -123,7 +123,7 @@ final class ChildRun implements Child.Listener {
           CHANGED,
           VERDICT -> {
         if (!owner.asked(message, child())) {
-          log.warn("{} sent {}, which is not its message", role.name(), message);
+          log.warn("{} sent an unexpected message: {}", role.name(), message);
         }
       }
     }
@@ -142,12 +142,12 @@ final class ChildRun implements Child.Listener {
       return overdue;
     }
     if (exitCode > SIGNAL_EXIT_CODE) {
-      return "it got signal " + (exitCode - SIGNAL_EXIT_CODE);
+      return "it was killed by signal " + (exitCode - SIGNAL_EXIT_CODE);
     }
     if (problem.contains("OutOfMemoryError")) {
       return "it ran out of memory; raise -Xmx in " + role.optionsKey();
     }
-    return problem.isEmpty() ? "its exit code is " + exitCode + "; see " + role.details() : problem;
+    return problem.isEmpty() ? "it exited with code " + exitCode + "; see " + role.details() : problem;
   }
 
   private void ready(Message message) {
@@ -161,11 +161,11 @@ final class ChildRun implements Child.Listener {
   private void heartbeat() {
     samples = nextSamples;
     nextSamples = new ArrayList<>();
-    // It has outlived whatever went wrong.
+    // The process survived the last reported problem.
     problem = "";
     silent = false;
     if (!stopping) {
-      killAfter(RestartPolicy.SILENCE_MS_MAX, "it gave no sign of life");
+      killAfter(RestartPolicy.SILENCE_MS_MAX, "it sent no heartbeat");
       silence =
           loop.after(
               RestartPolicy.DOWN_AFTER_MS,
@@ -185,7 +185,7 @@ final class ChildRun implements Child.Listener {
             () -> {
               overdue =
                   why + " within " + ms / 1_000 + " s" + (problem.isEmpty() ? "" : ": ") + problem;
-              log.warn("{} is killed: {}", role.name(), overdue);
+              log.warn("killing {}: {}", role.name(), overdue);
               child().kill();
             });
   }

@@ -4,7 +4,7 @@ import barnabas.connect.JavaCommands;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Command lines for children, with the broker's own Java.
+/// Builds command lines for child JVMs, which use the broker's own Java installation.
 public final class Jvm {
   private static final List<String> FLAGS =
       List.of(
@@ -44,9 +44,9 @@ public final class Jvm {
     return command;
   }
 
-  /// The flags of a process that runs for long.
+  /// The flags of a long-running process.
   ///
-  /// @param options of the operator, which replace the usual ones
+  /// @param options the operator's options, which override the defaults
   public static List<String> lasting(List<String> options) {
     List<String> flags = new ArrayList<>(LASTING_FLAGS);
     flags.addAll(options);

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// At most one process of a role, and the pauses between those that fail. Owned by its supervisor's
-/// loop.
+/// Runs at most one process of a role, and restarts it with backoff when it fails. Owned by its
+/// supervisor's loop.
 public final class RestartPolicy {
   /// Longer than the 60 s after which a client says why it can't reach its brokers.
   public static final long START_MS_MAX = 180_000;
@@ -38,18 +38,18 @@ public final class RestartPolicy {
 
   /// The supervisor.
   public interface Owner {
-    /// The process serves from now on.
+    /// The process has become ready.
     void ready(Message ready);
 
-    /// It serves no longer, if it ever did.
+    /// The process is stopping or has exited.
     void gone();
 
-    /// Something may be different now, or a pause is over.
+    /// The state may have changed, or a backoff has elapsed.
     void changed();
 
-    /// A message that only one role knows.
+    /// Handles a message that is specific to one role.
     ///
-    /// @return whether it is one of this role's
+    /// @return whether this role expects the message
     default boolean asked(Message question, Child child) {
       return false;
     }
@@ -69,7 +69,7 @@ public final class RestartPolicy {
         : reason.substring(0, REASON_LETTERS_MAX) + "…";
   }
 
-  /// Does nothing while there is a process, or a pause.
+  /// Does nothing while a process runs or a backoff is pending.
   public void start(Child.Starter starter) {
     if (run != null || pause != null) {
       return;
@@ -81,14 +81,14 @@ public final class RestartPolicy {
     }
   }
 
-  /// Does nothing if there is no process, or it stops already.
+  /// Does nothing if there is no process, or it is already stopping.
   public void stop(String why) {
     if (run != null) {
       run.stop(why);
     }
   }
 
-  /// Lets the next start be at once.
+  /// Resets the backoff, so that the next start is immediate.
   public void forgetFailures() {
     pauses.reset();
     if (pause != null) {
@@ -111,7 +111,7 @@ public final class RestartPolicy {
     return run == null ? -1 : run.pid();
   }
 
-  /// Why the last process did not come up; empty if it did.
+  /// Why the last process failed to start; empty if it started.
   public String failure() {
     return shortened(failure);
   }
@@ -148,9 +148,9 @@ public final class RestartPolicy {
     long pauseMs = pauses.nextMs();
     role.log()
         .warn(
-            "{} {}, and is started again in {} s: {}",
+            "{} {}; restarting in {} s: {}",
             role.name(),
-            hasRun ? "has ended" : "did not come up",
+            hasRun ? "exited" : "failed to start",
             pauseMs / 1_000,
             reason);
     failure = hasRun ? "" : reason;

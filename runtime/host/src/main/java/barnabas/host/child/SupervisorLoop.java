@@ -9,23 +9,24 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The loop of a supervisor. It may block, and the broker goes on without it after a bug. Callable
-/// on any thread.
+/// The event loop of a supervisor. It may block, and an unexpected exception on it does not stop
+/// the broker. Callable on any thread.
 public final class SupervisorLoop {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorLoop.class);
 
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private final HostLoop loop;
 
-  /// @param failed hears the reason why nothing is watched any more
+  /// @param failed receives the reason if supervision ends unexpectedly
   public SupervisorLoop(String name, Consumer<String> failed) {
     this.loop =
         HostLoop.blocking(
             name,
             Meter.NONE,
             (_, bug) -> {
-              LOG.error("a bug on {}; its processes are not watched until a restart", name, bug);
-              failed.accept("a bug in the broker: " + bug);
+              LOG.error("unexpected error on {}; its processes are unsupervised until the broker"
+                  + " restarts", name, bug);
+              failed.accept("unexpected error in the broker: " + bug);
               stopped.complete(false);
             });
   }

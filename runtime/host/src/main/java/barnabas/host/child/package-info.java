@@ -1,4 +1,5 @@
-/// Processes that a broker starts and keeps running, for Kafka Connect and for SQL. `RestartPolicy`
-/// starts one again when it ends, `ChildRun` watches one, and `ChildProcess` has its pipes.
+/// Starts and supervises the child processes of Kafka Connect and SQL.
+///
+/// Start with [RestartPolicy].
 @org.jspecify.annotations.NullMarked
 package barnabas.host.child;

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 
-/// Finds settings that are each valid, but let in others than whoever wrote them expects.
+/// Detects security settings that are individually valid but grant or deny access in ways the
+/// operator is unlikely to intend.
 final class AccessKeys {
   private static final List<String> AUTHORIZERS =
       List.of(
@@ -51,7 +52,7 @@ final class AccessKeys {
     String name = text(AUTHORIZER_KEY);
     if (name.isEmpty() && listeners.stream().anyMatch(ListenerSetting::authenticates)) {
       warnings.add(
-          "whoever has logged in may do everything, and ACLs don't count; set "
+          "ACLs are not enforced, so every authenticated user has full access; set "
               + AUTHORIZER_KEY
               + "="
               + AUTHORIZERS.getFirst());
@@ -66,12 +67,12 @@ final class AccessKeys {
   private void checkSuperUsers() {
     AccessPolicy policy = AccessPolicy.of(given);
     if (policy != null && policy.superUsers().isEmpty() && !policy.allowsWithoutAcls()) {
-      warnings.add(SUPER_USERS_KEY + " is not set, so nobody may create a first ACL");
+      warnings.add(SUPER_USERS_KEY + " is not set, so no user can create the first ACL");
     }
     for (String principal : AccessPolicy.superUsers(given)) {
       if (!principal.startsWith("User:") || principal.lastIndexOf("User:") > 0) {
         warnings.add(
-            "%s has %s, which is nobody; its form is User:alice;User:bob"
+            "%s contains %s, which matches no principal; the format is User:alice;User:bob"
                 .formatted(SUPER_USERS_KEY, principal));
       }
       String misspelling = Subjects.misspelling(principal);
@@ -112,7 +113,7 @@ final class AccessKeys {
               || each.name().equals(cluster.interBrokerListener());
       if (forNodes && each.security() == null) {
         warnings.add(
-            "other nodes are %s at %s, and are refused there; secure that listener, or add them to %s"
+            "other nodes connect as %s on %s, and will be denied; secure that listener, or add them to %s"
                 .formatted(Principal.ANONYMOUS, each.name(), SUPER_USERS_KEY));
       }
     }
@@ -145,7 +146,7 @@ final class AccessKeys {
         text("ssl.client.auth").equalsIgnoreCase("required") && !given.containsKey(own);
     if (expected && security.sessions().protocol() == SecurityProtocol.SASL_SSL) {
       warnings.add(
-          "ssl.client.auth does not hold for %s, which has logins; set %s"
+          "ssl.client.auth does not apply to %s, which uses SASL; set %s"
               .formatted(listener, own));
     }
   }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// How many connections single addresses may have, as a setting says it.
+/// Parses the per-address connection limits of `max.connections.per.ip.overrides`.
 public final class AddressLimits {
   public static final String KEY = "max.connections.per.ip.overrides";
 

@@ -20,11 +20,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads Kafka's keys for a node of a cluster, and refuses what would keep nodes from each other.
+/// Reads Kafka's cluster settings for a node, and rejects those that would keep nodes from reaching
+/// each other.
 ///
-/// The first node of a cluster may have the same settings as a single node: it is its own only
-/// voter. Such a node is never refused for keys that only a cluster needs. It gets a warning and
-/// runs on its own.
+/// The first node of a cluster may have the same settings as a single node, with itself as the only
+/// voter. Such a node never fails to start over keys that only a cluster needs: it logs a warning
+/// and runs standalone.
 public final class ClusterKeys {
   public static final String CONTROLLER_MECHANISM = "sasl.mechanism.controller.protocol";
   public static final String BROKER_MECHANISM = "sasl.mechanism.inter.broker.protocol";
@@ -117,7 +118,7 @@ public final class ClusterKeys {
     if (listeners.controllerNames().isEmpty()) {
       throw StartRefused.of(
           CONTROLLER_NAMES,
-          CONTROLLER_NAMES + " is not set, so nothing says how the controllers are secured");
+          CONTROLLER_NAMES + " is not set, so the controllers' security protocol is unknown");
     }
     ListenerProtocols protocols = listeners.protocols();
     Map<String, ClientSecurity> dialling = new TreeMap<>();
@@ -198,7 +199,7 @@ public final class ClusterKeys {
     }
     if (voters.size() == 2) {
       warnings.add(
-          QuorumKeys.voterKey(given) + " has two voters, so neither may fail; of three, one may");
+          QuorumKeys.voterKey(given) + " has two voters, which tolerate no failure; three tolerate one");
     }
   }
 
@@ -221,7 +222,7 @@ public final class ClusterKeys {
     if (!broker && !listeners.excludeClients()) {
       throw StartRefused.of(
           BOUND,
-          "%s lacks broker, so %s must have only what is in %s"
+          "%s does not include broker, so %s may contain only the listeners in %s"
               .formatted(ROLES, BOUND, CONTROLLER_NAMES));
     }
 
@@ -231,7 +232,7 @@ public final class ClusterKeys {
           "%s has port %d for this node, but its listener %s has port %d"
               .formatted(VOTERS, voter.port(), own.name(), own.bind().port());
       if (forClients.stream().anyMatch(each -> each.bind().port() == voter.port())) {
-        throw StartRefused.of(VOTERS, line + "; voters are not reached at the port for clients");
+        throw StartRefused.of(VOTERS, line + "; voters cannot use the client port");
       }
       warnings.add(line + "; that works only if the port is forwarded");
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A node's place in a cluster as the settings have it: [ClusterSettings] before there is a
-/// network.
+/// A node's configured role and peers in a cluster. Becomes [ClusterSettings] once the network
+/// exists.
 public record ClusterPlace(
     Discovery discovery,
     boolean broker,

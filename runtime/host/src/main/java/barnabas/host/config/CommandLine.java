@@ -13,13 +13,13 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What `start` was called with.
+/// The parsed arguments of `start`.
 ///
 /// @param file a properties file
-/// @param overrides settings that go before all others
-/// @param nodes how many to run as a cluster on this machine; 0 for one in this process
-/// @param hasPort whether `--port` was given, whose value is among the overrides
-/// @param check whether to say what would hold instead of starting
+/// @param overrides settings that take precedence over all others
+/// @param nodes how many to run as a local cluster; 0 for one node in this process
+/// @param hasPort whether `--port` was given; its value is among the overrides
+/// @param check whether to print the effective settings instead of starting
 public record CommandLine(
     @Nullable Path file,
     Map<String, String> overrides,
@@ -28,7 +28,7 @@ public record CommandLine(
     boolean check,
     boolean help) {
 
-  /// Kafka's older key, which counts where no listeners are set.
+  /// Kafka's legacy key, which applies if no listeners are set.
   private static final String PORT_KEY = "port";
 
   public static final String USAGE =
@@ -89,7 +89,8 @@ public record CommandLine(
         throw usage(
             "argument "
                 + (index + 1)
-                + " is no option and not the properties file; a value with blanks needs quotes");
+                + " is neither an option nor the properties file; quote values that contain"
+                + " spaces");
       } else if (file == null) {
         file = path(argument);
       } else {
@@ -129,7 +130,7 @@ public record CommandLine(
     }
   }
 
-  /// An option's value: behind its `=`, or else the next argument. Empty if there is none.
+  /// An option's value: after its `=`, or else the next argument. Empty if there is none.
   private static String value(String option, List<String> left) {
     int equals = option.indexOf('=');
     return equals >= 0 ? option.substring(equals + 1) : left.isEmpty() ? "" : left.removeLast();
@@ -154,7 +155,7 @@ public record CommandLine(
         : argument;
   }
 
-  /// The shell makes several arguments of a secret that has blanks and no quotes.
+  /// The shell splits an unquoted secret that contains spaces into several arguments.
   private static boolean followsSecret(List<String> arguments, int index) {
     for (String earlier : arguments.subList(0, index)) {
       if (SecretKeys.WORD.matcher(earlier).region(0, earlier.lastIndexOf('=') + 1).find()) {
@@ -176,7 +177,7 @@ public record CommandLine(
       return Path.of(argument);
     } catch (InvalidPathException e) {
       throw new StartRefused(
-          "this process can't name the file %s (%s); a UTF-8 locale helps, such as LC_ALL=C.UTF-8"
+          "cannot represent the file name %s (%s); use a UTF-8 locale, such as LC_ALL=C.UTF-8"
               .formatted(argument, e.getReason()));
     }
   }
@@ -191,7 +192,7 @@ public record CommandLine(
 
   private static StartRefused usage(String line) {
     return new StartRefused(
-        line + LauncherName.in(" (./barnabas start --help tells more)"),
+        line + LauncherName.in(" (see ./barnabas start --help)"),
         StartRefused.USAGE_EXIT_CODE);
   }
 }

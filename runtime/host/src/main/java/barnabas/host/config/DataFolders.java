@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Where the data lies: reads `log.dirs` and, where that is not given, `log.dir`. A folder that
-/// nobody would make by that name is refused, since an empty cluster would start in it.
+/// Resolves the log directories from `log.dirs`, or else `log.dir`. A path that looks like a
+/// mistake is rejected, because an empty cluster would start in it.
 final class DataFolders {
   private static final String KEY = "log.dirs";
   private static final String OLDER_KEY = "log.dir";
 
-  /// What a shell, Windows, a browser or another format would understand: variables, drives,
-  /// addresses, semicolons between folders, and quotes or brackets that belong to a list.
+  /// Syntax of a shell, Windows, a browser or another format: variables, drives, URLs, semicolons
+  /// between paths, and the quotes or brackets of a list.
   private static final Pattern STRANGE =
       Pattern.compile(
           "~.*|\\$.*|.*\\$[{(].*|%\\w+%.*|[A-Za-z]:.*|\\w+://.*|.*;\\s*/.*"
@@ -63,14 +63,14 @@ final class DataFolders {
     if (setting.written().contains("#") && !setting.value().contains("#")) {
       warnings.add(
           setting.about(
-              ("what begins with # behind %s is taken for a comment; put the value in quotes if it"
-                      + " is not")
+              ("the text from # on in %s is treated as a comment; put the value in quotes"
+                  + " if it is not")
                   .formatted(setting.key())));
     }
     return folders;
   }
 
-  /// The one that counts, or null if neither names a folder.
+  /// The setting that applies, or null if neither names a directory.
   private static @Nullable Setting setting(GivenSettings given) {
     for (String key : List.of(KEY, OLDER_KEY)) {
       Setting setting = given.get(key);
@@ -88,8 +88,8 @@ final class DataFolders {
       if (STRANGE.matcher(element).matches() && !DataDirectory.isOurs(folder)) {
         throw StartRefused.of(
             setting.key(),
-            ("%s: nothing expands or converts '%s'; write the folder's whole path, such as"
-                    + " /srv/barnabas")
+            ("%s: '%s' is not expanded or converted; write the full path, such as"
+                + " /srv/barnabas")
                 .formatted(setting.key(), element));
       }
       if (folders.contains(folder)) {
@@ -134,8 +134,8 @@ final class DataFolders {
     } catch (InvalidPathException e) {
       throw StartRefused.of(
           key,
-          ("%s: this process can't name the folder %s (%s); a UTF-8 locale helps, such as"
-                  + " LC_ALL=C.UTF-8")
+          ("%s: cannot represent the directory name %s (%s); use a UTF-8 locale, such as"
+              + " LC_ALL=C.UTF-8")
               .formatted(key, element, e.getReason()));
     }
   }

@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which environment variable stands for which key, in the way of Kafka's container images.
+/// Maps environment variable names to config keys, as Kafka's container images do.
 public final class EnvironmentNames {
 
-  /// What the images' scripts read themselves.
+  /// Variables that the images' own scripts read.
   private static final Set<String> NO_SETTINGS =
       Set.of(
           "KAFKA_VERSION",
@@ -27,7 +27,7 @@ public final class EnvironmentNames {
           "KAFKA_GC_LOG_OPTS",
           "KAFKA_HOME");
 
-  /// What Kubernetes gives every container while there is a service called `kafka`.
+  /// Variables that Kubernetes sets in every container if there is a service called `kafka`.
   private static final Pattern SERVICE_LINKS =
       Pattern.compile("KAFKA_(SERVICE_(HOST|PORT(_\\w+)?)|PORT(_\\d+_(TCP|UDP)(_\\w+)?)?)");
 
@@ -38,7 +38,7 @@ public final class EnvironmentNames {
 
   private EnvironmentNames() {}
 
-  /// The key that a variable stands for, or null if it is no setting.
+  /// The key that a variable stands for, or null if it is not a setting.
   public static @Nullable String key(String variable) {
     if (variable.equals("CLUSTER_ID") || variable.equals("KAFKA_KRAFT_CLUSTER_ID")) {
       return "cluster.id";

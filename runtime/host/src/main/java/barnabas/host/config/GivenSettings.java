@@ -13,12 +13,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The settings as they were given, by Kafka's keys: from a properties file, from the environment
-/// in the way of Kafka's container images, and from the command line. Later ones replace earlier
-/// ones. Immutable.
+/// The unvalidated settings, merged from a properties file, environment variables (as in Kafka's
+/// container images) and the command line. Later sources override earlier ones. Immutable.
 ///
 /// @param settings by key
-/// @param warnings what was read in one of several ways, a line each
+/// @param warnings one line for each ambiguous input
 public record GivenSettings(SortedMap<String, Setting> settings, List<String> warnings) {
 
   /// Variables that look like settings but begin with the name of this broker.
@@ -45,7 +44,7 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
       for (Setting setting : SettingsFile.read(commandLine.file(), catalogue, warnings)) {
         Setting earlier = settings.put(setting.key(), setting);
         if (earlier != null) {
-          warnings.add(setting.about(setting.key() + " is given again; this one counts"));
+          warnings.add(setting.about(setting.key() + " is set more than once; this value is used"));
         }
       }
     }
@@ -101,7 +100,7 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
     String ofKafka = "KAFKA_" + variable.substring(OWN_PREFIX.length());
     String key = EnvironmentNames.key(ofKafka);
     if (key != null && catalogue.broker(key) != null) {
-      warnings.add(variable + " is no setting; the variable for " + key + " is " + ofKafka);
+      warnings.add(variable + " is not a setting; the variable for " + key + " is " + ofKafka);
     }
   }
 
@@ -112,8 +111,8 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
       warnings.add(
           setting.about(
               setting.key()
-                  + " is in the list of processes, for every user of this machine to see;"
-                  + " give it in a file, or as ${env:VARIABLE}"));
+                  + " is visible to every user of this machine in the list of processes; set it"
+                  + " in a file, or as ${env:VARIABLE}"));
     }
   }
 

@@ -3,7 +3,8 @@ package barnabas.host.config;
 import barnabas.metadata.config.ConfigCatalogue;
 import java.util.SortedMap;
 
-/// How the times of groups of the consumer protocol have to fit together.
+/// Validates the session timeout and heartbeat interval settings of the consumer group protocol
+/// against each other.
 final class GroupTimes {
   private static final String SESSION = "session.timeout.ms";
   private static final String HEARTBEAT = "heartbeat.interval.ms";
@@ -16,7 +17,7 @@ final class GroupTimes {
     this.catalogue = catalogue;
   }
 
-  /// @throws StartRefused in one line if they don't
+  /// @throws StartRefused if they are inconsistent
   static void check(SortedMap<String, String> given, ConfigCatalogue catalogue)
       throws StartRefused {
     GroupTimes times = new GroupTimes(given, catalogue);

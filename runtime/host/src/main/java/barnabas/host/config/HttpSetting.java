@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The address of an HTTP endpoint as a setting has it: `host:port`, with `http://` or `https://`
-/// in front if one likes, or a port alone, which is one of this machine's loopback address.
+/// The configured address of an HTTP endpoint: `host:port` with an optional `http://` or `https://`
+/// prefix, or a port alone, which means the loopback address.
 public record HttpSetting(Network.Address address, boolean secure) {
   private static final String METRICS_KEY = "metrics.listener";
   private static final String SCHEME = "http://";
@@ -34,8 +34,8 @@ public record HttpSetting(Network.Address address, boolean secure) {
     return new HttpSetting(new Network.Address(host, port), secure);
   }
 
-  /// Null if metrics are told nowhere. Without `https://`, nobody has to say who they are, so an
-  /// address that other machines reach needs the same leave as a plain listener.
+  /// Null if metrics are disabled. Without `https://` there is no authentication, so a non-loopback
+  /// address needs the same opt-in as a plaintext listener.
   static @Nullable ListenerSetting metrics(
       SortedMap<String, String> given, List<ListenerSetting> listeners, List<String> warnings)
       throws StartRefused {
@@ -76,7 +76,7 @@ public record HttpSetting(Network.Address address, boolean secure) {
     return own;
   }
 
-  /// Whether an endpoint has `sasl.` keys behind its own prefix.
+  /// Whether an endpoint has `sasl.` keys under its own prefix.
   public static boolean hasOwnUsers(String name, SortedMap<String, String> given) {
     String prefix = "listener.name." + name.toLowerCase(Locale.ROOT) + ".";
     return given.keySet().stream()
@@ -94,7 +94,7 @@ public record HttpSetting(Network.Address address, boolean secure) {
                 key,
                 listener.bind(),
                 listener.security() == null ? "authentication" : "encryption");
-    return listener.checkOpen(key, danger, "https:// in front gives it TLS and logins", given);
+    return listener.checkOpen(key, danger, "an https:// prefix enables TLS and authentication", given);
   }
 
   /// The value for the same listener at another port.

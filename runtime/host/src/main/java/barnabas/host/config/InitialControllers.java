@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the first voters of a cluster that is configured with bootstrap servers only. Kafka takes
-/// them from `kafka-storage format` (KIP-853); here they are a setting.
+/// Reads the initial voters of a cluster that is configured with bootstrap servers only. Kafka
+/// takes them from `kafka-storage format` (KIP-853); here they are a setting.
 final class InitialControllers {
   static final String KEY = "initial.controllers";
 

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads the users of a fresh cluster.
+/// Reads `initial.users.file`, the users that a new cluster is created with.
 final class InitialUsersFile {
   static final String KEY = "initial.users.file";
 
   private InitialUsersFile() {}
 
-  /// A file that is gone is no fault: it may be deleted after the first start.
+  /// A missing file is not an error: it may be deleted after the first start.
   static List<InitialUser> read(String name, List<String> warnings) throws StartRefused {
     try {
       Path file = Path.of(name);

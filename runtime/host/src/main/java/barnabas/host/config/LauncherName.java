@@ -1,7 +1,7 @@
 package barnabas.host.config;
 
-/// What the user types to call this program: `./barnabas` in the sources' folder, as all texts have
-/// it, or what the launcher of an installed package says.
+/// The command name to show in messages: `./barnabas` in a source checkout, or the name that an
+/// installed package's launcher supplies.
 public final class LauncherName {
 
   private static final String IN_TEXTS = "./barnabas ";
@@ -9,7 +9,7 @@ public final class LauncherName {
 
   private LauncherName() {}
 
-  /// A text with the name that the user types.
+  /// Replaces `./barnabas` in a text with the command name.
   public static String in(String text) {
     return text.replace(IN_TEXTS, TYPED);
   }

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `listener.security.protocol.map`, and the keys of those listeners that it secures.
+/// Reads `listener.security.protocol.map` and the security settings of each secured listener.
 final class ListenerProtocols {
   private static final String KEY = "listener.security.protocol.map";
 
@@ -31,7 +31,7 @@ final class ListenerProtocols {
     }
   }
 
-  /// Lets a listener do without an entry.
+  /// Defaults a listener without an entry to PLAINTEXT.
   void assumePlain(String listener) {
     protocols.putIfAbsent(listener, SecurityProtocol.PLAINTEXT);
   }

@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// A listener as the settings have it.
+/// A configured listener.
 ///
-/// @param name in capitals
-/// @param bind where to listen; an empty host is every address of the machine
-/// @param advertised what clients are told; port 0 stands for the port that it came to listen at
-/// @param security null if it is plain
-/// @param hosts of an endpoint of Connect or SQL: its host for the clients of each of the broker's
-///   listeners, by the listener's name
+/// @param name in upper case
+/// @param bind the bind address; an empty host means all interfaces
+/// @param advertised the advertised address; port 0 stands for the bound port
+/// @param security null for plaintext
+/// @param hosts for a Connect or SQL endpoint: the host advertised to each broker listener's
+/// clients
 public record ListenerSetting(
     String name,
     Network.Address bind,
@@ -57,7 +57,7 @@ public record ListenerSetting(
     return security == null ? null : security.tls();
   }
 
-  /// Whether only those get in who were given a way to.
+  /// Whether clients must authenticate.
   public boolean authenticates() {
     return security != null && security.authenticates();
   }
@@ -72,7 +72,7 @@ public record ListenerSetting(
     String lack = authenticates() ? "encryption" : "authentication";
     String remedy =
         security == null
-            ? LauncherName.in("./barnabas secure sets up TLS and logins")
+            ? LauncherName.in("./barnabas secure sets up TLS and authentication")
             : "SASL_SSL is safe, and so is SSL with ssl.client.auth=required and a trust store";
     if (checkOpen(
         "listeners", words + " would be open to other machines without " + lack, remedy, given)) {
@@ -81,7 +81,7 @@ public record ListenerSetting(
     }
   }
 
-  /// The number of a port, or -1 if the text is none.
+  /// Parses a port number; -1 if the text is not one.
   public static int port(String text) {
     try {
       int port = Integer.parseInt(text);
@@ -115,7 +115,7 @@ public record ListenerSetting(
     return true;
   }
 
-  /// Whether other machines get in without saying who they are.
+  /// Whether other machines can connect without authenticating.
   public boolean admitsStrangers() throws StartRefused {
     return !authenticates() && !onlyThisMachineReaches(Listeners.BOUND, bind.host());
   }
@@ -124,7 +124,7 @@ public record ListenerSetting(
     try {
       return !isWildcard(host) && InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException _) {
-      throw StartRefused.of(key, key + ": nobody knows the host " + host).forNow();
+      throw StartRefused.of(key, key + ": unknown host " + host).forNow();
     }
   }
 
@@ -133,7 +133,7 @@ public record ListenerSetting(
     return WILDCARDS.contains(host);
   }
 
-  /// Whether a host is this machine's loopback address by its look, without asking for its name.
+  /// Whether a host is a loopback address, judged without a DNS lookup.
   public static boolean isLoopback(String host) {
     InetAddress address = host.isEmpty() ? null : HostNetwork.literal(host);
     return host.equalsIgnoreCase("localhost") || address != null && address.isLoopbackAddress();

@@ -13,10 +13,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads where to listen and what clients are told. Where only one of `listeners` and
-/// `advertised.listeners` is given, the other has its names and ports. Kafka's older keys
-/// `host.name` and `advertised.host.name` say what the host is where neither does; `port` and
-/// `advertised.port` do the same for the port.
+/// Resolves the bind and advertised addresses of a node's listeners. If only one of `listeners` and
+/// `advertised.listeners` is set, the other takes its names and ports. If neither is set, Kafka's
+/// legacy keys apply: `host.name`, `advertised.host.name`, `port` and `advertised.port`.
 public final class Listeners {
   public static final String BOUND = "listeners";
   static final String ADVERTISED = "advertised.listeners";
@@ -44,7 +43,7 @@ public final class Listeners {
 
   /// The listeners for clients.
   ///
-  /// @param warnings gets a line where clients are sent to an address that only this machine hears
+  /// @param warnings receives a line if an advertised address is bound only to loopback
   static List<ListenerSetting> of(
       SortedMap<String, String> given, ConfigCatalogue catalogue, List<String> warnings)
       throws StartRefused {
@@ -126,7 +125,7 @@ public final class Listeners {
     return protocols;
   }
 
-  /// Whether any listener has TLS or logins, be it one of controllers elsewhere.
+  /// Whether any listener, including those of remote controllers, uses TLS or SASL.
   boolean areAnySecured() throws StartRefused {
     List<String> names = new ArrayList<>(controllers);
     names.addAll(addresses(ADVERTISED, text(ADVERTISED)).keySet());
@@ -160,7 +159,7 @@ public final class Listeners {
     return addresses;
   }
 
-  /// Where to listen so that what clients are told is true.
+  /// Derives bind addresses from the advertised ones.
   private Map<String, Network.Address> followers(Map<String, Network.Address> advertised)
       throws StartRefused {
     Map<String, Network.Address> bound = new LinkedHashMap<>();
@@ -186,9 +185,9 @@ public final class Listeners {
     return bound;
   }
 
-  /// What clients are told where `advertised.listeners` says nothing.
+  /// The advertised address if `advertised.listeners` has none.
   ///
-  /// @param older whether Kafka's older keys say where to listen, too
+  /// @param older whether Kafka's legacy keys also determine the bind address
   private Network.Address told(Network.Address bound, boolean older) throws StartRefused {
     String host = text("advertised.host.name");
     boolean wildcard = ListenerSetting.isWildcard(bound.host());
@@ -215,12 +214,12 @@ public final class Listeners {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException _) {
       throw StartRefused.of(
-              BOUND, "this machine does not know its own name: set advertised.listeners")
+              BOUND, "cannot resolve this machine's host name: set advertised.listeners")
           .forNow();
     }
   }
 
-  /// Two listeners at one port would be found out only once the data was touched.
+  /// Otherwise a duplicate port would be detected only after the data was opened.
   public static void checkPorts(String key, Collection<Network.Address> bound) throws StartRefused {
     List<Network.Address> seen = new ArrayList<>();
     for (Network.Address address : bound) {

@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
-/// The addresses of a cluster on this machine's loopback interface. Its nodes have the ids 1, 2, 3
-/// and so on, and each is broker and controller.
+/// The addresses of a local cluster on the loopback interface. Node ids start at 1, and each node
+/// is both broker and controller.
 ///
-/// @param ports those for clients by the nodes' ids, then those of the controllers
+/// @param ports the client ports in order of node id, then the controller ports
 public record LocalNodes(List<Integer> ports) {
 
   /// More voters than this only make the quorum slower.

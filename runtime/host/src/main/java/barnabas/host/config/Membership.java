@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/// What the settings make of a node: one on its own, or a member of a cluster.
+/// A node's configured mode: standalone, or a member of a cluster.
 ///
-/// @param listeners for clients and other brokers; none on a node that is only a controller
-/// @param optional whether the settings are as good for a single node, which then starts on its own
-///   if it can't let others in
+/// @param listeners for clients and other brokers; empty on a controller-only node
+/// @param optional whether the settings also suit a single node, which then starts standalone if it
+/// cannot accept other nodes
 public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, boolean optional) {
 
   static Membership of(
@@ -37,7 +37,7 @@ public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, 
     return new Membership(listeners, ClusterPlace.ALONE, false);
   }
 
-  /// A single node starts whatever the keys for clusters say, if it has clients to serve.
+  /// A single node that serves clients starts even if its cluster settings are invalid.
   static Membership aloneDespite(
       StartRefused mistake,
       SortedMap<String, String> given,
@@ -78,7 +78,7 @@ public record Membership(List<ListenerSetting> listeners, ClusterPlace cluster, 
     return cluster.controllerListeners().isEmpty() && cluster.interBrokerListener() == null;
   }
 
-  /// Its roles, for people.
+  /// The roles, for display.
   public String roleWords() {
     if (!cluster.broker()) {
       return "controller";

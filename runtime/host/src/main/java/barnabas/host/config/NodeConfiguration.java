@@ -23,24 +23,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// From the settings of a server to those of its node: what is given by Kafka's keys, what is
-/// shared out over loops and directories, and what follows from the heap.
+/// Converts [ServerSettings] to [NodeSettings]. It divides process-wide limits among loops and
+/// directories, and derives defaults from the heap size.
 public final class NodeConfiguration {
 
-  /// Memory for large requests where `queued.max.request.bytes` does not say.
+  /// Memory for large requests if `queued.max.request.bytes` is not set.
   private static final long REQUEST_BYTES_MAX = 128L << 20;
 
   private static final long SCRUB_INTERVAL_MS = 86_400_000;
   private static final double SCRUB_BYTES = 4 << 20;
 
-  /// What a producer takes that a log remembers: measured with 300,000.
+  /// Heap used by one producer's state in a log, measured with 300,000 producers.
   private static final int PRODUCER_BYTES = 350;
 
   private static final int HEAP_SHARE = 6;
 
   private NodeConfiguration() {}
 
-  /// What a node of that many loops has to be told.
+  /// The settings for a node with this number of loops.
   public static NodeSettings of(
       ServerSettings settings, ConfigCatalogue catalogue, int loops, HostNetwork tcp, Meter meter) {
     var configs = new Configs(catalogue, settings.nodeId(), settings.fixed());
@@ -64,7 +64,7 @@ public final class NodeConfiguration {
         settings.initialUsers());
   }
 
-  /// Memory for large requests, over all loops; answers may take as much again.
+  /// Memory for large requests, over all loops; responses may use the same amount.
   public static long requestBytesMax(ServerSettings settings) {
     long asked = settings.number("queued.max.request.bytes", -1);
     return asked > 0 ? asked : REQUEST_BYTES_MAX;
@@ -111,8 +111,8 @@ public final class NodeConfiguration {
         settings.number("log.scrub.interval.ms", SCRUB_INTERVAL_MS), bytesPerSecond / loops);
   }
 
-  /// What one directory gets of the memory and the rate that are meant for all of them. The keys
-  /// get an eighth of the heap at most.
+  /// One directory's share of the cleaner's memory and I/O rate. The key maps get at most an eighth
+  /// of the heap.
   public static CompactorSettings cleaner(ServerSettings settings) {
     CompactorSettings usual = CompactorSettings.DEFAULT;
     int directories = settings.directories().size();

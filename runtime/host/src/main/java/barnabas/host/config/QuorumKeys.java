@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// Reads the keys that say where the controllers are.
+/// Reads the settings that locate the controller quorum.
 public final class QuorumKeys {
   public static final String VOTERS = "controller.quorum.voters";
   static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
@@ -108,7 +108,7 @@ public final class QuorumKeys {
 
   private static StartRefused malformed(String key, String element) {
     String form = key.equals(BOOTSTRAP) ? "host:port" : "id@host:port";
-    return StartRefused.of(key, key + " needs " + form + " with commas between, not " + element);
+    return StartRefused.of(key, key + " needs " + form + " separated by commas, not " + element);
   }
 
   private static List<String> elements(SortedMap<String, String> given, String key) {

@@ -19,13 +19,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of one server, checked.
+/// The validated settings of one server.
 ///
-/// @param fixed all that was given, by Kafka's keys, for whoever looks a setting up later; without
-///   the values of secrets
-/// @param clusterId what the data must belong to, or null to take what is there
-/// @param directories where the data lies; the first holds the metadata too
-/// @param metricsListener where metrics are told; null for nowhere
+/// @param fixed all given settings by Kafka's keys, with the values of secrets hidden
+/// @param clusterId the cluster that the data must belong to, or null to accept any
+/// @param directories the log directories; the first also holds the metadata
+/// @param metricsListener where metrics are served; null if disabled
 /// @param warnings lines for the log
 public record ServerSettings(
     SortedMap<String, String> fixed,
@@ -38,8 +37,8 @@ public record ServerSettings(
     List<InitialUser> initialUsers,
     List<String> warnings) {
 
-  /// A partition that is written to takes 4.7 KB of the heap, measured with 5,000 of them; of 128
-  /// MiB some 85 are for what lives long.
+  /// An active partition uses 4.7 KB of heap, measured with 5,000 partitions. A heap of 128 MiB has
+  /// about 85 MiB for long-lived objects.
   private static final int PARTITION_HEAP_BYTES = 8_000;
 
   /// Leading two followers takes more, and one broker may come to lead all partitions.
@@ -113,7 +112,7 @@ public record ServerSettings(
         List.copyOf(warnings));
   }
 
-  /// What the node never has, it can't tell anybody.
+  /// Secrets are withheld from the node, so that it cannot leak them.
   private static SortedMap<String, String> withoutSecrets(
       SortedMap<String, String> given, ConfigCatalogue catalogue) {
     SortedMap<String, String> fixed = new TreeMap<>(given);
@@ -161,7 +160,7 @@ public record ServerSettings(
         warnings);
   }
 
-  /// Where clients and other brokers come in.
+  /// The listeners for clients and other brokers.
   public List<ListenerSetting> listeners() {
     return membership.listeners();
   }
@@ -192,13 +191,13 @@ public record ServerSettings(
     return text == null ? fallback : Double.parseDouble(text.strip());
   }
 
-  /// Whether something was asked for, or `fallback`.
+  /// A boolean that was given, or `fallback`.
   boolean isOn(String key, boolean fallback) {
     String text = fixed.get(key);
     return text == null ? fallback : Boolean.parseBoolean(text.strip());
   }
 
-  /// Lets whoever looks `listeners` up find where the broker listens, also where other keys say it.
+  /// Makes `listeners` show the bind addresses even if they come from other keys.
   private static void tell(
       List<ListenerSetting> listeners, SortedMap<String, String> fixed, String usual) {
     String inForce =
@@ -257,7 +256,7 @@ public record ServerSettings(
     return text.isEmpty() ? null : text;
   }
 
-  /// The JDK keeps much of a TLS connection in the heap, and strangers can make such connections.
+  /// The JDK keeps much of a TLS connection on the heap, and unauthenticated clients can open them.
   public static void limitTlsConnections(
       SortedMap<String, String> values, long heapBytes, List<String> warnings) {
     long possible = heapBytes / TlsNetwork.HEAP_BYTES_PER_CONNECTION;
@@ -268,11 +267,11 @@ public record ServerSettings(
       warnings.add(
           "max.connections is above the "
               + possible
-              + " TLS connections that the heap is good for; lower it, or raise -Xmx");
+              + " TLS connections that fit in the heap; lower it, or raise -Xmx");
     }
   }
 
-  /// The limits of connections, as far as a process that may open so many files can have them.
+  /// The connection limits, capped by the open file limit.
   public static ConnectionLimits connectionLimits(
       SortedMap<String, String> given, int filesMax, List<String> warnings) throws StartRefused {
     int totalMax = limit(given, "max.connections", ConnectionLimits.TOTAL_MAX);

@@ -6,15 +6,15 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.security.ConfigProviders;
 import java.util.Locale;
 
-/// One setting as it was given.
+/// One setting as it was given, with its source.
 ///
 /// @param key Kafka's key
-/// @param written the value with the quotes and the comment around it
-/// @param place where it was given, for people: `server.properties, line 3`; empty if nobody knows
+/// @param written the value including any quotes and comment
+/// @param place the source, such as `server.properties, line 3`; empty if unknown
 public record Setting(String key, String value, String written, String place) {
 
-  /// A key as people write it, as Kafka has it: without invisible characters at its ends, in small
-  /// letters where that makes it a known key, and by its variable's name from an environment file.
+  /// Normalizes a key: strips invisible characters at its ends, lower-cases it if that makes it a
+  /// known key, and translates a variable name from an environment file.
   static String key(String written, ConfigCatalogue catalogue) {
     String name = SettingText.stripped(written);
     String ofVariable = EnvironmentNames.key(name);
@@ -25,7 +25,7 @@ public record Setting(String key, String value, String written, String place) {
     return catalogue.broker(name) == null && catalogue.broker(small) != null ? small : name;
   }
 
-  /// Reads a value by what its key takes: passwords, and whatever nobody knows, to the letter.
+  /// Parses a value. Passwords and the values of unknown keys are taken literally.
   static Setting of(String key, SettingText value, String place, ConfigCatalogue catalogue) {
     ConfigKey known = catalogue.broker(key);
     boolean toTheLetter = known == null || known.sensitive();

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the entries of a server's [PropertiesText] against the broker's keys. A line in another
-/// format, such as JSON or YAML, is refused.
+/// Reads a server's properties file ([PropertiesText]) and checks its entries against the broker's
+/// keys. A line in another format, such as JSON or YAML, is rejected.
 public final class SettingsFile {
   private static final String REMEDY = PropertiesText.REMEDY + ", such as log.dirs=/srv/barnabas";
   private static final Pattern KEY = Pattern.compile("[\\w.$-]*\\w[\\w.$-]*");
 
   private SettingsFile() {}
 
-  /// Reads the settings in a file, in its order.
+  /// Reads the settings in a file, in order.
   ///
-  /// @param warnings gets a line for whatever was read in one of several ways
+  /// @param warnings receives a line for each ambiguous input
   public static List<Setting> read(Path path, ConfigCatalogue catalogue, List<String> warnings)
       throws StartRefused {
     List<Setting> settings = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class SettingsFile {
     boolean isKey = KeyLooks.isKeyInFile(key, value, catalogue);
     String fault = entry.foreign();
     if (fault == null && !KEY.matcher(entry.key()).matches()) {
-      fault = isKey ? "'" + entry.key() + "' is no key" : "this begins with no key";
+      fault = isKey ? "'" + entry.key() + "' is not a valid key" : "this line does not begin with a key";
     }
     if (fault != null) {
       throw new StartRefused(entry.place() + ": " + fault + REMEDY);

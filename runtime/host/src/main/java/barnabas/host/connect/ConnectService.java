@@ -8,7 +8,7 @@ import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The [Supervisor] on a loop of its own. Callable on any thread.
+/// Runs the Connect [Supervisor] on a dedicated loop. Callable on any thread.
 public final class ConnectService {
   private volatile Supervisor.Status status = status(WorkerState.INSTALLING, "");
   private final SupervisorLoop thread =

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What one run of the installer has made of a list of plugins. Owned by the supervisor's loop.
+/// The result of one run of the plugin installer. Owned by the supervisor's loop.
 final class Installation {
 
   private final List<String> asked;
@@ -39,7 +39,8 @@ final class Installation {
         ConnectPlugin.DEFAULT.withPlugin(plugin).withReason(RestartPolicy.shortened(reason)));
   }
 
-  /// The installer has ended. A plugin that it did not come to stays as it was, or has failed.
+  /// Called when the installer has exited. A plugin that it did not reach keeps its previous state,
+  /// or else counts as failed.
   void complete(@Nullable Installation before, String reason) {
     for (String plugin : asked) {
       if (outcomes.containsKey(plugin)) {

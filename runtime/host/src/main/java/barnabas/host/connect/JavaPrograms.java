@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Starts installer and worker with the broker's own Java. Owned by the supervisor's loop.
+/// Starts the plugin installer and the Connect worker as child JVMs. Owned by the supervisor's
+/// loop.
 final class JavaPrograms implements Programs {
   private static final List<String> INSTALLER_FLAGS =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m");

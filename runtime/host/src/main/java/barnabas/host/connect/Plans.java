@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// What the operator has set for Connect. Methods may block, and throw a line for the user.
+/// The operator's settings for Kafka Connect. Methods may block, and throw with a message for the
+/// user.
 public interface Plans {
 
   /// `connect.dir`, which exists afterwards.
@@ -21,7 +22,7 @@ public interface Plans {
   /// Settings of Kafka Connect.
   SortedMap<String, String> worker() throws IOException;
 
-  /// What `connect.client.config` has now; empty if that is not known.
+  /// The current content of `connect.client.config`; empty if unknown.
   Map<String, String> login();
 
   /// Where the REST API listens. Of the advertised address only the host counts.

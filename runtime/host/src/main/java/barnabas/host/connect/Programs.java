@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// The outside of the [Supervisor]: processes and the REST API's port. Used on its loop.
+/// The side effects of the [Supervisor]: starting processes and opening the REST port. Used on the
+/// supervisor's loop.
 interface Programs {
 
   /// @param inUse folders by their plugins, which must stay
@@ -17,10 +18,10 @@ interface Programs {
   /// @param folders by their plugins
   Child worker(Map<String, String> folders, Child.Listener listener) throws IOException;
 
-  /// Whether the file with the login has changed since the last worker was started.
+  /// Whether the credentials file has changed since the last worker was started.
   boolean hasNewLogin();
 
-  /// Has requests passed on to the worker at this port, or refused if it is 0.
+  /// Forwards requests to the worker at this port, or rejects them if it is 0.
   void route(int port);
 
   /// Where the REST API is; empty if it is closed.

@@ -3,8 +3,8 @@ package barnabas.host.connect;
 import barnabas.connect.AuditSubject;
 import java.net.http.HttpHeaders;
 
-/// The `action` of the audit event for a request that changes something. Owned by the request's
-/// thread.
+/// Builds the `action` field of the audit event for a modifying Connect REST request. Owned by the
+/// request's thread.
 final class RestAction {
   private String description;
 

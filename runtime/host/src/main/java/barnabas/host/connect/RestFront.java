@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Connect's REST API at the broker: it checks who asks, and passes requests on to the worker. So
-/// the API has the broker's certificates, users, ACLs and audit log, and keeps its port while the
-/// worker restarts. Shared by its virtual threads.
+/// A reverse proxy for Connect's REST API. It authenticates and authorizes requests, then forwards
+/// them to the worker. The API thus uses the broker's certificates, users, ACLs and audit log, and
+/// keeps its port while the worker restarts. Shared by its virtual threads.
 final class RestFront implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestFront.class);
 
@@ -106,7 +106,7 @@ final class RestFront implements AutoCloseable {
     return scheme() + advertised;
   }
 
-  /// What the worker knows the broker's requests by.
+  /// The token by which the worker recognizes the broker's requests.
   String token() {
     return token;
   }
@@ -130,7 +130,7 @@ final class RestFront implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException bug) {
-      LOG.error("a request to Kafka Connect could not be passed on", bug);
+      LOG.error("failed to forward a request to Kafka Connect", bug);
     }
   }
 
@@ -182,20 +182,20 @@ final class RestFront implements AutoCloseable {
         refuse(exchange, 401, guard.requiresCertificate() ? words + certificate : words);
       }
       case FORBIDDEN -> refuse(exchange, 403, "this needs " + need.operation() + " on the cluster");
-      case UNAVAILABLE -> refuse(exchange, 503, "logins and rights can't be checked now");
+      case UNAVAILABLE -> refuse(exchange, 503, "authentication and authorization are temporarily unavailable");
     }
   }
 
   private void passOnInTurn(HttpExchange exchange, RestAction action)
       throws IOException, InterruptedException {
     if (!turns.tryAcquire(TURN_MS_MAX, TimeUnit.MILLISECONDS)) {
-      refuse(exchange, 503, "too many requests are under way");
+      refuse(exchange, 503, "too many concurrent requests");
       return;
     }
     try {
       byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
       if (body.length > BODY_BYTES_MAX) {
-        refuse(exchange, 413, "a request has at most " + BODY_BYTES_MAX + " bytes");
+        refuse(exchange, 413, "the request body exceeds " + BODY_BYTES_MAX + " bytes");
       } else {
         passOn(exchange, body, action);
       }
@@ -209,7 +209,7 @@ final class RestFront implements AutoCloseable {
     int port = workerPort;
     if (port == 0) {
       exchange.getResponseHeaders().set("Retry-After", "1");
-      refuse(exchange, 503, "the worker is not running; the broker's log says why");
+      refuse(exchange, 503, "the worker is not running; see the broker's log");
       return;
     }
     String worker = "http://127.0.0.1:" + port;
@@ -232,7 +232,7 @@ final class RestFront implements AutoCloseable {
     URI asked = exchange.getRequestURI();
     String path = String.valueOf(asked.getRawPath());
     if (!path.startsWith("/")) {
-      throw new IllegalArgumentException("behind an address, this could name another host");
+      throw new IllegalArgumentException("a path without a leading slash could name another host");
     }
     String query = asked.getRawQuery() == null ? "" : "?" + asked.getRawQuery();
     HttpRequest.Builder request =

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a request to Connect's REST API needs before it is passed on.
+/// Determines the permission that a request to Connect's REST API requires.
 final class RestRules {
   private static final String API = "Connect";
   private static final String NAME = "/connectors/(?!\\.\\.?/)[^/;]+";

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the wanted plugins installed, and a worker running with them. Owned by its loop.
+/// Keeps the configured plugins installed and a Connect worker running with them. Owned by its
+/// loop.
 ///
-/// Every event changes a few fields and then calls [#reconcile], which compares what should be with
-/// what is. A worker goes on while plugins are fetched, and is replaced only if they have changed.
+/// Every event updates a few fields and then calls [#reconcile], which compares the desired state
+/// with the actual one. The worker keeps running while plugins are downloaded, and is replaced only
+/// if they have changed.
 final class Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
   private static final Role WORKER =
@@ -56,7 +58,7 @@ final class Supervisor {
 
   private @Nullable Runnable stopped;
 
-  /// What other threads may know.
+  /// A snapshot for other threads.
   record Status(ConnectWorker worker, List<CounterReading> metrics) {}
 
   /// @param always whether a worker runs without plugins too
@@ -73,7 +75,7 @@ final class Supervisor {
     if (!plugins.equals(wanted)) {
       wanted = plugins;
       installIsDue = true;
-      // Somebody is at work, and waits.
+      // An operator has changed the list and is waiting, so skip the backoff.
       installPauses.reset();
       installPause = cancelled(installPause);
       worker.forgetFailures();
@@ -102,7 +104,7 @@ final class Supervisor {
     boolean needed = stopped == null && installed != null && (always || !folders.isEmpty());
     if (worker.hasProcess()) {
       if (stopped != null) {
-        worker.stop("the broker stops");
+        worker.stop("the broker is stopping");
       } else if (!needed || !loaded.equals(folders)) {
         worker.stop(needed ? "its plugins have changed" : "there is no plugin left");
       } else if (programs.hasNewLogin()) {
@@ -201,7 +203,7 @@ final class Supervisor {
     @Override
     public void ready(Message ready) {
       programs.route(Integer.parseInt(ready.field(0)));
-      WORKER.log().info("the Connect worker runs, with its REST API at {}", programs.url());
+      WORKER.log().info("the Connect worker is running, with its REST API at {}", programs.url());
     }
 
     @Override
@@ -238,7 +240,7 @@ final class Supervisor {
     public void ended(int exitCode) {
       installer = null;
       if (!installIsDue && stopped == null) {
-        installation.complete(installed, "the installer ended with code " + exitCode + lastWords);
+        installation.complete(installed, "the installer exited with code " + exitCode + lastWords);
         accept(installation);
       }
       reconcile();

@@ -1,5 +1,8 @@
-/// Kafka Connect, as the broker runs it (docs/adr/0019-connect-runs-in-child-processes.md).
-/// `Supervisor` decides when installer and worker run, `JavaPrograms` starts them, and `RestFront`
-/// passes requests on to the worker. No class of it is loaded before there is a plugin.
+/// Runs Kafka Connect in child processes of the broker
+/// (docs/adr/0019-connect-runs-in-child-processes.md). No class in this package is loaded until a
+/// plugin is configured.
+///
+/// Start with [Supervisor], which decides when the installer and the worker run. [JavaPrograms]
+/// starts them, and [RestFront] forwards REST requests to the worker.
 @org.jspecify.annotations.NullMarked
 package barnabas.host.connect;

@@ -9,14 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// The folder that a directory's data lies in, before anything is in it.
+/// Creates and validates the root of a log directory.
 public final class DataDirectory {
 
   private DataDirectory() {}
 
-  /// Makes the folder, readable for its owner alone, if there is none.
+  /// Creates the directory if it is missing, accessible only to its owner.
   ///
-  /// @throws IOException with one line for the user if it can't be made or written
+  /// @throws IOException with a one-line message if it cannot be created or written
   public static void prepare(Path directory) throws IOException {
     try {
       if (!Files.isDirectory(directory)) {
@@ -30,7 +30,7 @@ public final class DataDirectory {
     check(directory);
   }
 
-  /// @throws IOException with one line for the user if a folder that is there is of no use
+  /// @throws IOException with a one-line message if an existing directory is unusable
   static void check(Path directory) throws IOException {
     if (Files.exists(directory.resolve(Identity.KAFKA_FILE)) && !isOurs(directory)) {
       throw new IOException(
@@ -41,7 +41,7 @@ public final class DataDirectory {
     }
   }
 
-  /// Whether a folder holds data of a broker like this one.
+  /// Whether a directory holds Barnabas data.
   public static boolean isOurs(Path directory) {
     return Files.exists(directory.resolve(Identity.FILE));
   }

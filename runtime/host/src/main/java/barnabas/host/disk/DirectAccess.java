@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a file that is open already a second time, with O_DIRECT. Java can do so only by name, and
-/// the name may have passed to another file since.
+/// Reopens an open file with O_DIRECT. Java can do this only by name, so the result is checked in
+/// case the name now refers to another file.
 final class DirectAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
 

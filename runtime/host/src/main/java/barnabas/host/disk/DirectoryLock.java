@@ -11,15 +11,15 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// The lock that keeps a log directory for one process: a lock of the system's on the file `.lock`,
-/// which goes with the process however it ends. The file holds the number of the process.
+/// An exclusive lock on a log directory: an operating system lock on the file `.lock`, released
+/// however the process ends. The file holds the process id.
 public final class DirectoryLock {
 
   private static final String FILE = ".lock";
 
   private DirectoryLock() {}
 
-  /// Says that another process has the directory.
+  /// Thrown if another process holds the directory.
   public static final class InUse extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -30,15 +30,15 @@ public final class DirectoryLock {
       this.holder = holder;
     }
 
-    /// The process, in words.
+    /// A description of that process.
     String holder() {
       return holder;
     }
   }
 
-  /// Takes a directory, to write to it until the lock is closed.
+  /// Locks a directory for writing until the result is closed.
   ///
-  /// @throws InUse if another process has it, or looks at it
+  /// @throws InUse if another process holds an exclusive or shared lock
   static Closeable take(Path directory) throws IOException {
     FileChannel channel =
         locked(

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What the broker's own process does better by calling the C library. The defaults need no more
-/// than the testkit's Java 21.
+/// File operations that the standalone broker optimizes with native calls. The defaults work on
+/// Java 21, which the testkit targets.
 public interface FileMeans {
   FileMeans PORTABLE = new FileMeans() {};
 

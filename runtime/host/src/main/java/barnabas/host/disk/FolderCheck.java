@@ -16,16 +16,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a start would find where a log directory is or would be made.
+/// The result of a read-only check of whether a broker could start on a log directory.
 ///
-/// @param words what is there
-/// @param holder the process that has it now, or null
+/// @param words a description of the directory's state
+/// @param holder the process that holds it, or null
 public record FolderCheck(String words, @Nullable String holder) {
 
-  /// Looks, and changes nothing.
+  /// Inspects a directory without changing it.
   ///
-  /// @param freshBytes what a start writes into a folder without data
-  /// @throws IOException with one line for the user if no broker could start with that folder
+  /// @param freshBytes the bytes that a first start writes
+  /// @throws IOException with a one-line message if a broker could not start on it
   public static FolderCheck of(Path directory, Identity.Wanted wanted, long freshBytes)
       throws IOException {
     boolean there = Files.isDirectory(directory);

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes a large file's name at once, and frees its blocks little by little. Used by the threads
-/// of one directory.
+/// Unlinks a large file immediately and frees its blocks gradually. Used by the threads of one
+/// directory.
 ///
-/// A file system that discards freed blocks can hold every sync up for a millisecond per MB. A file
-/// goes all at once if the disk is nearly full, or if too many wait. Whoever still reads it keeps
-/// all of it.
+/// A file system that discards freed blocks can delay every sync by a millisecond per MB. A file is
+/// freed at once if the disk is nearly full or too many files are waiting. A file that still has
+/// readers is not truncated.
 final class GradualDeletion {
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
 
@@ -78,7 +78,7 @@ final class GradualDeletion {
         return new HeldFile(path);
       }
     } catch (IOException e) {
-      LOG.debug("{} is freed at once: {}", path, e.getMessage());
+      LOG.debug("freeing {} in one step: {}", path, e.getMessage());
     }
     DESCRIPTORS.release();
     return null;
@@ -96,7 +96,7 @@ final class GradualDeletion {
         LockSupport.parkNanos(Math.clamp(restNanos, REST_NANOS_MIN, REST_NANOS_MAX));
       }
     } catch (IOException e) {
-      LOG.info("the deleted {} is freed at once: {}", path, e.toString());
+      LOG.info("freeing the deleted {} in one step: {}", path, e.toString());
     } finally {
       DESCRIPTORS.release();
     }

@@ -16,8 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
-/// A file that is held open by Linux's own descriptor, so that its blocks outlive its name. Used by
-/// one thread at a time.
+/// A file held open by a native Linux descriptor, so that its blocks outlive its name. Used by one
+/// thread at a time.
 final class HeldFile implements Closeable {
   /// With pages of 4 KiB, no folio of the page cache is larger. A cut inside a folio zeroes the
   /// rest of it, although `sendfile` may have handed that to a socket.
@@ -68,7 +68,7 @@ final class HeldFile implements Closeable {
     return (int) Files.getAttribute(path(), "unix:nlink") > 0;
   }
 
-  /// Whether nobody else has it open, in any process. Only then does Linux grant a write lease.
+  /// Whether no other descriptor in any process has it open. Only then does Linux grant a lease.
   boolean isHeldAlone() throws IOException {
     var fcntl = CLibrary.fcntl();
     // The usual signal for a broken lease would end the process. This one is ignored.
@@ -77,7 +77,7 @@ final class HeldFile implements Closeable {
         && call(fcntl, descriptor, F_SETLEASE, F_UNLCK) == 0;
   }
 
-  /// Keeps so many times [#CUT_BYTES].
+  /// Truncates to this multiple of [#CUT_BYTES].
   void cutTo(long cuts) throws IOException {
     var truncate = link("ftruncate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG));
     checked("ftruncate", call(truncate, descriptor, cuts * CUT_BYTES));

@@ -26,13 +26,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One log directory of the real file system, with its threads. Shared by all loops.
+/// The [Disk] of one log directory on the real file system, with its I/O threads. Shared by all
+/// loops.
 ///
-/// In its turns, no loop with sockets calls into the file system to change something: a write to
-/// the page cache hangs with the disk. What such a loop writes in a turn is one job for the
-/// directory's journal loop or, if it is large, for the directory's threads. Where that loop is the
-/// journal's too, its thread does the job between two turns. A loop that may block does its work
-/// itself.
+/// A loop that serves sockets never modifies the file system during a turn, because even a write to
+/// the page cache hangs if the disk does. A turn's writes become one job for the directory's
+/// journal loop or, if large, for the I/O threads. A loop that is also the journal loop runs the
+/// job between two turns. A loop that may block does its own I/O.
 public final class HostDisk implements Disk {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
@@ -50,7 +50,7 @@ public final class HostDisk implements Disk {
   private static final int INLINE_READ_BYTES_MAX = 256 << 10;
   private static final long SPACE_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Beside a write this long, two wake-ups cost less than a loop that serves nobody.
+  /// For a write this slow, two wake-ups cost less than a stalled loop.
   private static final long SLOW_NANOS = 1_000_000;
 
   private final Path directory;
@@ -61,10 +61,10 @@ public final class HostDisk implements Disk {
   private final ThreadGroup group;
   private final ThreadPoolExecutor threads;
 
-  /// For the metadata log: a vote must not wait behind the syncs of a thousand partitions.
+  /// For the metadata log: a vote must not queue behind the syncs of a thousand partitions.
   private final ThreadPoolExecutor urgent;
 
-  /// For [#runInBulk]. A replica whose appends wait for seconds takes its disk for hung.
+  /// For [#runInBulk]. A replica whose appends wait for seconds considers its disk hung.
   private final ThreadPoolExecutor bulk;
 
   private final Map<Integer, Lane> lanes = new HashMap<>();
@@ -115,10 +115,10 @@ public final class HostDisk implements Disk {
     };
   }
 
-  /// Opens a directory, making it if there is none, and keeps other processes out of it.
+  /// Opens and locks a directory, creating it if necessary.
   ///
-  /// @param journal the directory's journal loop, which may block, or which all else runs on too
-  /// @throws IOException with one line for the user
+  /// @param journal the directory's journal loop: a blocking loop, or the node's only loop
+  /// @throws IOException with a one-line message for the user
   public static HostDisk open(Path directory, HostLoop journal) throws IOException {
     return open(directory, journal, FileMeans.PORTABLE);
   }
@@ -131,9 +131,9 @@ public final class HostDisk implements Disk {
     return new HostDisk(absolute, lock, journal, means);
   }
 
-  /// Ends the threads once what they were given is done, and gives up the lock.
+  /// Stops the threads once their work is done, and releases the lock.
   ///
-  /// @return whether all was done in time; if not, the lock goes with the process
+  /// @return whether all work finished in time; if not, the lock is held until the process exits
   public boolean close(long timeoutMs) {
     List<ThreadPoolExecutor> pools = List.of(threads, urgent, bulk);
     pools.forEach(ThreadPoolExecutor::shutdown);
@@ -149,7 +149,7 @@ public final class HostDisk implements Disk {
       Thread.currentThread().interrupt();
       return false;
     } catch (IOException e) {
-      LOG.warn("{}: the lock was not given up: {}", directory, e.getMessage());
+      LOG.warn("{}: failed to release the lock: {}", directory, e.getMessage());
       return false;
     }
   }
@@ -343,7 +343,7 @@ public final class HostDisk implements Disk {
           try {
             channel.close();
           } catch (IOException e) {
-            LOG.warn("{}/{} did not close: {}", directory, path, e.getMessage());
+            LOG.warn("failed to close {}/{}: {}", directory, path, e.getMessage());
           }
         };
     boolean inTask = Thread.currentThread().getThreadGroup() == group || mayBlock(journal);
@@ -354,8 +354,8 @@ public final class HostDisk implements Disk {
     }
   }
 
-  /// Does it here and now and tells the owner. An exception that is no failure of the disk is a
-  /// bug, and becomes the owner's.
+  /// Runs an operation inline and reports to the owner. An exception other than an I/O failure is a
+  /// bug, and is rethrown on the owner's loop.
   private static <T> void attempt(Loop owner, Operation<T> operation, Outcome<T> outcome) {
     T value;
     try {
@@ -374,7 +374,7 @@ public final class HostDisk implements Disk {
     deliver(owner, () -> outcome.done(value));
   }
 
-  /// Java's exception for a file that may not be used has the file's name for all its message.
+  /// Java's message for a denied access is only the file name.
   private static IOException inWords(IOException e) {
     if (!(e instanceof AccessDeniedException denied) || denied.getReason() != null) {
       return e;

@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// An open file of a [HostDisk]. Its order of operations is guarded by itself; the rest is final.
+/// An open file of a [HostDisk]. Its operation ordering is guarded by this object; the other fields
+/// are final.
 ///
-/// Everything that still needs the file holds a lease: whoever opened it, each slice, each
-/// operation under way. With the last lease the channel is closed, never on a loop that may not
-/// block, because closing the last name of a deleted file may take as long as its deletion.
+/// The file is reference-counted by leases, held by the opener, each slice and each pending
+/// operation. The last release closes the channel, but never on a non-blocking loop, because
+/// closing a deleted file can take as long as deleting it.
 final class HostFile implements LeasedFile, SendableFile {
 
   /// The JDK reads into the heap through direct memory of the same size. It keeps a small piece for
@@ -37,8 +38,8 @@ final class HostFile implements LeasedFile, SendableFile {
   private List<Outcome<Long>> syncsWaiting = new ArrayList<>();
   private boolean syncing;
 
-  /// Held during a sync. Linux tells of a failed write once for each open file, so of two syncs at
-  /// a time one would succeed.
+  /// Held during a sync. Linux reports a failed write once per open file, so one of two concurrent
+  /// syncs would succeed.
   private final Object oneSync = new Object();
 
   /// The way that the last write took. Owned by the loop that writes the file.
@@ -136,7 +137,7 @@ final class HostFile implements LeasedFile, SendableFile {
     return piece;
   }
 
-  /// @return the position behind the bytes
+  /// @return the position after the bytes
   private long writeAll(long position, ByteBuffer source) throws IOException {
     long at = position;
     while (source.hasRemaining()) {
@@ -176,7 +177,7 @@ final class HostFile implements LeasedFile, SendableFile {
     long covered;
     synchronized (this) {
       if (syncFailure != null) {
-        throw new IOException(path + " failed to sync before", syncFailure);
+        throw new IOException(path + " failed an earlier sync", syncFailure);
       }
       if (changesSynced == changes) {
         return;
@@ -231,7 +232,7 @@ final class HostFile implements LeasedFile, SendableFile {
     if (left == 0) {
       disk.close(channel, path);
     } else if (left < 0) {
-      throw new IllegalStateException(path + " has more leases ended than begun");
+      throw new IllegalStateException(path + " was released more often than it was leased");
     }
   }
 
@@ -266,7 +267,7 @@ final class HostFile implements LeasedFile, SendableFile {
     return size;
   }
 
-  /// Counts a write whose completion [#writeDone] will tell.
+  /// Counts a write whose completion [#writeDone] will report.
   synchronized void writeIssued() {
     writesIssued++;
   }
@@ -304,8 +305,7 @@ final class HostFile implements LeasedFile, SendableFile {
     return writesDone < writesIssued;
   }
 
-  /// Syncs, with all others that wait for the same, and tells `outcome` on a thread of the
-  /// directory's.
+  /// Syncs once for all waiting callers, and completes `outcome` on an I/O thread.
   void syncTogether(Outcome<Long> outcome) {
     synchronized (this) {
       syncsWaiting.add(outcome);

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files of one log directory. Used by the directory's threads.
+/// The [Folder] operations of one log directory on the real file system. Used by the directory's
+/// I/O threads.
 final class HostFolder implements Folder {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);
@@ -179,7 +180,7 @@ final class HostFolder implements Folder {
   private Path resolve(String path) {
     Path resolved = root.resolve(path).normalize();
     if (!resolved.startsWith(root)) {
-      throw new IllegalArgumentException(path + " leads out of " + root);
+      throw new IllegalArgumentException(path + " is outside of " + root);
     }
     return resolved;
   }

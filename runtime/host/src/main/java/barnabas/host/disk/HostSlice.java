@@ -2,7 +2,7 @@ package barnabas.host.disk;
 
 import barnabas.world.FileSlice;
 
-/// A piece of a file, with a lease on it. Owned by whoever is to send it.
+/// A byte range of a file that holds a lease on it. Owned by the code that sends it.
 final class HostSlice implements FileSlice {
   private final LeasedFile file;
   private final long position;

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Memory in Linux's transparent huge pages. A write past the page cache reaches the device as one
-/// piece from there, and as one piece for each 4 KiB from other memory.
+/// Allocates buffers in Linux's transparent huge pages. A direct write from such memory reaches the
+/// device as one segment instead of one per 4 KiB.
 final class HugePages {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostDisk.class);

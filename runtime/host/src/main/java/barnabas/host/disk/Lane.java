@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Work that runs one piece after the other, in order, on any of several threads. Guarded by
+/// A serial executor: runs tasks one at a time and in order on a shared thread pool. Guarded by
 /// itself.
 final class Lane {
 
@@ -12,7 +12,7 @@ final class Lane {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private boolean busy;
 
-  /// Pieces not done yet, counted and guarded by whoever shares lanes out.
+  /// The number of unfinished tasks. Maintained and guarded by the owner of the lanes.
   int pieces;
 
   Lane(Executor threads) {
@@ -31,12 +31,12 @@ final class Lane {
     threads.execute(this::runAll);
   }
 
-  /// Puts `piece` behind all that came before it, for a call of [#runWaiting] that follows soon.
+  /// Enqueues `piece` for a call of [#runWaiting] that follows soon.
   synchronized void prepare(Runnable piece) {
     waiting.add(piece);
   }
 
-  /// Runs what waits on the calling thread, unless another thread is at it.
+  /// Runs the queued tasks on the calling thread, unless another thread is running them.
   void runWaiting() {
     synchronized (this) {
       if (busy) {

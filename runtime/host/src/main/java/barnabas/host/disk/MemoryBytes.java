@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of a file in the heap, in pages that take no memory before something is written to
-/// them. Owned by the loop that uses the file.
+/// The content of an in-memory file, in heap pages that are allocated on first write. Owned by the
+/// loop that uses the file.
 final class MemoryBytes {
   private static final int PAGE_BYTES = 4096;
 

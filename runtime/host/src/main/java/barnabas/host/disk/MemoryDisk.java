@@ -7,9 +7,9 @@ import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A log directory in the heap, for a broker inside a test. Every operation is done inside its
-/// call, on a loop that need not be one that may block. The names are guarded by the disk; each
-/// file is used by one loop only.
+/// An in-memory log directory for a broker embedded in a test. Every operation completes within its
+/// call, on any kind of loop. File names are guarded by the disk; each file is used by one loop
+/// only.
 public final class MemoryDisk implements Disk {
   private final MemoryFolder folder = new MemoryFolder();
 

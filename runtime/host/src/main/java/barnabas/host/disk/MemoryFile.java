@@ -2,9 +2,8 @@ package barnabas.host.disk;
 
 import java.nio.ByteBuffer;
 
-/// An open file of a [MemoryDisk]. Owned by the loop that uses it. There is nothing to be given
-/// back with it, but its leases are counted as those of a real file are, so that a slice of a file
-/// that is closed already is a bug here too.
+/// An open file of a [MemoryDisk]. Owned by the loop that uses it. It holds no resources, but
+/// counts leases like a real file, so that slicing a closed file fails here too.
 final class MemoryFile implements LeasedFile {
   private final String path;
   private final MemoryBytes bytes;

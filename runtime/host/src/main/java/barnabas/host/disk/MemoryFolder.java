@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The names on a [MemoryDisk]. Guarded by its disk.
+/// The directory tree of a [MemoryDisk]. Guarded by its disk.
 final class MemoryFolder implements Folder {
 
   /// Files by their whole path; null is a folder. The directory itself is not among them.
@@ -140,7 +140,7 @@ final class MemoryFolder implements Folder {
     return path.isEmpty() || (entries.containsKey(path) && entries.get(path) == null);
   }
 
-  /// What lies in a folder and in those below it: `0` is the character behind `/`.
+  /// The entries below a folder, at any depth: `0` is the character after `/`.
   private SortedMap<String, @Nullable MemoryBytes> within(String folder) {
     return folder.isEmpty() ? entries : entries.subMap(folder + '/', folder + '0');
   }

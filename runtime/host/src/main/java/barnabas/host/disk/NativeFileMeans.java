@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// The [FileMeans] of one log directory in the broker's own process.
+/// The native [FileMeans] of one log directory: huge pages and gradual deletion.
 public final class NativeFileMeans implements FileMeans {
   private final GradualDeletion deletion =
       new GradualDeletion(new Lane(NativeFileMeans::onOwnThread)::add);

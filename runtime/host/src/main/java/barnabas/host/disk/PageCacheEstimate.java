@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A guess which parts of a file are in the page cache: those that this process wrote or read
-/// lately.
+/// Estimates which parts of a file are in the page cache: those that this process recently wrote or
+/// read.
 ///
-/// 'Lately' is counted in bytes: the directory's clock moves with every byte written or read, and a
-/// part is warm until the clock has moved by the share of memory that the page cache may be trusted
-/// to keep. Callable from any thread. A mark that is lost when two threads write the same field
-/// makes a part colder than it is, which costs one read by the directory's threads.
+/// Recency is measured in bytes. The directory's clock advances with every byte written or read,
+/// and a part stays warm until the clock has advanced by the assumed size of the page cache.
+/// Callable from any thread. A mark lost in a race makes a part appear cold, which costs one read
+/// on the I/O threads.
 final class PageCacheEstimate {
 
   /// One mark covers this many bytes.

@@ -14,7 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The files of a log directory for those who only look: whoever would change something fails.
+/// A read-only [Folder] for inspecting a log directory. Every modifying operation fails.
 public final class ReadOnlyFolder implements Folder {
 
   private final Path root;
@@ -79,7 +79,7 @@ public final class ReadOnlyFolder implements Folder {
   }
 
   private static IOException refused(String path) {
-    return new IOException(path + " is only looked at");
+    return new IOException(path + " is opened read-only");
   }
 
   /// A file of it.
@@ -129,7 +129,7 @@ public final class ReadOnlyFolder implements Folder {
 
     @Override
     public FileSlice slice(long position, int size) {
-      throw new UnsupportedOperationException(path + " is only looked at");
+      throw new UnsupportedOperationException(path + " is opened read-only");
     }
   }
 }

@@ -12,18 +12,17 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What one loop writes to the files of one directory. Owned by the loop; each group that it hands
-/// over belongs to the thread that writes it until it comes back.
+/// Batches one loop's writes to the files of one directory. Owned by the loop; a batch that is
+/// handed over belongs to the writing thread until it completes.
 ///
-/// The writes of a turn are one job and their outcomes one message. Small ones are the job of the
-/// thread that writes their journal entries in the same moment, the directory's journal loop or
-/// this loop's own between two turns, and those that lie one behind the other in a file are one
-/// call; large ones, which would keep the journal from others, are a job of the directory's
-/// threads. Those that bypass the page cache wait for the device, so they queue apart. A file
-/// changes its route only when nothing of it is under way, so its writes keep their order.
+/// The writes of a turn form one job, and their outcomes one message. Small writes go to the thread
+/// that writes their journal entries (the journal loop, or this loop between two turns), and
+/// adjacent ones are merged into one call. Large writes would delay the journal, so they go to the
+/// I/O threads. Direct writes wait for the device, so they have their own queue. A file changes
+/// route only when it has no pending writes, which preserves their order.
 final class WriteGathering {
 
-  /// Writes from here on are large.
+  /// The size from which a write counts as large.
   private static final int LARGE_BYTES = 64 << 10;
 
   /// For less, O_DIRECT costs as much CPU time as it saves.
@@ -91,7 +90,7 @@ final class WriteGathering {
     return new Route(group -> journal.post(() -> perform(group, HostLoop.scratch())));
   }
 
-  /// While a write hangs, the next ones wait behind it and hold up nobody.
+  /// While a write hangs, later ones queue after it without blocking a thread.
   private Route betweenTurns(Executor threads) {
     var lane = new Lane(threads);
     return new Route(
@@ -147,8 +146,7 @@ final class WriteGathering {
     return sorted;
   }
 
-  /// Performs writes in order; those that lie one behind the other in a file are one call, as far
-  /// as the scratch has room for them.
+  /// Performs writes in order, merging adjacent ones as far as they fit in the scratch buffer.
   private void performInOrder(List<Write> group, @Nullable ByteBuffer scratch) {
     int from = 0;
     while (from < group.size()) {
@@ -190,7 +188,7 @@ final class WriteGathering {
     }
   }
 
-  /// One way to the disk. Owned by the loop.
+  /// One path to the disk. Owned by the loop.
   final class Route {
     private final Consumer<List<Write>> performer;
     private List<Write> gathered = new ArrayList<>();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The JDK's HTTP server as all endpoints use it: a virtual thread for each request, few
-/// connections, and an end for those that are slow.
+/// Configures the JDK's HTTP server for all endpoints: a virtual thread per request, a small
+/// connection limit, and timeouts for slow clients.
 public final class HttpCarrier {
   private static final Logger LOG = LoggerFactory.getLogger(HttpCarrier.class);
   private static final int BACKLOG = 50;
@@ -58,8 +58,8 @@ public final class HttpCarrier {
     }
   }
 
-  /// Belongs into every answer with the status 401. As on the broker's listeners, a failed login
-  /// ends its connection.
+  /// Adds the headers of a 401 response. As on the broker's listeners, a failed authentication
+  /// closes the connection.
   public static void askForLogin(HttpExchange exchange, String realm) {
     if (exchange.getRequestHeaders().containsKey("Authorization")) {
       exchange.getResponseHeaders().set("Connection", "close");
@@ -69,12 +69,12 @@ public final class HttpCarrier {
         .set("WWW-Authenticate", "Basic realm=\"" + realm + "\", charset=\"UTF-8\"");
   }
 
-  /// The JDK reads the ASN.1 in a TLS handshake by recursion, as deep as a stranger likes.
+  /// The JDK parses ASN.1 in a TLS handshake recursively, to a depth that the client controls.
   private static void run(Runnable exchange) {
     try {
       exchange.run();
     } catch (StackOverflowError _) {
-      LOG.debug("a handshake is nested too deeply; its connection ends with its time limit");
+      LOG.debug("TLS handshake is nested too deeply; the connection will time out");
     }
   }
 }

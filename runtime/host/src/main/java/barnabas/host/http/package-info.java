@@ -1,3 +1,5 @@
-/// What the broker's HTTP endpoints have in common: one server, one login, one set of bounds.
+/// The server setup, authentication and limits shared by the broker's HTTP endpoints.
+///
+/// Start with [HttpCarrier].
 @org.jspecify.annotations.NullMarked
 package barnabas.host.http;

@@ -8,9 +8,9 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.TimeZone;
 
-/// How a line of the log looks.
+/// The format of a log line.
 public enum LogLayout {
-  /// For people: local time, thread, level, the class's short name, and the words.
+  /// For people: local time, thread, level, the logger's short name, and the message.
   TEXT {
     @Override
     String format(LogLine line) {
@@ -82,8 +82,8 @@ public enum LogLayout {
     return text.repeat('0', count - digits.length()).append(digits);
   }
 
-  /// A message may have words of strangers in it, such as the name of a group: what would begin a
-  /// line, or change how one looks, is written as in JSON.
+  /// A message may contain client input, such as a group name. Characters that could start a new
+  /// line or change its appearance are escaped as in JSON.
   private static void appendVisibly(StringBuilder text, String words) {
     for (int i = 0; i < words.length(); i++) {
       char c = words.charAt(i);

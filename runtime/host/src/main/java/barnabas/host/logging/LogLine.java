@@ -4,11 +4,11 @@ import barnabas.auth.AuditEvent;
 import barnabas.world.LogLevels.Level;
 import org.jspecify.annotations.Nullable;
 
-/// One line for the log.
+/// One log event.
 ///
-/// @param logger the whole name
-/// @param thread whose words these are
-/// @param audit what the message says, if it is one of the audit log
+/// @param logger the full logger name
+/// @param thread the name of the logging thread
+/// @param audit the structured event, for a line of the audit log
 record LogLine(
     long wallMs,
     Level level,

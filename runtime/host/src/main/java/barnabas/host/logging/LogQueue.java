@@ -6,11 +6,11 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
-/// Text on its way to the standard streams, which a thread of its own writes in order: a pipe that
-/// nobody reads holds up only that thread. Shared by all threads, and guarded by this object.
+/// A bounded queue of log output that a dedicated thread writes in order, so an unread pipe blocks
+/// only that thread. Shared by all threads, and guarded by this object.
 ///
-/// Once it is full, lines are dropped until half of it is free, so that a slow reader gets few long
-/// gaps. A line in the place of each gap says how many are missing.
+/// Once the queue is full, lines are dropped until half of it is free, so a slow reader sees a few
+/// long gaps. Each gap is replaced by a line with the number of dropped lines.
 final class LogQueue implements Runnable {
   private final PrintStream log;
   private final int bytesMax;
@@ -48,7 +48,7 @@ final class LogQueue implements Runnable {
     }
   }
 
-  /// Queues text beyond the bound: for the few words of a start and an end.
+  /// Queues text regardless of the bound, for the few startup and shutdown messages.
   void put(PrintStream stream, String words) {
     add(new Text(stream, words));
   }

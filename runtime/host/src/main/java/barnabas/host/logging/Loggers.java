@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 
-/// All loggers of the process and their levels. Shared by all threads; changes of levels are
-/// guarded by this object, and asking a logger whether it writes costs one volatile read.
+/// The registry of the process's loggers and their levels. Shared by all threads; level changes are
+/// guarded by this object, and checking a level costs one volatile read.
 ///
-/// Loggers are named after classes. A package is a logger too, and passes its level on to those
-/// beneath it that have none of their own; so does `root` to all.
+/// Loggers are named after classes. A logger without its own level inherits that of the nearest
+/// package that has one, or else of `root`.
 public final class Loggers implements ILoggerFactory, LogLevels {
   /// The level at the beginning: a name of [LogLevels.Level], or `off`.
   public static final String LEVEL_PROPERTY = "barnabas.logging.level";
@@ -29,11 +29,11 @@ public final class Loggers implements ILoggerFactory, LogLevels {
 
   private static final String OWN = "barnabas";
 
-  /// Has room for the audit lines of a request that creates the most ACLs it may.
+  /// Large enough for the audit lines of a request that creates the maximum number of ACLs.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  /// Packages whose levels somebody may want to set before the first of their classes is used: a
-  /// broker that has coordinated no group yet has no logger of the coordinator's.
+  /// Packages whose levels can be set before any of their classes is loaded: a broker that has not
+  /// coordinated a group yet has no coordinator logger.
   private static final List<String> ROOMS =
       List.of(
           OWN + ".broker.session",
@@ -64,20 +64,20 @@ public final class Loggers implements ILoggerFactory, LogLevels {
         : Level.valueOf(text.toUpperCase(Locale.ROOT));
   }
 
-  /// How lines look from now on, and which are written. The audit log has a level of its own, so
-  /// that a quiet log does not lose it.
+  /// Sets the layout and the root level. The audit log has its own level, so that a quiet log does
+  /// not suppress it.
   public void begin(LogLayout changed, Level root) {
     layout = changed;
     set(ROOT, root);
     set(AuditEvent.Kind.LOGGER, Level.INFO);
   }
 
-  /// From now on no thread waits for the log's reader. Whoever ends the process calls [#drain].
+  /// From now on no thread waits for the log's reader. Call [#drain] before the process exits.
   public void writeInBackground() {
     queue = LogQueue.start(out, QUEUE_BYTES_MAX, this::gapLine);
   }
 
-  /// Prints words of the start or the end behind the lines logged so far. They are never dropped.
+  /// Prints a startup or shutdown message after the lines logged so far. It is never dropped.
   public void say(PrintStream stream, String words) {
     LogQueue behind = queue;
     if (behind != null) {

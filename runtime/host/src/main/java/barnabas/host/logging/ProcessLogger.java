@@ -8,7 +8,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/// A logger of the process. Shared by all threads.
+/// An SLF4J logger whose level can change at run time. Shared by all threads.
 final class ProcessLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1;
 

@@ -1,8 +1,10 @@
-/// The process's log: a backend of SLF4J that starts in a millisecond, writes to standard error for
-/// people or as JSON, and whose levels can be changed while it runs.
+/// The broker's SLF4J backend. It starts in a millisecond, writes text or JSON to standard error,
+/// and allows levels to change at run time.
 ///
-/// The small backends of SLF4J can't be changed (slf4j-simple) or start java.util.logging first
-/// (slf4j-jdk14), which takes a cold JVM 60 to 100 ms longer; Logback and Log4j take more.
+/// slf4j-simple cannot change levels, and slf4j-jdk14 starts java.util.logging, which takes a cold
+/// JVM 60 to 100 ms longer; Logback and Log4j take more.
+///
+/// Start with [Loggers].
 @NullMarked
 package barnabas.host.logging;
 

@@ -18,9 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The metrics of one page in the making, by their families. Owned by the thread that makes it.
-///
-/// What is added to the same labels twice is summed up.
+/// Collects the samples of one scrape by metric family. Samples with the same labels are summed.
+/// Owned by the thread that builds the page.
 final class Families {
   private static final double[] BOUNDS = bounds();
 
@@ -36,7 +35,7 @@ final class Families {
         .merge(labels(metric, labels), value, Double::sum);
   }
 
-  /// Adds a whole number. Behind 2^53 it is not exact, as nothing is that Prometheus keeps.
+  /// Adds an integer. Above 2^53 it loses precision, as do all values in Prometheus.
   void add(Metric metric, long value, String... labels) {
     add(metric, (double) value, labels);
   }
@@ -52,7 +51,7 @@ final class Families {
     return Labels.of(metric.labels(), List.of(values));
   }
 
-  /// All of them, as the library has it.
+  /// All families, as the Prometheus library's snapshots.
   List<MetricSnapshot> snapshots() {
     List<MetricSnapshot> snapshots = new ArrayList<>();
     for (Metric metric : Metric.values()) {

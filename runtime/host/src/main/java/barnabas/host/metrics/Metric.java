@@ -14,36 +14,36 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a broker tells of itself, apart from what every JVM does, in the order of the
-/// page. Each is named as its constant. docs/reference/metrics.md and the dashboard are held to this list
-/// by a test.
+/// All broker metrics other than the standard JVM ones, in the order of the metrics page. Each is
+/// named after its constant. A test checks the manual and the dashboard against this list.
 enum Metric {
-  BUILD(INFO, "version node_id cluster_id", "The version that runs, its node id and its cluster."),
-  TOPICS(GAUGE, "Topics of the cluster."),
+  BUILD(INFO, "version node_id cluster_id", "The running version, node id and cluster id."),
+  TOPICS(GAUGE, "Topics in the cluster."),
   TOPIC_IN_BYTES(
-      COUNTER, "topic", "Bytes of record batches that were appended, as they lie on the disk."),
+      COUNTER, "topic", "Bytes of record batches appended, as stored on disk."),
   TOPIC_IN_RECORDS(COUNTER, "topic", "Records that were appended."),
-  TOPIC_OUT_BYTES(COUNTER, "topic", "Bytes of record batches that went to consumers."),
+  TOPIC_OUT_BYTES(COUNTER, "topic", "Bytes of record batches sent to consumers."),
   TOPIC_OUT_RECORDS(
       COUNTER,
       "topic",
-      "Records that went to consumers, counted by offsets: of a compacted topic an upper bound."),
+      "Records sent to consumers, counted by offsets; an upper bound for a compacted"
+          + " topic."),
   TOPIC_REFUSED_APPENDS(
-      COUNTER, "topic", "Batches that were answered with an error before anything was written."),
-  PARTITION_START_OFFSET(GAUGE, "topic partition", "The first offset that is kept."),
-  PARTITION_HIGH_WATERMARK(GAUGE, "topic partition", "The end of what consumers can read."),
+      COUNTER, "topic", "Batches rejected before anything was written."),
+  PARTITION_START_OFFSET(GAUGE, "topic partition", "The log start offset."),
+  PARTITION_HIGH_WATERMARK(GAUGE, "topic partition", "The high watermark: the end of the records that consumers can read."),
   PARTITION_LAST_STABLE_OFFSET_LAG(
       GAUGE,
       "topic partition",
       "Records that open transactions hold back from read_committed consumers."),
   PARTITION_OPEN_TRANSACTION_SECONDS(
       GAUGE, "topic partition", "The age of the oldest open transaction; only where there is one."),
-  PARTITION_END_OFFSET(GAUGE, "topic partition", "The end of what is written."),
+  PARTITION_END_OFFSET(GAUGE, "topic partition", "The log end offset."),
   PARTITION_SIZE_BYTES(GAUGE, "topic partition", "Bytes of the log's segments."),
-  PARTITION_SEGMENTS(GAUGE, "topic partition", "Files of the log."),
+  PARTITION_SEGMENTS(GAUGE, "topic partition", "Segment files in the log."),
   PARTITIONS(GAUGE, "Partitions that this broker holds."),
   PARTITIONS_LED(GAUGE, "Partitions that this broker leads and serves."),
-  PARTITIONS_OFFLINE(GAUGE, "Partitions that serve nothing because of their log or its disk."),
+  PARTITIONS_OFFLINE(GAUGE, "Partitions that are offline because of a log or disk failure."),
   PARTITIONS_UNDER_REPLICATED(GAUGE, "Partitions led here with a replica that is not in sync."),
   PARTITIONS_AT_MIN_ISR(
       GAUGE, "Under-replicated partitions led here that refuse writes if one more replica fails."),
@@ -52,21 +52,21 @@ enum Metric {
   ISR_SHRINKS(COUNTER, "topic", "Times that the ISR of a partition led here has shrunk."),
   ISR_EXPANDS(COUNTER, "topic", "Times that the ISR of a partition led here has grown."),
   REPLICA_LAG_RECORDS(
-      GAUGE, "topic", "Records by which the followers on this broker are behind their leaders."),
+      GAUGE, "topic", "Records by which the followers on this broker lag their leaders."),
   REPLICA_COPIED_BYTES(COUNTER, "topic", "Bytes that followers on this broker have copied."),
   REPLICA_TRUNCATED_RECORDS(
       COUNTER,
       "topic",
       "Records that followers on this broker have dropped because their leader lacks them."),
   CLUSTER_BROKERS(GAUGE, "Brokers that are registered, fenced or not."),
-  CLUSTER_BROKERS_FENCED(GAUGE, "Brokers that are down or cut off."),
+  CLUSTER_BROKERS_FENCED(GAUGE, "Brokers that are down or unreachable."),
   CLUSTER_PARTITIONS_LEADERLESS(GAUGE, "Partitions of the cluster that have no leader."),
   CLUSTER_LEADERS_NOT_PREFERRED(
-      GAUGE, "Partitions of the cluster that another than their first replica leads."),
+      GAUGE, "Partitions in the cluster that are not led by their preferred replica."),
   CLUSTER_PARTITIONS_REASSIGNING(
-      GAUGE, "Partitions of the cluster that are moving to other brokers."),
+      GAUGE, "Partitions in the cluster that are being reassigned."),
   CLUSTER_REPLICAS_ADDING(GAUGE, "New replicas in the cluster that have not caught up yet."),
-  CLUSTER_BROKERS_CORDONED(GAUGE, "Brokers that take no new replicas."),
+  CLUSTER_BROKERS_CORDONED(GAUGE, "Brokers that accept no new replicas."),
   CONTROLLER_ACTIVE(GAUGE, "Whether this node is the active controller: 1 or 0."),
   QUORUM_LEADER(GAUGE, "The node id of the active controller, -1 if this node knows none."),
   QUORUM_TERM(GAUGE, "The term of the metadata quorum; it grows with each election."),
@@ -79,35 +79,38 @@ enum Metric {
   QUORUM_SILENT_SECONDS(
       GAUGE,
       "node_id role",
-      "For how long a node has not answered, +Inf if not in this term; only on the active controller."),
+      "Time since a node last responded, +Inf if not in this term; only on the active"
+          + " controller."),
 
   REQUESTS(COUNTER, "api version", "Requests that were answered."),
   REQUEST_ERRORS(
       COUNTER,
       "api code",
-      "Errors that answers carried, by Kafka's names; one answer may carry one for each"
+      "Error codes in responses, by Kafka's names; a response may carry one for each"
           + " partition."),
   REQUEST_IN_BYTES(COUNTER, "api", "Bytes of requests."),
-  REQUEST_OUT_BYTES(COUNTER, "api", "Bytes of answers, records included."),
+  REQUEST_OUT_BYTES(COUNTER, "api", "Bytes of responses, including records."),
   REQUEST_SECONDS(
       HISTOGRAM,
       "api",
-      "From a request's last byte until its answer had left: the sum of the four parts."),
-  REQUEST_QUEUE_SECONDS(HISTOGRAM, "api", "From a request's last byte until its handling began."),
-  REQUEST_LOCAL_SECONDS(HISTOGRAM, "api", "A request's handling on its connection's loop."),
+      "Time from a request's last byte until its response was sent: the sum of the four"
+          + " phases."),
+  REQUEST_QUEUE_SECONDS(HISTOGRAM, "api", "Time from a request's last byte until its handling began."),
+  REQUEST_LOCAL_SECONDS(HISTOGRAM, "api", "Time spent handling a request on its network thread."),
   REQUEST_REMOTE_SECONDS(
       HISTOGRAM,
       "api",
-      "Waiting for the disk, for other loops, for other members, or for something to read."),
+      "Time spent waiting for the disk, other threads, other group members, or data to"
+          + " fetch."),
   REQUEST_SEND_SECONDS(
-      HISTOGRAM, "api", "From an answer until its last byte was handed to the system."),
-  REQUEST_MEMORY_BYTES(GAUGE, "Memory of requests that are received or under way."),
-  RESPONSE_MEMORY_BYTES(GAUGE, "Memory of answers that have not left."),
-  CONNECTIONS(GAUGE, "listener", "Connections that stand."),
+      HISTOGRAM, "api", "Time from a completed response until its last byte was written to the socket."),
+  REQUEST_MEMORY_BYTES(GAUGE, "Memory held by requests that are being received or handled."),
+  RESPONSE_MEMORY_BYTES(GAUGE, "Memory held by unsent responses."),
+  CONNECTIONS(GAUGE, "listener", "Open connections."),
   NETWORK_CONNECTIONS_ACCEPTED(METER_COUNTER, "Connections that were accepted."),
   NETWORK_CONNECTIONS_REFUSED(
-      METER_COUNTER, "Connections that were closed as they came, because of a limit."),
-  NETWORK_ACCEPT_FAILURES(METER_COUNTER, "Connections that the system could not hand over."),
+      METER_COUNTER, "Connections closed on arrival because of a limit."),
+  NETWORK_ACCEPT_FAILURES(METER_COUNTER, "Connections that the operating system failed to accept."),
   GROUPS(GAUGE, "state", "Consumer groups, by their state."),
   GROUP_MEMBERS(GAUGE, "group", "Members of a group."),
   GROUP_REBALANCES(
@@ -115,21 +118,21 @@ enum Metric {
   GROUP_LAG_RECORDS(
       GAUGE,
       "group topic partition",
-      "Records that a group has not read, of those that are kept; less than 0 if it has committed an"
-          + " offset beyond the end."),
+      "Retained records that a group has not read; negative if it has committed an offset"
+          + " beyond the log end."),
   GROUP_LAG_SECONDS(
       GAUGE,
       "group topic partition",
-      "For how long the oldest record that a group has not read has waited; 0 if it has read all."),
+      "Age of the oldest record that a group has not read; 0 if it has read all."),
   GROUP_RETENTION_SECONDS(
       GAUGE,
       "group topic partition",
-      "When retention takes the oldest record that a group has not read, from now; only where it"
-          + " will."),
+      "Time until retention deletes the oldest record that a group has not read; absent if"
+          + " it never will."),
   GROUP_ENDANGERED(
-      GAUGE, "group", "Partitions of which retention is about to take what a group has not read."),
-  GROUP_LOST_RECORDS(COUNTER, "Records that retention took before a group had read them."),
-  GROUP_LAGS_LEFT_OUT(GAUGE, "Partitions of groups beyond 20,000, of which no lag is told."),
+      GAUGE, "group", "Partitions in which retention is about to delete records that a group has not read."),
+  GROUP_LOST_RECORDS(COUNTER, "Records that retention deleted before a group had read them."),
+  GROUP_LAGS_LEFT_OUT(GAUGE, "Group partitions beyond the first 20,000, for which no lag is reported."),
   TRANSACTIONAL_IDS(GAUGE, "Transactional ids that the coordinators know."),
   TRANSACTIONS_OPEN(GAUGE, "Transactions that have begun and are not complete."),
   TRANSACTIONS_COMMITTED(COUNTER, "Transactions that were committed."),
@@ -145,31 +148,32 @@ enum Metric {
       GAUGE,
       "transactional_id producer_id",
       "Records that each of the 20 oldest blocking transactions holds back."),
-  LOOP_TURN_SECONDS(METER_TIMING, "loop", "Turns of a loop; what waits for it waits as long."),
-  LOOP_SLOW_TURNS(METER_COUNTER, "loop", "Turns of a loop that took more than 25 ms."),
+  LOOP_TURN_SECONDS(METER_TIMING, "loop", "Duration of event loop iterations, during which other work on the loop waits."),
+  LOOP_SLOW_TURNS(METER_COUNTER, "loop", "Event loop iterations that took more than 25 ms."),
   JOURNAL_WRITE_SECONDS(
       METER_TIMING,
       "directory",
-      "Writes of the journal, durable when they end: the time that a sync takes."),
-  JOURNAL_GROUPS(METER_COUNTER, "directory", "Writes of the journal."),
+      "Duration of journal writes, including the sync."),
+  JOURNAL_GROUPS(METER_COUNTER, "directory", "Journal writes."),
   JOURNAL_BYTES(METER_COUNTER, "directory", "Bytes that were written to the journal."),
   LOG_CHECKPOINTS(
-      METER_COUNTER, "directory", "Checkpoints, after which a start has less to replay."),
-  LOG_CHECKPOINT_SECONDS(METER_TIMING, "directory", "What checkpoints took."),
-  LOG_CLEANER_PASSES(METER_COUNTER, "directory", "Passes of compaction that ended."),
-  LOG_CLEANER_READ_BYTES(METER_COUNTER, "directory", "Bytes that compaction went over."),
-  LOG_CLEANER_SAVED_BYTES(METER_COUNTER, "directory", "Bytes that compaction has made free."),
-  LOG_CLEANER_PASS_SECONDS(METER_TIMING, "directory", "What passes of compaction took."),
+      METER_COUNTER, "directory", "Checkpoints taken; each shortens recovery at the next start."),
+  LOG_CHECKPOINT_SECONDS(METER_TIMING, "directory", "Duration of checkpoints."),
+  LOG_CLEANER_PASSES(METER_COUNTER, "directory", "Completed compaction passes."),
+  LOG_CLEANER_READ_BYTES(METER_COUNTER, "directory", "Bytes read by compaction."),
+  LOG_CLEANER_SAVED_BYTES(METER_COUNTER, "directory", "Bytes freed by compaction."),
+  LOG_CLEANER_PASS_SECONDS(METER_TIMING, "directory", "Duration of compaction passes."),
   LOG_SCRUB_PASSES(
-      METER_COUNTER, "Times that a loop's logs were read from end to end, to find damage."),
-  LOG_SCRUB_READ_BYTES(METER_COUNTER, "Bytes that were read to find damage."),
-  LOG_SCRUB_DAMAGES(METER_COUNTER, "Damages that were found on the disk. Must stay 0."),
+      METER_COUNTER, "Completed scrub passes, each reading one event loop's logs in full to detect"
+          + " corruption."),
+  LOG_SCRUB_READ_BYTES(METER_COUNTER, "Bytes read to detect corruption."),
+  LOG_SCRUB_DAMAGES(METER_COUNTER, "Corruptions found on disk. Must stay 0."),
   LOG_REPAIRS(METER_COUNTER, "Damaged segments that were replaced by a copy from another replica."),
-  LOGINS(METER_COUNTER, "listener", "Logins that succeeded."),
-  LOGIN_FAILURES(METER_COUNTER, "listener", "Logins that failed."),
-  AUTHORIZATION_REFUSALS(METER_COUNTER, "api", "Operations that were refused for want of a right."),
+  LOGINS(METER_COUNTER, "listener", "Successful authentications."),
+  LOGIN_FAILURES(METER_COUNTER, "listener", "Failed authentications."),
+  AUTHORIZATION_REFUSALS(METER_COUNTER, "api", "Operations denied for lack of permission."),
   AUDIT_LINES_OMITTED(
-      METER_COUNTER, "Events that got no line in the audit log, because there were too many."),
+      METER_COUNTER, "Events omitted from the audit log because there were too many."),
   TLS_HANDSHAKES(METER_COUNTER, "listener", "TLS handshakes that succeeded."),
   TLS_HANDSHAKE_FAILURES(METER_COUNTER, "listener", "TLS handshakes that failed."),
   CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
@@ -177,26 +181,26 @@ enum Metric {
       "listener",
       "When the first certificate of a listener's chain expires, in Unix time."),
   CONNECT_WORKER_UP(METER_GAUGE, "Whether the Connect worker runs: 1 or 0; only where one should."),
-  CONNECT_WORKER_RESTARTS(METER_COUNTER, "Times that the Connect worker ended unasked."),
+  CONNECT_WORKER_RESTARTS(METER_COUNTER, "Unexpected exits of the Connect worker."),
   CONNECT_STATE(
       METER_GAUGE, "connector task state", "A connector or task on this worker, in that state: 1."),
   CONNECT_RESTARTS(METER_COUNTER, "connector task", "Restarts after a failure."),
-  CONNECT_RECORDS(METER_COUNTER, "connector task", "Records that a task has moved since it began."),
+  CONNECT_RECORDS(METER_COUNTER, "connector task", "Records that a task has processed since it started."),
   CONNECT_LAG_RECORDS(METER_GAUGE, "connector", "Records that a sink has not committed yet."),
   CONNECT_SOURCE_LAG_MILLISECONDS(
       METER_GAUGE, "connector", "How long after its commit Debezium read the last change."),
   CONNECT_DEAD_LETTERS(METER_GAUGE, "connector", "Records in a sink's dead-letter topic."),
   SQL_SERVER_UP(METER_GAUGE, "Whether the SQL server runs: 1 or 0; only where it should."),
-  SQL_SERVER_RESTARTS(METER_COUNTER, "Times that the SQL server ended unasked."),
+  SQL_SERVER_RESTARTS(METER_COUNTER, "Unexpected exits of the SQL server."),
   SQL_QUERY_STATE(METER_GAUGE, "query state", "A persistent query in that state: 1."),
   SQL_QUERY_ROWS(METER_COUNTER, "query", "Rows that a persistent query has written."),
   SQL_QUERY_PROBLEMS(
       METER_COUNTER,
       "query kind",
-      "Records that gave a persistent query no row: unreadable, failed or dropped."),
-  SQL_PUSH_QUERIES(METER_GAUGE, "Push queries that run."),
-  SQL_VIEW_BYTES(METER_GAUGE, "Memory that the SQL server's table views take."),
-  BROKER_BUGS(METER_COUNTER, "Bugs that cost no more than a request. Must stay 0.");
+      "Records that produced no row in a persistent query: unreadable, failed or dropped."),
+  SQL_PUSH_QUERIES(METER_GAUGE, "Running push queries."),
+  SQL_VIEW_BYTES(METER_GAUGE, "Memory used by the SQL server's table views."),
+  BROKER_BUGS(METER_COUNTER, "Internal errors that failed only a request. Must stay 0.");
 
   private static final String PREFIX = "barnabas_";
   private static final Map<String, Metric> OF_METER = new HashMap<>();
@@ -229,21 +233,21 @@ enum Metric {
     this.help = help;
   }
 
-  /// What a metric is.
+  /// The type of a metric.
   enum Kind {
-    /// Only grows, until the broker is started anew.
+    /// Only grows, until the broker restarts.
     COUNTER(false),
     /// Goes up and down.
     GAUGE(false),
     /// A distribution of durations.
     HISTOGRAM(false),
-    /// Says what its labels say.
+    /// Carries its information in its labels.
     INFO(false),
-    /// A counter that a room keeps with the meter, under the same name.
+    /// A counter that a module registers with the meter under the same name.
     METER_COUNTER(true),
-    /// A gauge that the meter asks for, under the same name.
+    /// A gauge that a module registers with the meter under the same name.
     METER_GAUGE(true),
-    /// A distribution of durations that a room keeps with the meter, under the same name.
+    /// A duration histogram that a module registers with the meter under the same name.
     METER_TIMING(true);
 
     private final boolean ofMeter;
@@ -253,7 +257,7 @@ enum Metric {
     }
   }
 
-  /// What it is.
+  /// The metric's type.
   Kind kind() {
     return kind;
   }
@@ -277,12 +281,12 @@ enum Metric {
     return labels;
   }
 
-  /// What it means, in a sentence.
+  /// A one-sentence description.
   String help() {
     return help;
   }
 
-  /// The one that a room keeps with the meter under that name, null if there is none.
+  /// The metric that is registered with the meter under this name, or null.
   static @Nullable Metric ofMeter(String name) {
     return OF_METER.get(name);
   }

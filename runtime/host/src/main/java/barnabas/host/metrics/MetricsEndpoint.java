@@ -38,19 +38,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Metrics over HTTP, at `/metrics`, in the format that is asked for: Prometheus' own or
-/// OpenMetrics. `/health` and `/ready` answer probes, without a login. Its threads are virtual;
-/// what they share is guarded by this object.
+/// The HTTP endpoint that serves `/metrics` in the Prometheus or OpenMetrics format, and the
+/// unauthenticated probes `/health` and `/ready`. The state that its virtual threads share is
+/// guarded by this object.
 ///
-/// Whoever asks without end costs little: the node is asked at most once a second, everybody gets
-/// the same page, there are few connections, and they are closed when they are slow.
+/// Frequent scrapes are cheap: the node is polled at most once a second, all clients get the same
+/// cached page, and connections are few and closed when slow.
 public final class MetricsEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
 
   private static final long READING_TIMEOUT_MS = 10_000;
   private static final long PAGE_NANOS = 1_000_000_000;
 
-  /// Pages that are being made or sent at the same time; each takes its memory until it has left.
+  /// Pages being built or sent concurrently; each holds its memory until it is sent.
   private static final int ANSWERS_MAX = 4;
 
   private static final long TURN_TIMEOUT_MS = 5_000;
@@ -147,7 +147,7 @@ public final class MetricsEndpoint implements AutoCloseable {
         say(exchange, 404, "metrics are at /metrics\n");
       }
     } catch (RuntimeException bug) {
-      LOG.error("metrics could not be told", bug);
+      LOG.error("failed to serve metrics", bug);
     }
   }
 
@@ -180,15 +180,15 @@ public final class MetricsEndpoint implements AutoCloseable {
         HttpCarrier.askForLogin(exchange, "metrics");
         say(exchange, 401, "metrics need a user's name and password\n");
       }
-      case FORBIDDEN -> say(exchange, 403, "metrics need the right to DESCRIBE the cluster\n");
-      case UNAVAILABLE -> say(exchange, 503, "logins and rights can't be checked now\n");
+      case FORBIDDEN -> say(exchange, 403, "metrics require the DESCRIBE permission on the cluster\n");
+      case UNAVAILABLE -> say(exchange, 503, "authentication and authorization are temporarily unavailable\n");
     }
   }
 
   private void answerInTurn(HttpExchange exchange) throws IOException {
     try {
       if (!turns.tryAcquire(TURN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-        say(exchange, 503, "too many ask for metrics\n");
+        say(exchange, 503, "too many concurrent requests for metrics\n");
         return;
       }
     } catch (InterruptedException _) {
@@ -221,7 +221,7 @@ public final class MetricsEndpoint implements AutoCloseable {
     HttpCarrier.send(exchange, 200, body);
   }
 
-  /// The page in a format, made anew if the last one is too old. Whoever asks meanwhile waits.
+  /// The page in a format, rebuilt if the cached one is too old. Concurrent callers wait.
   private synchronized byte[] body(ExpositionFormatWriter writer, boolean zipped)
       throws IOException, TimeoutException {
     MetricSnapshots page = page();

@@ -17,11 +17,12 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Fills the metrics in from what a node and its meter say. Owned by the thread that makes it.
+/// Converts a node's metrics snapshot and its meter into Prometheus samples. Owned by the thread
+/// that builds the page.
 final class Page {
   private static final String VERSION = version();
 
-  /// Each transaction that is named is a new series for whoever stores them.
+  /// Each named transaction creates a new time series in the monitoring system.
   private static final int NAMED_TRANSACTIONS_MAX = 20;
 
   private final Families families = new Families();

@@ -1,9 +1,8 @@
-/// What a broker tells of itself, for Prometheus: [barnabas.host.metrics.Metric] lists what there
-/// is, [barnabas.host.metrics.Page] fills it in from what the node, the meter and the JVM say, and
-/// [barnabas.host.metrics.MetricsEndpoint] serves it over HTTP.
+/// Exposes the broker's metrics to Prometheus. Nothing here is on the path of a Kafka request, and
+/// no class is loaded unless metrics are enabled.
 ///
-/// Nothing here is on the way of a request of Kafka's protocol, and no class of it is loaded before
-/// somebody asks for metrics.
+/// Start with [Metric], which lists the metrics. [Page] fills in their values, and
+/// [MetricsEndpoint] serves them over HTTP.
 @NullMarked
 package barnabas.host.metrics;
 

@@ -7,8 +7,8 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 
-/// Calls of the C library, for the few things that Java has no API for. They are not quick, and
-/// linking the first takes some tens of milliseconds.
+/// Calls into the C library, for the few operations that Java has no API for. The calls are slow,
+/// and linking the first takes tens of milliseconds.
 public final class CLibrary {
   private CLibrary() {}
 

@@ -14,8 +14,8 @@ import java.lang.invoke.MethodHandle;
 import java.util.List;
 import java.util.Map;
 
-/// Replaces this process by another program, with execve(2). The pid and the standard streams stay,
-/// so a service manager, a container or a terminal sees nothing end.
+/// Replaces this process with another program by execve(2). The pid and the standard streams are
+/// kept, so a service manager, container or terminal sees no exit.
 public final class Exec {
   private static final int STANDARD_STREAMS = 3;
   private static final int F_SETFD = 2;

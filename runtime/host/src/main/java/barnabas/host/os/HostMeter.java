@@ -11,8 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Metrics in memory, shared by all threads. Durations are counted in buckets that grow by a factor
-/// of two.
+/// The in-memory [Meter], shared by all threads. Durations are counted in power-of-two buckets.
 public final class HostMeter implements Meter {
 
   private final Map<String, Sum> counters = new ConcurrentSkipListMap<>();
@@ -30,7 +29,7 @@ public final class HostMeter implements Meter {
     return timings.computeIfAbsent(key(name, labels), _ -> new Histogram(name, List.of(labels)));
   }
 
-  /// A value that is asked for with each reading, on any thread.
+  /// Registers a value that is polled at each reading, on any thread.
   public void gauge(String name, LongSupplier value, String... labels) {
     gauges(
         key(name, labels),

@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 
-/// What the names of hosts stand for. A lookup may block for seconds. A name that nobody knows is
-/// taken for a machine that has not started yet.
+/// Host name lookups, which may block for seconds. A name that does not resolve is assumed to be a
+/// machine that has not started yet.
 public final class HostNames {
   private HostNames() {}
 

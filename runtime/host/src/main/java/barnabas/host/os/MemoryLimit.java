@@ -3,9 +3,8 @@ package barnabas.host.os;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The memory that Linux allows this process: the least limit of its control group and all groups
-/// around it, in version 1 and 2 of them. Limits of containers are such, and systemd's `MemoryMax=`
-/// and `MemoryHigh=`.
+/// Reads the process's memory limit on Linux: the lowest limit of its cgroup (v1 or v2) and that
+/// group's ancestors. This covers containers and systemd's `MemoryMax=` and `MemoryHigh=`.
 public final class MemoryLimit {
   private static final List<String> FILES =
       List.of("memory.max", "memory.high", "memory.limit_in_bytes");

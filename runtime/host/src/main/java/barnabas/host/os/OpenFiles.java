@@ -4,21 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How many files this process may have open, sockets among them (`ulimit -n`), and how they are
-/// shared out: whoever connects must not take what the logs need.
+/// Reads the open file limit (`ulimit -n`) and divides it among its uses, so that connections
+/// cannot exhaust the descriptors that the logs need.
 public final class OpenFiles {
   private static final Path LIMITS = Path.of("/proc/self/limits");
   private static final String LINE = "Max open files";
 
-  /// What neither a connection nor a segment needs: jars, journals, files that tasks open for a
-  /// moment. An eighth where there are few files.
+  /// Reserved for jars, journals and briefly opened files. An eighth of the limit if that is less.
   private static final int FOR_OTHERS_MAX = 512;
 
   private static final int FOR_NODES_MAX = 2_048;
 
   private OpenFiles() {}
 
-  /// How many there may be. The JVM has raised the soft limit to the hard one by now.
+  /// The limit. The JVM has raised the soft limit to the hard one by now.
   public static int limit() {
     try {
       return limit(Files.readString(LIMITS));
@@ -41,7 +40,7 @@ public final class OpenFiles {
     }
   }
 
-  /// How many of so many may be connections: half.
+  /// The descriptors available to connections: half.
   public static int forConnections(int limit) {
     return limit - limit / 2;
   }
@@ -51,12 +50,12 @@ public final class OpenFiles {
     return Math.min(forConnections(limit) / 4, FOR_NODES_MAX);
   }
 
-  /// How many of so many may be segments of logs: the other half, but for what else is open.
+  /// The descriptors available to log segments: the other half, less the reserve.
   public static int forLogs(int limit) {
     return limit / 2 - forOthers(limit);
   }
 
-  /// How many of what else is open may be deleted files that wait to be freed.
+  /// The part of the reserve for deleted files that wait to be freed.
   public static int forDeletions(int limit) {
     return forOthers(limit) / 4;
   }

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// How much the system's page cache may be trusted to hold.
+/// Estimates how much data the operating system's page cache can be assumed to hold.
 public final class PageCache {
 
   private static final long FALLBACK_BYTES = 256L << 20;

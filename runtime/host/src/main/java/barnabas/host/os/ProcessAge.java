@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// How long this process has been there, launcher and virtual machine included.
+/// Measures the time since the process started, including the launcher and JVM startup.
 ///
-/// The start time that Java tells is counted from a boot time in whole seconds; the difference of
-/// two of the kernel's own clocks is right to a hundredth. A launcher that had to build first says
-/// by `BARNABAS_BEGUN` (seconds of the machine's uptime) from when on to count.
+/// Java's process start time is based on a boot time in whole seconds; the difference of two kernel
+/// clocks is accurate to 10 ms. A launcher that had to build first sets the starting point in
+/// `BARNABAS_BEGUN` (seconds of machine uptime).
 public final class ProcessAge {
 
   /// The clock of `/proc` ticks so often on every Linux.

@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
-/// The ports that the SQL server got where any would do, or 0. They are kept in `sql.dir`, so that
-/// clients find it after a restart. The file is a hint: without it, other ports are chosen.
+/// The ephemeral ports that the SQL server last bound, or 0. They are stored in `sql.dir` so that
+/// the server keeps its address across restarts. The file is only a hint: without it, new ports are
+/// chosen.
 record ChosenPorts(int rest, int postgres) {
   private static final String FILE = "ports";
   private static final Pattern TEXT = Pattern.compile("rest=(\\d{1,5})\\s+postgres=(\\d{1,5})\\s*");
@@ -29,7 +30,8 @@ record ChosenPorts(int rest, int postgres) {
       Files.writeString(directory.resolve(FILE), "rest=" + rest + "\npostgres=" + postgres + "\n");
     } catch (IOException e) {
       LoggerFactory.getLogger(ChosenPorts.class)
-          .warn("the SQL server will have other ports after a restart: {}", e.toString());
+          .warn("failed to store the SQL server's ports; they will change at the next restart:"
+              + " {}", e.toString());
     }
   }
 

@@ -3,18 +3,19 @@ package barnabas.host.sql;
 import barnabas.connect.Message;
 import barnabas.host.child.Child;
 
-/// The outside of the [SqlSupervisor]. Used on its loop.
+/// The side effects of the [SqlSupervisor]: starting the process and answering its requests. Used
+/// on the supervisor's loop.
 interface Program extends Child.Starter {
 
-  /// Where clients reach the process that was started last, and has said this.
+  /// The client addresses of the latest process, from its READY message.
   Places places(Message ready);
 
-  /// Whether the file with the login has changed since the last process was started.
+  /// Whether the credentials file has changed since the last process was started.
   boolean hasNewLogin();
 
-  /// Has a question about a login or a right decided, and the answer told to the child.
+  /// Handles an authentication or authorization request and replies to the child.
   ///
-  /// @return false if it is no such question
+  /// @return false if the message is not such a request
   boolean answer(Message question, Child child);
 
   /// @param postgres `host:port`; empty if it is off

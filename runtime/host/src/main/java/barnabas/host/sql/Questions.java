@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Puts the SQL server's questions to the broker's users and ACLs. Callable on any thread.
+/// Answers the SQL server's authentication and authorization requests from the broker's users and
+/// ACLs. Callable on any thread.
 record Questions(HttpAccess access) {
   private static final int SUBJECT_FIELD = 6;
   private static final String API = "Sql";
 
   /// @param reply is called on the quorum's loop
-  /// @return false if the message is no question
+  /// @return false if the message is not such a request
   boolean answer(Message question, Consumer<Message> reply) {
     if (question.kind() == Kind.LOGIN) {
       byte[] token = ("\0" + question.field(3) + "\0" + question.field(4)).getBytes(UTF_8);

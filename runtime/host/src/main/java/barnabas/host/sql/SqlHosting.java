@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/// The [SqlSupervisor] on a loop of its own. Callable on any thread.
+/// Runs the [SqlSupervisor] on a dedicated loop. Callable on any thread.
 public final class SqlHosting {
   private volatile SqlSupervisor.Status status = status(WorkerState.STARTING, "");
   private final SupervisorLoop thread =

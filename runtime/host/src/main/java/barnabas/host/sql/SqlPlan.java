@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the operator has set for one start of the SQL server.
+/// The resolved settings for one start of the SQL server.
 ///
-/// @param directory exists
-/// @param rest of its advertised address only the host counts; its security holds for both
-///   protocols
-/// @param postgres as `rest`; null if it is off
+/// @param directory an existing directory
+/// @param rest its advertised port is ignored; its security applies to both protocols
+/// @param postgres like `rest`; null if disabled
 /// @param tls Kafka's `ssl.` keys; empty without TLS
-/// @param hasAcls whether rights are checked
-/// @param client properties of the server's own clients
+/// @param hasAcls whether ACLs are enforced
+/// @param client properties of the server's own Kafka clients
 public record SqlPlan(
     Path directory,
     ListenerSetting rest,
@@ -33,11 +32,11 @@ public record SqlPlan(
     return "SQL at " + rest.bind();
   }
 
-  /// Reads the settings. It may block, and throws a line for the user.
+  /// Reads the settings. It may block, and throws with a message for the user.
   public interface Source {
     SqlPlan read() throws IOException;
 
-    /// What `sql.client.config` has now; empty if that is not known.
+    /// The current content of `sql.client.config`; empty if unknown.
     Map<String, String> login();
   }
 }

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the SQL server with the broker's own Java. Owned by the supervisor's loop.
+/// Starts the SQL server as a child JVM. Owned by the supervisor's loop.
 final class SqlProgram implements Program {
   private static final String MAIN_CLASS = "barnabas.sql.server.Main";
 
@@ -130,7 +130,7 @@ final class SqlProgram implements Program {
     return orders;
   }
 
-  /// Where any port will do, clients find the next process at the port of the last.
+  /// Reuses the previous port if the setting allows any port.
   private static Message listen(String key, Address asked, int lastPort) throws IOException {
     var address = new Address(asked.host(), asked.port() == 0 ? lastPort : asked.port());
     try {

@@ -35,7 +35,7 @@ final class SqlSupervisor implements RestartPolicy.Owner {
   private Program.Places places = Program.Places.NONE;
   private @Nullable Runnable stopped;
 
-  /// What other threads may know.
+  /// A snapshot for other threads.
   record Status(SqlServer server, List<CounterReading> metrics) {}
 
   SqlSupervisor(Loop loop, Program program, Meter meter, Consumer<Status> publish) {
@@ -65,7 +65,7 @@ final class SqlSupervisor implements RestartPolicy.Owner {
   public void ready(Message ready) {
     places = program.places(ready);
     LOG.info(
-        "the SQL server runs, with its REST API at {}{}",
+        "the SQL server is running, with its REST API at {}{}",
         places.url(),
         places.postgres().isEmpty() ? "" : " and PostgreSQL's protocol at " + places.postgres());
   }
@@ -83,7 +83,7 @@ final class SqlSupervisor implements RestartPolicy.Owner {
   @Override
   public void changed() {
     if (stopped != null) {
-      server.stop("the broker stops");
+      server.stop("the broker is stopping");
     } else if (wanted && server.hasProcess() && program.hasNewLogin()) {
       // Each heartbeat comes here.
       server.stop("the file of sql.client.config has changed");

@@ -1,5 +1,7 @@
-/// The SQL server, as the broker runs it. `SqlSupervisor` decides when it runs, `SqlProgram` starts
-/// it, and `Questions` answers what it asks about logins and rights. No class of it is loaded
-/// before `sql.node` names this broker.
+/// Runs the SQL server in a child process of the broker. No class in this package is loaded until
+/// `sql.node` names this broker.
+///
+/// Start with [SqlSupervisor], which decides when the server runs. [SqlProgram] starts it, and
+/// [Questions] answers its authentication and authorization requests.
 @org.jspecify.annotations.NullMarked
 package barnabas.host.sql;

@@ -5,13 +5,14 @@ import barnabas.metadata.config.NearName;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Tells a key, be it mistyped or another program's, from text that only stands in a key's place.
-/// Such text may be a password that has lost its line or its quotes, so no message repeats it.
+/// Decides whether text in a key's position looks like a config key, even a mistyped or foreign
+/// one. Other text may be a password that lost its line or its quotes, so no message may repeat it.
 public final class KeyLooks {
 
-  /// What a warning says in the place of such text.
+  /// The warning to show instead of such text.
   public static final String IGNORED =
-      "this is no setting, and is ignored; it is not shown, since it may be part of a secret";
+      "this is not a setting, and is ignored; it is not shown, since it may be part of a"
+          + " secret";
 
   /// Keys of other brokers, of older versions of Kafka and of clients begin with these.
   private static final List<String> OTHER_PREFIXES =
@@ -29,9 +30,9 @@ public final class KeyLooks {
 
   private KeyLooks() {}
 
-  /// Whether a message may name it.
+  /// Whether a message may show the name.
   ///
-  /// @param value what stands behind its `=` or `:`; empty if there is neither
+  /// @param value the text after its `=` or `:`; empty if there is neither
   public static boolean isKey(String name, String value, ConfigCatalogue catalogue) {
     if (catalogue.broker(name) != null
         || catalogue.topic(name) != null

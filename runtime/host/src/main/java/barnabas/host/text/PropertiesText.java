@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A properties file of a server, a client or a connector, as people, Windows and spreadsheets save
-/// it. Escapes, separators and continued lines are those of Java's [Properties], which reads each
-/// entry here. Each [IOException] has a line for the user, which quotes nothing of the content.
+/// A tolerant reader for the properties file of a server, client or connector, whichever editor
+/// saved it. Escapes, separators and continuation lines follow Java's [Properties], which parses
+/// each entry. Every [IOException] has a one-line message that quotes none of the content.
 public final class PropertiesText {
   public static final String REMEDY = "; write key=value, one setting a line";
 
@@ -165,7 +165,7 @@ public final class PropertiesText {
     }
     boolean odd = (bare.length() - at) % 2 == 1;
     if (odd && bare.length() < line.length()) {
-      throw refused(index, "there are blanks behind the \\ that continues the line; remove them");
+      throw refused(index, "there are spaces after the \\ that continues the line; remove them");
     }
     return odd;
   }
@@ -237,7 +237,7 @@ public final class PropertiesText {
           yield "this is YAML";
         }
         if (key.equals("export")) {
-          yield "this is a line for a shell";
+          yield "this is a shell command";
         }
         if (opensBlock) {
           yield "this begins a block of YAML";

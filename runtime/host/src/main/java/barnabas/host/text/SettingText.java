@@ -4,11 +4,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The text of a value with what people put around it: blanks, quotes, a comment behind it. A `#`
-/// begins a comment behind a blank only, and never within quotes.
+/// A raw setting value, which may include surrounding whitespace, quotes and a trailing comment. A
+/// `#` starts a comment only after whitespace, and never within quotes.
 ///
-/// Escaped characters of a properties file stand for themselves. [#protect] marks them before the
-/// escapes are resolved, as characters of Unicode's private area.
+/// Escaped characters in a properties file are literal. Before escapes are resolved, [#protect]
+/// maps them into Unicode's private use area.
 public record SettingText(String marked) {
   private static final Pattern QUOTED =
       Pattern.compile("(\"[^\"]*\"|'[^']*')(?:\\s+#.*)?", Pattern.DOTALL);
@@ -38,7 +38,7 @@ public record SettingText(String marked) {
     return marked.toString();
   }
 
-  /// All of it but the blanks at its ends.
+  /// The whole text without surrounding whitespace.
   public String whole() {
     return unmarked(stripped(marked));
   }
@@ -48,8 +48,7 @@ public record SettingText(String marked) {
     return without(COMMENT);
   }
 
-  /// The same for a value that may be any text, such as `Order #1`: a comment needs a blank behind
-  /// its `#` too.
+  /// The same for free text, such as `Order #1`: a comment also needs a space after its `#`.
   String freeText() {
     return without(SPACED_COMMENT);
   }

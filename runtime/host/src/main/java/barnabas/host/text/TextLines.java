@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The lines of a text file, whoever saved it: in UTF-8, UTF-16, UTF-32 or Windows-1252, with a
-/// byte-order mark or without, ended by LF, CRLF or CR. A line that is no UTF-8 is Windows-1252,
-/// whatever its neighbours are: text of the one is hardly ever legal in the other. A comment may be
-/// in any code page, as it may for Java's properties.
+/// Splits a text file into lines. It accepts UTF-8, UTF-16, UTF-32 and Windows-1252, with or
+/// without a byte-order mark, and LF, CRLF or CR line ends. Each line that is not valid UTF-8 is
+/// read as Windows-1252, since such text is rarely valid UTF-8 by accident. A comment may be in any
+/// code page, as in Java's properties.
 final class TextLines {
   private static final Pattern END = Pattern.compile("\r\n|[\r\n]");
   private static final Pattern COMMENT = Pattern.compile("[ \t\f]*[#!][^\0]*");
@@ -21,8 +21,7 @@ final class TextLines {
 
   /// A line.
   ///
-  /// @param guessed whether it is read as Windows-1252, for want of a better reason than that it
-  ///   can't be UTF-8
+  /// @param guessed whether it was read as Windows-1252 because it is not valid UTF-8
   record Line(String text, boolean guessed) {
     Line {
       text = text.startsWith(MARK) ? text.substring(1) : text;

@@ -10,9 +10,9 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Input in any form of Unicode, as UTF-8 without a byte-order mark. Notepad, Excel and PowerShell
-/// write such marks, and UTF-16. Input without a mark passes through byte for byte, unless it is
-/// known to be text.
+/// An input stream that converts any Unicode encoding to UTF-8 without a byte-order mark. Notepad,
+/// Excel and PowerShell write such marks, and UTF-16. Input without a mark passes through
+/// unchanged, unless it is known to be text.
 public final class Utf8Input extends InputStream {
 
   private static final int CHUNK_BYTES = 32 << 10;

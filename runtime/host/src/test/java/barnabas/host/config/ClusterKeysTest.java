@@ -127,7 +127,7 @@ class ClusterKeysTest {
           controller.quorum.voters=localhost | needs id@host:port
           node.id=7 | node 7 has the role controller
           process.roles=broker | lacks controller
-          process.roles=controller | lacks broker
+          process.roles=controller | does not include broker
           process.roles=broker controller.quorum.voters= | voters is not set
           """)
   void aSingleNodeStartsAloneWhateverTheKeysForClustersSay(String change, String cause)
@@ -146,13 +146,13 @@ class ClusterKeysTest {
           node.id= | node.id is not set
           node.id=4 | node 4 has the role controller, but is not in
           process.roles=broker | node 2 is in controller.quorum.voters
-          process.roles=controller | lacks broker
+          process.roles=controller | does not include broker
           controller.quorum.voters=a:1,b:1 | needs id@host:port
-          controller.quorum.voters=1@a:1;2@b:1 | with commas between
+          controller.quorum.voters=1@a:1;2@b:1 | separated by commas
           controller.quorum.voters=2@a:1,2@b:1 | names node 2 twice
           controller.quorum.voters=1@a:1,2@a:1 | each needs its own address
           controller.quorum.voters=1@a:1,2@0.0.0.0:1 | that other nodes can reach
-          controller.quorum.voters=1@a:9092,2@b:9092 | not reached at the port for clients
+          controller.quorum.voters=1@a:9092,2@b:9092 | cannot use the client port
           controller.quorum.bootstrap.servers=1@a:1 | needs host:port
           controller.listener.names= | controller.listener.names is not set
           controller.listener.names=QUORUM | add QUORUM://kafka-2:9093

@@ -133,21 +133,21 @@ class GivenSettingsTest {
     assertThat(refusal("\n\"log.dirs=/a,/b\""))
         .startsWith("line 2: the line is in quotes; write key=value");
     assertThat(refusal("log.dirs;/a"))
-        .startsWith("line 1: 'log.dirs;/a' is no key; write key=value");
+        .startsWith("line 1: 'log.dirs;/a' is not a valid key; write key=value");
     assertThat(refusal("log.dirs=/a,\\ \n  /b"))
-        .startsWith("line 1: there are blanks behind the \\ that continues the line");
+        .startsWith("line 1: there are spaces after the \\ that continues the line");
     assertThat(refusal("log.dirs=C:\\users"))
         .startsWith("line 1: \\u needs four hexadecimal digits");
     assertThat(refusal("log.dirs=C:\\\\data"))
-        .startsWith("line 1: log.dirs: nothing expands or converts 'C:\\data'");
+        .startsWith("line 1: log.dirs: 'C:\\data' is not expanded");
     assertThat(refusal("log.dirs=~/data"))
-        .startsWith("line 1: log.dirs: nothing expands or converts '~/data'");
+        .startsWith("line 1: log.dirs: '~/data' is not expanded");
     assertThat(refusal("log.dirs=/data/${HOSTNAME}"))
-        .startsWith("line 1: log.dirs: nothing expands or converts '/data/${HOSTN");
+        .startsWith("line 1: log.dirs: '/data/${HOSTN");
     assertThat(refusal("log.dirs=/a;/b"))
-        .startsWith("line 1: log.dirs: nothing expands or converts '/a;/b'");
+        .startsWith("line 1: log.dirs: '/a;/b' is not expanded");
     assertThat(refusal("log.dirs=\"/a\",\"/b\""))
-        .startsWith("line 1: log.dirs: nothing expands or converts '\"/a\"'");
+        .startsWith("line 1: log.dirs: '\"/a\"' is not expanded");
     assertThat(refusal("log.dirs=,")).startsWith("line 1: log.dirs names no folder");
     assertThat(refusal("\nnum.partitions=1,000"))
         .startsWith("line 2: Invalid value 1,000 for configuration num.partitions");
@@ -195,7 +195,7 @@ class GivenSettingsTest {
     assertThat(given.warnings())
         .singleElement()
         .asString()
-        .endsWith("line 3: node.id is given again; this one counts");
+        .endsWith("line 3: node.id is set more than once; this value is used");
   }
 
   /// Barnabas 0.1 took quotes and comments for parts of a value, and each file for Latin-1.
@@ -250,7 +250,7 @@ class GivenSettingsTest {
     assertThat(given.values()).isEqualTo(Map.of("log.dirs", "/srv/a", "num.partitions", "3"));
     assertThat(given.warnings())
         .containsExactly(
-            "BARNABAS_LOG_DIRS is no setting; the variable for log.dirs is KAFKA_LOG_DIRS");
+            "BARNABAS_LOG_DIRS is not a setting; the variable for log.dirs is KAFKA_LOG_DIRS");
   }
 
   @Test

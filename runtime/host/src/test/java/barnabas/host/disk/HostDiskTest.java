@@ -339,7 +339,7 @@ class HostDiskTest {
 
     rig.until(loop, () -> words.contains("over"));
     assertThat(words.get(0)).doesNotContain("before").isNotEqualTo("synced");
-    assertThat(words.get(1)).isEqualTo("full failed to sync before");
+    assertThat(words.get(1)).isEqualTo("full failed an earlier sync");
   }
 
   @Test

@@ -78,9 +78,9 @@ class PropertiesTextTest {
       textBlock =
           """
           acks=1~a.b=C:\\users          | line 2: \\u needs four hexadecimal digits
-          acks=1,\\ ~  2                | line 1: there are blanks behind the \\
+          acks=1,\\ ~  2                | line 1: there are spaces after the \\
           ~{~"acks": 1~}                | line 2: this is JSON; write key=value
-          export acks=1                 | line 1: this is a line for a shell
+          export acks=1                 | line 1: this is a shell command
           a.b=-----BEGIN KEY-----~abc   | line 1: a value in PEM needs a \\
           """)
   void aClientsErrorNamesLineAndCause(String lines, String error) throws IOException {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Base64;
 
-/// A header of the worker's REST responses that names the changed connector for the broker's audit
+/// A header in the worker's REST responses that names the changed connector for the broker's audit
 /// log. The worker reads the request with Connect's own JSON parser, so both see the same name.
 public final class AuditSubject {
   /// In small letters. The broker does not pass it on.

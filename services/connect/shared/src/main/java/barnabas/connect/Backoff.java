@@ -1,8 +1,8 @@
 package barnabas.connect;
 
-/// Pauses that double from one second to one minute. Owned by whoever tries again.
+/// Exponential backoff from one second to one minute. Owned by the code that retries.
 public final class Backoff {
-  /// What has worked for so long begins with the shortest pause again.
+  /// The longest backoff. Callers reset the backoff after running for this long.
   public static final long PAUSE_MS_MAX = 60_000;
 
   private static final long FIRST_PAUSE_MS = 1_000;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Says in one line what a stack trace says in a hundred.
+/// Summarizes an exception or a stack trace in one line.
 public final class Causes {
   private static final int LETTERS_MAX = 1_000;
   private static final int CAUSES_MAX = 100;
@@ -19,7 +19,7 @@ public final class Causes {
       Pattern.compile(
           "^((Connect|Runtime|Execution|Completion|Kafka|IO|Config|Debezium|PSQL)Exception: )+");
 
-  /// What Connect says of every failure of a task.
+  /// The generic prefixes of Connect's task failures.
   private static final Pattern PREAMBLE =
       Pattern.compile("^(Exiting WorkerSinkTask due|Tolerance exceeded|An exception occurred in)");
 
@@ -40,7 +40,8 @@ public final class Causes {
     return String.join("\nCaused by: ", causes);
   }
 
-  /// The outermost message, which tells what was tried, and the innermost, which tells why not.
+  /// The outermost message, which says what was attempted, and the innermost, which gives the
+  /// cause.
   public static String of(String trace) {
     List<String> causes = new ArrayList<>();
     for (String cause : NEXT.split(FRAMES.matcher(trace).replaceAll(""), -1)) {

@@ -3,8 +3,8 @@ package barnabas.connect;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One jar in a Maven repository: `group:artifact:version[:classifier]`, as Gradle writes it. No
-/// part can leave a folder when it is used in a path.
+/// The Maven coordinates of one jar, in Gradle's notation: `group:artifact:version[:classifier]`.
+/// No part can escape a directory when used in a path.
 ///
 /// @param classifier empty if it has none
 public record Coordinates(String group, String artifact, String version, String classifier) {
@@ -21,7 +21,7 @@ public record Coordinates(String group, String artifact, String version, String 
     String version = parts.group(3);
     if (version.endsWith("-SNAPSHOT") || version.matches("(?i)latest|release")) {
       throw new IllegalArgumentException(
-          text + " may be another jar tomorrow; give the version of a release");
+          text + " is not a fixed version; give the version of a release");
     }
     String classifier = parts.group(4);
     return new Coordinates(

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/// Finds out that a process does little but collect garbage. With a heap that is all but full, that
-/// can go on for hours without an `OutOfMemoryError`, and with a heartbeat now and then. Owned by
-/// the thread of the heartbeat.
+/// Detects a process that spends nearly all its time in garbage collection. With an almost full
+/// heap this can last for hours without an `OutOfMemoryError`, while occasional heartbeats still
+/// get through. Owned by the heartbeat thread.
 public final class GarbageWatch {
   private static final long WINDOW_MS = 30_000;
   private static final int PAUSED_PERCENT_MAX = 90;
@@ -42,16 +42,16 @@ public final class GarbageWatch {
         GarbageWatch::oldGenerationPercent);
   }
 
-  /// What to say before the process ends.
+  /// The message to report before the process exits.
   ///
-  /// @param setting that has the options of its JVM
+  /// @param setting the setting that holds its JVM options
   public static String reason(String setting) {
     return ("its heap of %d MiB is too small: nearly all of the last %d s went into collecting"
             + " garbage. Raise -Xmx in %s")
         .formatted(Runtime.getRuntime().maxMemory() >> 20, WINDOW_MS / 1_000, setting);
   }
 
-  /// To be asked about once a second.
+  /// Call about once a second.
   public boolean chokes() {
     var now = new Look(nowMs.getAsLong(), pausedMs.getAsLong(), fullPercent.getAsInt());
     looks.add(now);

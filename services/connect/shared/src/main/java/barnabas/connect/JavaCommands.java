@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the command lines of the broker's children, and of theirs, have in common.
+/// The common parts of the command lines of child JVMs.
 public final class JavaCommands {
   /// They are meant for the broker's JVM, and not for a child's.
   public static final List<String> JVM_VARIABLES =

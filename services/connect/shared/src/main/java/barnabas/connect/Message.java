@@ -7,15 +7,16 @@ import java.net.URLEncoder;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// One line between a broker and its installer, worker or SQL server, on their standard input and
-/// output. Settings go this way too, so no secret is in a list of processes or in a file.
+/// A one-line message between a broker and its installer, worker or SQL server, sent over the
+/// child's standard input and output. Settings are passed this way too, so no secret appears in the
+/// process list or in a file.
 public record Message(Kind kind, List<String> fields) {
-  /// Tells a message from what a JVM or a native library prints.
+  /// Distinguishes a message from the output of a JVM or a native library.
   private static final String MARK = "barnabas:";
 
   /// Each kind, with its fields.
   public enum Kind {
-    /// To any: name, value of something that it needs itself.
+    /// To any: name and value of a startup option.
     OPTION(2),
     /// To the worker and the server: key, value of a setting.
     SETTING(2),
@@ -29,7 +30,7 @@ public record Message(Kind kind, List<String> fields) {
     LISTEN(3),
     /// To the server: an option for Flink's JVM.
     FLAG(1),
-    /// To any: that was all.
+    /// To any: the end of the startup messages.
     BEGIN(0),
     /// From the installer: plugin, folder, checksum over its jars.
     INSTALLED(3),
@@ -60,7 +61,7 @@ public record Message(Kind kind, List<String> fields) {
     /// To the server: number of the question; ALLOWED, UNKNOWN, FORBIDDEN or UNAVAILABLE;
     /// principal.
     VERDICT(3),
-    /// A line that is no message.
+    /// Output that is not a message.
     PRINTED(1);
 
     private final int fieldsMin;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// The broker, as a process that it has started sees it. Shared by all threads.
+/// A child process's connection to the broker that started it. Shared by all threads.
 public final class Parent {
   /// Option: `connect.dir` or `sql.dir`.
   public static final String DIRECTORY = "directory";
@@ -35,8 +35,8 @@ public final class Parent {
 
   private Parent() {}
 
-  /// Reads all up to `BEGIN`. From then on this process ends when the broker does, however that
-  /// happens.
+  /// Reads the startup messages up to `BEGIN`. From then on this process exits when the broker
+  /// does, for whatever reason.
   public static Parent listen() throws IOException {
     var parent = new Parent();
     for (Message next = parent.read(); next.kind() != Kind.BEGIN; next = parent.read()) {
@@ -46,7 +46,7 @@ public final class Parent {
     return parent;
   }
 
-  /// @param hearer gets what the broker says from now on, and must not block
+  /// @param hearer receives all later messages, and must not block
   public void hear(Consumer<Message> hearer) {
     this.hearer = hearer;
   }
@@ -80,7 +80,7 @@ public final class Parent {
   private Message read() throws IOException {
     String line = in.readLine();
     if (line == null) {
-      throw new EOFException("the broker has ended");
+      throw new EOFException("the broker has exited");
     }
     return Message.parse(line);
   }

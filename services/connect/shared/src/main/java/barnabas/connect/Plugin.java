@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// A plugin by its Maven coordinates. Its text is an element of `connect.plugins`:
-/// `group:artifact:version`, then `+group:artifact:version` for each library that is added, and
-/// `-group:artifact` for each that is left out, with spaces between.
+/// A Connect plugin, identified by its Maven coordinates. Its text form is an element of
+/// `connect.plugins`: `group:artifact:version`, then `+group:artifact:version` for each added
+/// library and `-group:artifact` for each excluded one, separated by spaces.
 ///
-/// @param with libraries beside its own dependencies, or in place of another version of one
-/// @param without dependencies to leave out, as `group:artifact`; the artifact may be `*`
+/// @param with libraries to add, or to replace another version of a dependency
+/// @param without dependencies to exclude, as `group:artifact`; the artifact may be `*`
 public record Plugin(Coordinates main, List<Coordinates> with, List<String> without) {
   private static final Pattern EXCLUSION = Pattern.compile("\\w[\\w.-]*:(\\w[\\w.-]*|\\*)");
 

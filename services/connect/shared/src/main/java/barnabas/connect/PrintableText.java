@@ -1,7 +1,7 @@
 package barnabas.connect;
 
-/// Makes text of other users safe for terminals and logs. Control characters, and characters that
-/// override the direction of writing, are replaced by JSON's escapes, so JSON keeps its values.
+/// Escapes untrusted text for terminals and logs. Control characters and bidirectional overrides
+/// are replaced by JSON escapes, so JSON values keep their meaning.
 public final class PrintableText {
   private PrintableText() {}
 

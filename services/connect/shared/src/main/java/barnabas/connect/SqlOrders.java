@@ -1,6 +1,7 @@
 package barnabas.connect;
 
-/// The names in what a broker tells its SQL server at the start, beside those of [Parent].
+/// The names used in the broker's startup messages to the SQL server, in addition to those in
+/// [Parent].
 public final class SqlOrders {
   /// Option: the release that runs.
   public static final String RELEASE = "release";
@@ -8,7 +9,7 @@ public final class SqlOrders {
   /// Option: whether clients must log in.
   public static final String LOGINS = "logins";
 
-  /// Option: whether their rights are checked.
+  /// Option: whether ACLs are enforced.
   public static final String ACLS = "acls";
 
   /// Where to listen for the REST API; also the key of that setting.
@@ -17,13 +18,13 @@ public final class SqlOrders {
   /// Where to listen for PostgreSQL's protocol, if at all; also the key of that setting.
   public static final String POSTGRES = "sql.postgres.listener";
 
-  /// In front of a setting of the server's own clients.
+  /// The prefix of a setting for the server's own Kafka clients.
   public static final String CLIENT = "client:";
 
-  /// In front of one of Kafka's `ssl.` keys for the listeners. Without any they have no TLS.
+  /// The prefix of Kafka's `ssl.` keys for the listeners. Without any, TLS is off.
   public static final String TLS = "tls:";
 
-  /// In front of a setting of Flink.
+  /// The prefix of a Flink setting.
   public static final String FLINK = "flink:";
 
   private SqlOrders() {}

@@ -2,7 +2,7 @@ package barnabas.connect;
 
 import java.util.Locale;
 
-/// What a broker says of its Connect worker, or of its SQL server.
+/// The state that a broker reports for its Connect worker or SQL server.
 public enum WorkerState {
   /// This broker runs none.
   DISABLED,

@@ -1,4 +1,6 @@
-/// What the broker, the processes that it starts for Kafka Connect and SQL, and the command line
-/// have in common (docs/adr/0019-connect-runs-in-child-processes.md).
+/// Types shared by the broker, its Kafka Connect processes and the command line
+/// (docs/adr/0019-connect-runs-in-child-processes.md).
+///
+/// Start with [Plugin].
 @org.jspecify.annotations.NullMarked
 package barnabas.connect;

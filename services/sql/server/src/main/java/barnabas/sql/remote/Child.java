@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One life of the Flink process. Its pipes have threads of their own, so one that neither reads
-/// nor ends holds nobody up. Callable on any thread.
+/// One run of the Flink process. Its pipes have dedicated threads, so a hung process blocks no
+/// caller. Callable on any thread.
 final class Child {
   private static final Logger LOG = LoggerFactory.getLogger(Child.class);
   private static final ThreadFactory PIPES =
@@ -34,7 +34,7 @@ final class Child {
   private static final int PRINTED_LETTERS_MAX = 1_000;
   private static final Pattern FRAME = Pattern.compile("\\s.*|");
 
-  /// What the JVM or the process says before it gives up.
+  /// Matches the fatal errors that the JVM or the process prints.
   private static final Pattern LAST_WORDS =
       Pattern.compile("(Error|Terminating|Unrecognized|Invalid|Could not find|Ending)\\b.*");
 
@@ -74,7 +74,7 @@ final class Child {
     return !cpu.equals(before);
   }
 
-  /// Completes when the process is gone, with words that say how.
+  /// Completes with a description of the exit.
   CompletableFuture<String> ended() {
     return ended;
   }
@@ -92,7 +92,7 @@ final class Child {
         });
   }
 
-  /// There is no orderly end: all that counts is in checkpoints and transactions.
+  /// There is no graceful shutdown: all durable state is in checkpoints and transactions.
   void kill() {
     process.toHandle().destroyForcibly();
     input.shutdownNow();

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs jobs in a child process with Apache Flink, which it starts when there is one, starts again
-/// when it dies or hangs, and ends when there has been none for a while. Any thread may call it;
-/// its state is owned by a thread of its own, on which listeners are called.
+/// An [Engine] that runs jobs on Apache Flink in a child process. It starts the process for the
+/// first job, restarts it if it dies or hangs, and stops it when idle. Callable on any thread; its
+/// state is owned by a dedicated thread, which also calls the listeners.
 public final class FlinkProcess implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(FlinkProcess.class);
   private static final int SILENT_SECONDS_MAX = 30;
@@ -37,7 +37,7 @@ public final class FlinkProcess implements Engine {
   private static final int IDLE_SECONDS_MAX = 300;
   private static final long CLOSE_MS_MAX = 5_000;
 
-  /// By SIGKILL or SIGTERM, which is no query's doing.
+  /// An exit by SIGKILL or SIGTERM, which no query causes.
   private static final Pattern KILLED = Pattern.compile("has ended with status (137|143)\\b");
 
   private final Settings settings;
@@ -47,18 +47,18 @@ public final class FlinkProcess implements Engine {
   private final Backoff backoff = new Backoff();
   private final Triage triage = new Triage();
 
-  /// What a new process must be told, by ticket and so in the order in which it was asked for.
+  /// The commands to replay to a new process, by ticket and thus in request order.
   private final SortedMap<Long, Order> orders = new TreeMap<>();
 
   private volatile @Nullable Child child;
   private long lastTicket;
 
-  /// Why there is no process, during the pause before the next.
+  /// Why there is no process, during the backoff before the next one.
   private @Nullable String trouble;
 
   private boolean closed;
 
-  /// Whether the process has said anything. If not, no query has kept it from starting.
+  /// Whether the process has sent anything. If not, no query caused its failure to start.
   private boolean spoke;
 
   // Counted, and not read off a clock, so that a machine that was asleep finds nothing overdue.
@@ -178,7 +178,7 @@ public final class FlinkProcess implements Engine {
     try {
       var started = new Child(settings, (from, signal) -> post(() -> heard(from, signal)));
       child = started;
-      LOG.info("the Flink process has started, as {}", started.pid());
+      LOG.info("started the Flink process with pid {}", started.pid());
       var _ = started.ended().thenAccept(how -> post(() -> ended(started, how)));
       orders.forEach(
           (ticket, order) -> {
@@ -305,7 +305,7 @@ public final class FlinkProcess implements Engine {
     if (stoppedSeconds > SILENT_SECONDS_MAX || silentSeconds++ > BUSY_SILENT_SECONDS_MAX) {
       lost("has not answered for " + silentSeconds + " s, and was killed");
     } else if (idleSeconds > IDLE_SECONDS_MAX) {
-      LOG.info("the Flink process ends: it has had no query for {} s", IDLE_SECONDS_MAX);
+      LOG.info("stopping the Flink process: no query for {} s", IDLE_SECONDS_MAX);
       dismiss();
     }
   }
@@ -332,7 +332,7 @@ public final class FlinkProcess implements Engine {
     try {
       deed.run();
     } catch (RuntimeException e) {
-      LOG.error("a bug in the watch over the Flink process, or in a listener", e);
+      LOG.error("unexpected error in the Flink supervisor or a listener", e);
     }
   }
 

@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Says when jobs are given to the Flink process, and finds the one that kills it. Owned by the
-/// thread of [FlinkProcess].
+/// Schedules the submission of jobs to the Flink process, and isolates a job that crashes it. Owned
+/// by the thread of [FlinkProcess].
 ///
-/// After two deaths in a short time, persistent jobs start one by one. The last before the next
-/// death is only a suspect, since an earlier one may be slow to kill. So it starts first in the
-/// next life, runs alone for as long as the last life took, and is held back if that ends too.
+/// After two crashes in a short time, persistent jobs start one by one. The last one started before
+/// the next crash is only a suspect, since an earlier job may be slow to cause a crash. In the next
+/// run the suspect starts first and runs alone for as long as the previous run lasted. If that run
+/// crashes too, the job is held back.
 final class Triage {
   static final int HELD_SECONDS = 1_800;
 
-  /// What has lived for so long has a clean record.
+  /// After this uptime, earlier crashes are forgotten.
   private static final int CALM_SECONDS = 600;
 
   private static final int STEP_SECONDS = 2;
@@ -28,7 +29,7 @@ final class Triage {
   /// Whether each is persistent, in the order in which they were asked for.
   private final Map<String, Boolean> jobs = new LinkedHashMap<>();
 
-  /// Those that this life was given, in that order.
+  /// The jobs submitted in this run, in order.
   private final List<String> given = new ArrayList<>();
 
   /// The seconds until each is tried again.
@@ -37,7 +38,7 @@ final class Triage {
   /// Those that were held back, with the seconds for which one death is enough to do so again.
   private final Map<String, Integer> known = new HashMap<>();
 
-  /// Those that have lived through their time alone.
+  /// The jobs that survived their time alone.
   private final Set<String> cleared = new HashSet<>();
 
   private @Nullable String suspect;
@@ -128,7 +129,7 @@ final class Triage {
               .filter(id -> !cleared.contains(id))
               .findFirst()
               .orElse(null);
-      // A push query is the likelier cause, and is gone now. So nobody waits long for the proof.
+      // A push query is the likelier cause, and is gone now, so keep the trial short.
       int tookSeconds = persistent.size() == given.size() ? aliveSeconds : 0;
       aloneSeconds = Math.min(tookSeconds, ALONE_SECONDS_MAX) + MARGIN_SECONDS;
     }

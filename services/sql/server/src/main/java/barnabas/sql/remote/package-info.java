@@ -1,3 +1,5 @@
-/// The SQL server's end of the process that runs Apache Flink.
+/// Starts and supervises the Flink process on behalf of the SQL server.
+///
+/// Start with [FlinkProcess].
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.remote;

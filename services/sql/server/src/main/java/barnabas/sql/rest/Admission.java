@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a request may pass, and whose it is. Any thread may use it.
+/// Authenticates REST requests and rejects cross-site ones. Callable on any thread.
 final class Admission {
   private static final String BASIC = "Basic ";
   private static final String BEARER = "Bearer ";

@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The JSON object that a request brings.
+/// The parsed JSON body of a request.
 ///
-/// `commandSequenceNumber` needs no wait: a statement is carried out before it is answered.
+/// `commandSequenceNumber` is ignored, because a statement completes before its response is sent.
 record Arguments(Map<String, String> fields, Session session) {
 
   /// @throws HttpRefusal 400
@@ -30,7 +30,7 @@ record Arguments(Map<String, String> fields, Session session) {
         }
       }
     } catch (JsonProcessingException e) {
-      throw new HttpRefusal(400, "The request is no JSON: " + e.getOriginalMessage());
+      throw new HttpRefusal(400, "The request is not valid JSON: " + e.getOriginalMessage());
     }
     return arguments;
   }

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Collects a response's bytes and sends them in chunks, so that an open response takes little
-/// memory whatever the size of its rows. Owned by the thread that writes.
+/// Buffers a response's bytes and sends them in chunks, so that an open response uses little memory
+/// however large its rows are. Owned by the writing thread.
 final class ChunkedOutput extends OutputStream {
   static final int CHUNK_BYTES_MAX = 32 << 10;
 

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Streams, tables, queries and types as parts of entities. `tally`, `error`, `sqlType` and
-/// `deadLetterTopic` are additions.
+/// Builds the JSON descriptions of streams, tables, queries and types. `tally`, `error`, `sqlType`
+/// and `deadLetterTopic` extend ksqlDB's format.
 final class Descriptions {
   private Descriptions() {}
 

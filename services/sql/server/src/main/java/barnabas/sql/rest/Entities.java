@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Answers as the objects that `/ksql` gives.
+/// Converts statement results to the JSON entities that `/ksql` returns.
 final class Entities {
   private Entities() {}
 
@@ -87,7 +87,7 @@ final class Entities {
           object("@type", "assert_topic", "topicName", it.topic(), "exists", it.exists());
       case Answer.Rows rows -> {
         rows.cursor().close();
-        throw new IllegalStateException("a statement that is no query has given rows");
+        throw new IllegalStateException("a statement other than a query returned rows");
       }
     };
   }

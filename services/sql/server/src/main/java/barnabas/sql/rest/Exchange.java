@@ -22,7 +22,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
 
-/// A request with its response. One thread reads, and one writes; both block.
+/// An HTTP request and its response, with blocking I/O. One thread may read while another writes.
 final class Exchange {
   /// Of a request, and of a line of `/inserts-stream`.
   static final int BODY_BYTES_MAX = 1 << 20;
@@ -82,7 +82,7 @@ final class Exchange {
     return request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2;
   }
 
-  /// Whether the client wants to hear of records that did not count.
+  /// Whether the client asked for reports of skipped records.
   boolean wantsProblems() {
     return "true".equalsIgnoreCase(header("Barnabas-Problems"));
   }
@@ -111,7 +111,7 @@ final class Exchange {
     }
   }
 
-  /// The client may pass: its connection is kept, and the answer may take its time.
+  /// Marks the request as admitted: its connection is kept, and the response may take any time.
   void admitted() {
     request.addIdleTimeoutListener(_ -> false);
     request.addFailureListener(_ -> failed = true);
@@ -132,7 +132,7 @@ final class Exchange {
         return body;
       }
     }
-    throw new HttpRefusal(413, "A request has at most " + BODY_BYTES_MAX + " bytes.");
+    throw new HttpRefusal(413, "The request body exceeds " + BODY_BYTES_MAX + " bytes.");
   }
 
   /// Answers in one write.
@@ -194,8 +194,8 @@ final class Exchange {
     Content.Sink.write(response, last, ByteBuffer.wrap(bytes));
   }
 
-  /// Whether the client has hung up. Only after the body was read and the answer begun: with
-  /// HTTP/1.1 nobody else reads the socket then.
+  /// Whether the client has disconnected. Call only after the body was read and the response begun:
+  /// with HTTP/1.1 nothing else reads the socket then.
   boolean isGone() throws IOException {
     return failed || (!isHttp2() && endPoint().fill(BufferUtil.allocate(PROBE_BYTES)) < 0);
   }

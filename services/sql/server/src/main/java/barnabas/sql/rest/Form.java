@@ -3,7 +3,7 @@ package barnabas.sql.rest;
 import java.util.List;
 import java.util.Locale;
 
-/// The content types of answers.
+/// The content types of responses.
 enum Form {
   /// A JSON array. Each row is an object.
   V1("application/vnd.ksql.v1+json"),
@@ -22,7 +22,7 @@ enum Form {
     return contentType;
   }
 
-  /// The first of a client's wishes that there is.
+  /// The first accepted type that is supported.
   ///
   /// @param accepted the types of `Accept`, best first
   static Form of(List<String> accepted, Form otherwise) {

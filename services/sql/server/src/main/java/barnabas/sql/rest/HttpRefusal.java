@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An error in ksqlDB's form. The first three digits of its code are the HTTP status.
+/// An error response in ksqlDB's format. The first three digits of its code are the HTTP status.
 final class HttpRefusal extends RuntimeException {
   static final int BAD_STATEMENT = 40_001;
   static final int QUERY_ENDPOINT = 40_002;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request to `/inserts-stream`. The request's thread reads rows, and a second one writes their
-/// acknowledgements, in order. No row is read after one is known to have failed.
+/// Handles one request to `/inserts-stream`. The request's thread reads rows, and a second thread
+/// writes their acknowledgements in order. No row is read after one is known to have failed.
 final class Inserts {
   private static final Logger LOG = LoggerFactory.getLogger(Inserts.class);
   private static final int UNACKNOWLEDGED_MAX = 1_000;
@@ -30,7 +30,7 @@ final class Inserts {
   private final BlockingQueue<CompletableFuture<Void>> sent =
       new ArrayBlockingQueue<>(UNACKNOWLEDGED_MAX);
 
-  /// Stands in the queue behind the last row.
+  /// The end marker, queued after the last row.
   private final CompletableFuture<Void> end = new CompletableFuture<>();
 
   private volatile boolean stopped;
@@ -129,8 +129,8 @@ final class Inserts {
     } else if (failure.getCause() instanceof HttpRefusal refusal) {
       return refusal;
     }
-    LOG.error("a row could not be inserted", failure);
-    return new HttpRefusal(500, "This is a bug, which the broker's log has: " + failure.getCause());
+    LOG.error("failed to insert a row", failure);
+    return new HttpRefusal(500, "Internal error; see the broker's log: " + failure.getCause());
   }
 
   /// The next line that is not blank; null at the end.
@@ -140,7 +140,7 @@ final class Inserts {
       if (next == '\n' && line.size() > 0) {
         break;
       } else if (line.size() == Exchange.BODY_BYTES_MAX) {
-        throw new HttpRefusal(413, "A line has at most " + Exchange.BODY_BYTES_MAX + " bytes.");
+        throw new HttpRefusal(413, "A line exceeds " + Exchange.BODY_BYTES_MAX + " bytes.");
       } else if (next > ' ' || line.size() > 0) {
         line.write(next);
       }

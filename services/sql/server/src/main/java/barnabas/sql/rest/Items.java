@@ -3,7 +3,7 @@ package barnabas.sql.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 
-/// An answer that comes bit by bit, as lines or as a JSON array. Owned by the thread that writes.
+/// Writes a streaming response as JSON lines or as a JSON array. Owned by the writing thread.
 final class Items {
   private final Exchange exchange;
   private final Style style;

@@ -25,7 +25,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/// The listener of the REST API, for HTTP/1.1 and HTTP/2. Any thread may close it.
+/// The Jetty server of the SQL REST API, for HTTP/1.1 and HTTP/2. Any thread may close it.
 public final class RestServer implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 1_000;
   private static final int STREAMS_MAX = 128;
@@ -122,7 +122,7 @@ public final class RestServer implements AutoCloseable {
     return new ConnectionFactory[] {secure, choice, two, one};
   }
 
-  /// Has the system look for peers that vanished: nothing else would end their quiet queries.
+  /// Enables TCP keepalive, without which the idle queries of vanished clients would never end.
   private static final class Listener extends ServerConnector {
     Listener(Server server, ConnectionFactory[] protocols) {
       super(server, 0, 1, protocols);

@@ -20,7 +20,7 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The paths of the API. Shared by the threads of all requests.
+/// Routes requests to the endpoints of the REST API. Shared by all request threads.
 final class Routes extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
@@ -66,7 +66,7 @@ final class Routes extends Handler.Abstract {
 
   private void serve(Exchange exchange) throws IOException {
     if (!turns.tryAcquire()) {
-      exchange.refuse(new HttpRefusal(429, REQUESTS_MAX + " requests are under way already."));
+      exchange.refuse(new HttpRefusal(429, REQUESTS_MAX + " requests are already in progress."));
       return;
     }
     try {
@@ -80,7 +80,7 @@ final class Routes extends Handler.Abstract {
       if (exchange.isBegun()) {
         throw new IOException(bug);
       }
-      exchange.refuse(new HttpRefusal(500, "This is a bug, which the broker's log has: " + bug));
+      exchange.refuse(new HttpRefusal(500, "Internal error; see the broker's log: " + bug));
     } finally {
       turns.release();
     }
@@ -101,7 +101,7 @@ final class Routes extends Handler.Abstract {
     } else if (exchange.method().equals("POST")) {
       post(path, exchange, caller);
     } else {
-      throw new HttpRefusal(405, "This API has only GET and POST.");
+      throw new HttpRefusal(405, "This API supports only GET and POST.");
     }
   }
 

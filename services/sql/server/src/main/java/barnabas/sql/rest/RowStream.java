@@ -26,10 +26,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The answer to `/query` or `/query-stream`. Owned by the request's thread.
+/// Streams the response to `/query` or `/query-stream`. Owned by the request's thread.
 final class RowStream {
-  /// How often a quiet query looks whether its client is still there, and for how long a pull query
-  /// holds its rows back in the hope of a single write.
+  /// How often an idle query checks that its client is still connected, and how long a pull query
+  /// buffers rows in order to send them in one write.
   private static final Duration LOOK = Duration.ofMillis(250);
 
   /// An error of a pull query within this time, before its first row, still gets its HTTP status.
@@ -83,7 +83,7 @@ final class RowStream {
   private static void prepare(Sql sql, List<String> statements, Session session, Form form) {
     for (String before : statements.subList(0, statements.size() - 1)) {
       if (sql.effect(before, session) != Sql.Effect.SESSION) {
-        throw SqlRefusal.invalid("A request has one query, and only SET or DEFINE before it.");
+        throw SqlRefusal.invalid("A request may contain one query, preceded only by SET or DEFINE.");
       }
       sql.execute(before, session);
     }
@@ -91,7 +91,7 @@ final class RowStream {
       case PULL, PUSH -> {}
       case PRINT -> {
         if (form == Form.JSON) {
-          throw new HttpRefusal(406, "PRINT has only the form " + Form.DELIMITED.contentType());
+          throw new HttpRefusal(406, "PRINT supports only the content type " + Form.DELIMITED.contentType());
         }
       }
       case DESCRIBE, SESSION, CHANGE ->
@@ -161,7 +161,7 @@ final class RowStream {
         lookedNanos = System.nanoTime();
         items.flush();
         if (exchange.isGone()) {
-          throw new EOFException("the client has gone");
+          throw new EOFException("the client has disconnected");
         }
       }
     }

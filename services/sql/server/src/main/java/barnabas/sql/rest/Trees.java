@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// JSON made of maps, collections, strings, whole numbers, booleans and null.
+/// Builds and writes JSON trees of maps, collections, strings, integers, booleans and null.
 final class Trees {
   /// Scripts break their statements over lines within a JSON string.
   static final JsonFactory JSON =

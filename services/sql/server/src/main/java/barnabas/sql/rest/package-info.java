@@ -1,4 +1,6 @@
-/// ksqlDB's REST API, as its documentation describes it. Each request has a virtual thread, which
-/// blocks. docs/develop/sql-rest.md has the paths, the additions and the limits.
+/// Implements ksqlDB's REST API from its documentation. Each request runs on a virtual thread with
+/// blocking I/O. docs/develop/sql-rest.md lists the paths, extensions and limits.
+///
+/// Start with [Routes].
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.rest;

@@ -15,8 +15,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Lets in whom the broker would. It asks nothing of a broker without logins. Shared by all
-/// threads.
+/// A [Gate] that delegates authentication and authorization to the broker. It sends no requests if
+/// the broker has neither. Shared by all threads.
 final class BrokerGate implements Gate {
   private static final Caller ANYBODY = new Anybody();
 
@@ -86,13 +86,13 @@ final class BrokerGate implements Gate {
     return principal == null ? null : new User(from, principal, given);
   }
 
-  /// It keeps the password, since only the broker can tell whether that still holds.
+  /// Keeps the password, because only the broker can check that it is still valid.
   private final class User implements Caller {
     private final InetSocketAddress from;
     private final String principal;
     private final Credentials given;
 
-    /// For good, so that the audit log has one failed login, and not one for each question.
+    /// Permanent, so that the audit log has one failed login instead of one per check.
     private volatile boolean withdrawn;
 
     User(InetSocketAddress from, String principal, Credentials given) {
@@ -122,7 +122,7 @@ final class BrokerGate implements Gate {
     public void require(Right right, String topic) {
       requireLogin();
       if (topic.length() > TOPIC_LETTERS_MAX) {
-        throw SqlRefusal.invalid("A topic's name has at most " + TOPIC_LETTERS_MAX + " letters.");
+        throw SqlRefusal.invalid("A topic name has at most " + TOPIC_LETTERS_MAX + " letters.");
       }
       if (hasAcls && !broker.mayElseAudited(from, principal, right, topic)) {
         throw new SqlRefusal(
@@ -141,7 +141,7 @@ final class BrokerGate implements Gate {
         withdrawn = true;
         throw new SqlRefusal(
             SqlRefusal.Kind.FORBIDDEN,
-            "The login of %s no longer holds. Connect again.".formatted(principal));
+            "The credentials of %s are no longer valid. Connect again.".formatted(principal));
       }
     }
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the broker each second that the service lives, and its metrics. Owned by its thread.
+/// Sends the broker a heartbeat and the service's metrics once a second. Owned by its thread.
 record Heartbeat(SqlService service, Pipe broker) {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
@@ -47,7 +47,7 @@ record Heartbeat(SqlService service, Pipe broker) {
       sample(service.pushQueries(), "sql_push_queries");
       sample(service.viewBytes(), "sql_view_bytes");
     } catch (RuntimeException bug) {
-      LOG.error("metrics can't be collected", bug);
+      LOG.error("failed to collect metrics", bug);
     }
     broker.tell(Kind.HEARTBEAT);
   }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The SQL server, as the child of a broker. SIGTERM stops it in order.
+/// The entry point of the SQL server, a child process of the broker. SIGTERM stops it gracefully.
 public final class Main {
   private Main() {}
 
@@ -33,7 +33,7 @@ public final class Main {
     } catch (IOException e) {
       fail(parent, Causes.of(e));
     } catch (RuntimeException | LinkageError bug) {
-      LoggerFactory.getLogger(Main.class).error("a bug during the start", bug);
+      LoggerFactory.getLogger(Main.class).error("unexpected error during startup", bug);
       fail(parent, Causes.of(bug));
     }
   }

@@ -2,7 +2,7 @@ package barnabas.sql.server;
 
 import barnabas.connect.Message;
 
-/// The way to the broker. Any thread may use it.
+/// Sends messages to the broker. Callable on any thread.
 interface Pipe {
   /// The broker drops a line of 32 KiB, and a letter may take nine bytes there.
   int LETTERS_MAX = 3_000;

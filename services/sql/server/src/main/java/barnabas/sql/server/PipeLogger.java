@@ -11,8 +11,8 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/// Passes lines on to the broker: from info on those of SQL, else only warnings. Shared by all
-/// threads.
+/// An SLF4J logger that forwards to the broker's log: INFO and above for SQL classes, otherwise
+/// WARN and above. Shared by all threads.
 final class PipeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1;
   private static final int FRAMES_MAX = 12;
@@ -75,7 +75,7 @@ final class PipeLogger extends LegacyAbstractLogger {
     broker.tell(level == Level.INFO ? Kind.INFO : Kind.WARN, Pipe.shortened(line));
   }
 
-  /// An error is a bug, and whoever reports it needs its place.
+  /// An error is a bug, and a bug report needs the location.
   private static String frames(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return Stream.of(cause.getStackTrace())

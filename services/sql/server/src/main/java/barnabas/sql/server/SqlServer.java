@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The service behind its two protocols. Any thread may close it.
+/// The SQL service together with its REST and PostgreSQL listeners. Any thread may close it.
 record SqlServer(
     Cluster cluster,
     Engine engine,

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Does what a first session does, so that the start-up cache has its classes. Flink has a
-/// rehearsal of its own.
+/// Runs a typical first session, so that the AOT cache contains its classes. Flink has its own
+/// training run.
 public final class TrainingRun {
   private static final long SECONDS_MAX = 60;
   private static final InetSocketAddress ANY_PORT =
@@ -68,7 +68,7 @@ public final class TrainingRun {
         accepted &= post(client, url + "/ksql", "ksql", statement);
       }
       for (String query : QUERIES) {
-        // The push query fails, for want of an engine.
+        // The push query fails, because there is no engine.
         post(client, url + "/query", "ksql", query);
         post(client, url + "/query-stream", "sql", query);
       }
@@ -96,7 +96,7 @@ public final class TrainingRun {
     public void start(Job job, Listener listener) {
       var _ =
           CompletableFuture.runAsync(
-              job.persistent() ? listener::running : () -> listener.failed("this is a rehearsal"));
+              job.persistent() ? listener::running : () -> listener.failed("this is a training run"));
     }
 
     @Override

@@ -21,10 +21,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the broker about logins and rights, and remembers its verdicts for some seconds. Those who
-/// ask the same at once wait for one answer. Shared by all threads.
+/// Sends authentication and authorization requests to the broker, and caches the results for a few
+/// seconds. Concurrent identical requests share one response. Shared by all threads.
 final class Verdicts {
-  /// For so long a password or a right still works here after it was taken away.
+  /// How long a revoked password or permission keeps working here.
   static final long MEMORY_MS = 5_000;
 
   static final int REMEMBERED_MAX = 10_000;
@@ -62,7 +62,7 @@ final class Verdicts {
     return principal(from, given, false);
   }
 
-  /// Asks silently.
+  /// Checks without an audit event.
   boolean may(InetSocketAddress from, String principal, Right right, String topic) {
     return recall(
             new Use(host(from), principal, right, topic),
@@ -83,7 +83,7 @@ final class Verdicts {
     broker.tell(Kind.CHANGED, host(from), "" + from.getPort(), principal, Pipe.shortened(what));
   }
 
-  /// Takes what the broker says.
+  /// Handles a message from the broker.
   void heard(Message message) {
     CompletableFuture<Verdict> waiting =
         message.kind() == Kind.VERDICT ? open.get(message.field(0)) : null;
@@ -139,7 +139,7 @@ final class Verdicts {
     return from.getAddress().getHostAddress();
   }
 
-  /// The time that a comparison takes must tell nothing of a password.
+  /// The duration of a comparison must reveal nothing about a password.
   private static String digest(String password) {
     try {
       return HexFormat.of()
@@ -199,7 +199,7 @@ final class Verdicts {
     Verdict decided() {
       if (isUndecided()) {
         throw new SqlRefusal(
-            SqlRefusal.Kind.UNAVAILABLE, "Logins and rights can't be checked now.");
+            SqlRefusal.Kind.UNAVAILABLE, "Authentication and authorization are temporarily unavailable.");
       }
       return this;
     }

@@ -1,4 +1,6 @@
-/// The process that a broker starts for SQL: it joins service, engine and protocols, and has the
-/// broker decide on logins and rights.
+/// The SQL server process. It assembles the service, the engine and the protocols, and delegates
+/// authentication and authorization to the broker.
+///
+/// Start with [Main].
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.server;
