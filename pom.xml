@@ -59,8 +59,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <errorprone.version>2.50.0</errorprone.version>
-    <!-- The launcher shows errors only, so its builds leave out the checks that only warn. -->
-    <errorprone.options/>
+    <errorprone.options>-XepDisableAllWarnings</errorprone.options>
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -182,36 +181,13 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <showWarnings>true</showWarnings>
-            <!-- Text is joined without bootstrap methods: linking them takes a cold JVM a tenth of its start. -->
+            <!-- String concatenation without invokedynamic: linking it takes a tenth of a cold JVM's start. -->
             <compilerArgs>
               <arg>-parameters</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-exports,-requires-automatic</arg>
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF ${errorprone.options}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
+            <proc>none</proc>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- Tests may pass null on purpose. -->
-                <compilerArgs combine.self="override">
-                  <arg>-parameters</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -413,6 +389,50 @@
 
   <profiles>
     <profile>
+      <!-- Error Prone and NullAway. They run in Maven's own JVM, which must be a JDK 25. -->
+      <id>lint</id>
+      <activation><jdk>[25,)</jdk><property><name>!lint.skip</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc>full</proc>
+                <compilerArgs combine.children="append">
+                  <arg>-Xlint:all,-processing,-serial,-classfile,-options,-exports,-requires-automatic</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR ${errorprone.options}</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <!-- Without NullAway: tests may pass null on purpose. -->
+                    <compilerArgs combine.self="override">
+                      <arg>-parameters</arg>
+                      <arg>-XDstringConcat=inline</arg>
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- Maven may run with an older JDK: it looks for a newer one beside it, and compiles and tests with that. -->
       <id>newer-jdk</id>
       <activation><jdk>(,25)</jdk></activation>
@@ -433,30 +453,6 @@
             </executions>
           </plugin>
         </plugins>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <!-- Error Prone runs in the compiler's own JVM, which is another one here: these builds go without. -->
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <proc>none</proc>
-                <compilerArgs combine.self="override">
-                  <arg>-parameters</arg>
-                  <arg>-XDstringConcat=inline</arg>
-                </compilerArgs>
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.self="override"><arg>-parameters</arg></compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
   </profiles>

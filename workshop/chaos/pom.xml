@@ -49,7 +49,7 @@
         <configuration>
           <systemPropertyVariables>
             <barnabas.home>${maven.multiModuleProjectDirectory}</barnabas.home>
-            <ruin.target>${project.build.directory}</ruin.target>
+            <chaos.target>${project.build.directory}</chaos.target>
           </systemPropertyVariables>
         </configuration>
         <!-- The test runs against the packaged broker. -->

@@ -22,7 +22,7 @@ JAVA
 chmod +x java
 . "$checkout/packaging/launch.sh"
 
-for fault in 'fails nothing' 'hangs flink.Rehearsal' 'fails tools.Rehearsal' 'fails host.Main'; do
+for fault in 'fails nothing' 'hangs flink.TrainingRun' 'fails tools.TrainingRun' 'fails host.Main'; do
   rm -rf lib
   mkdir -p lib/sql/{server,flink}
   echo "$fault" >fault

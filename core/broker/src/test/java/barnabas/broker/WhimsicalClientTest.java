@@ -26,11 +26,11 @@ class WhimsicalClientTest {
   private static final int REQUESTS = 400;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("seeds", 12));
+    return LongStream.rangeClosed(1, Long.getLong("barnabas.seeds", 12));
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("barnabas.seeds")
   void everyRequestIsAnsweredOrCostsItsConnection(long seed) {
     OneNode node =
         new OneNode(new SimWorld(seed, SimTuning.ROUGH), 2, SessionLimits.DEFAULT, Map.of());

@@ -38,7 +38,7 @@ class GroupCrowdTest {
   private int delivered;
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("barnabas.seeds")
   void everyRecordReachesTheGroup(Speech speech, int seed) {
     this.speech = speech;
     world = new SimWorld(seed, SimTuning.ROUGH);
@@ -126,7 +126,7 @@ class GroupCrowdTest {
     return Stream.of(Speech.values())
         .flatMap(
             speech ->
-                IntStream.range(0, Integer.getInteger("seeds", speech.seeds))
+                IntStream.range(0, Integer.getInteger("barnabas.seeds", speech.seeds))
                     .mapToObj(seed -> Arguments.of(speech, seed)));
   }
 

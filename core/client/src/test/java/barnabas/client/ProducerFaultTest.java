@@ -119,13 +119,13 @@ class ProducerFaultTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("seeds", 20));
+    return IntStream.range(0, Integer.getInteger("barnabas.seeds", 20));
   }
 
   /// What was not delivered in time may be there nevertheless, and leaves gaps behind which the
   /// others must go on.
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("barnabas.seeds")
   void whatIsGivenUpAmongOthersNeitherDoublesNorReorders(int seed) {
     Random random = new Random(seed);
     List<Deed> any =

@@ -54,7 +54,7 @@ class WholeWayTest {
   }
 
   @ParameterizedTest
-  @MethodSource("seeds")
+  @MethodSource("barnabas.seeds")
   void everyRecordIsThereOnceAndInOrderAfterPowerCuts(int seed) {
     world = new SimWorld(seed, SimTuning.ROUGH);
     broker = new RealBroker(world);
@@ -223,7 +223,7 @@ class WholeWayTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("seeds", 12));
+    return IntStream.range(0, Integer.getInteger("barnabas.seeds", 12));
   }
 
   private Reading reading(String name, String group, Map<String, String> settings) {

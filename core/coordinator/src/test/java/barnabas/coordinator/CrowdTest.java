@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /// Proves that the coordinator keeps its promises (live state equals replay, no stale generation
 /// takes effect, acknowledged offsets stay, everybody is answered) under random clients, late
-/// commits, refusals, losses and crashes: see [Crowd]. `-Dcrowd.seeds=` and `-Dcrowd.first=` choose
+/// commits, refusals, losses and crashes: see [Crowd]. `-Dbarnabas.seeds=` and `-Dcrowd.first=` choose
 /// the seeds.
 class CrowdTest {
   private static final int STEPS = 400;
@@ -14,7 +14,7 @@ class CrowdTest {
   @Test
   void aCrowdFindsNoBrokenPromise() {
     long first = Long.getLong("crowd.first", 1);
-    long seeds = Long.getLong("crowd.seeds", 100);
+    long seeds = Long.getLong("barnabas.seeds", 100);
     int generations = 0;
     int commits = 0;
     for (long seed = first; seed < first + seeds; seed++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// three must soon have the same entries, every acknowledged one among them. Each seed is another
 /// run.
 class StormTest {
-  private static final int SEEDS = Integer.getInteger("quorum.storms", 120);
+  private static final int SEEDS = Integer.getInteger("barnabas.seeds", 120);
   private static final long FIRST_SEED = Long.getLong("quorum.storm", 1);
   private static final int STEPS = 150;
   private static final Predicate<String> ENDS = entry -> entry.startsWith("end ");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// What holds for the plans of random clusters, and for some typical ones.
 class PlannerTest {
-  private static final int SEEDS = Integer.getInteger("planner.seeds", 60);
+  private static final int SEEDS = Integer.getInteger("barnabas.seeds", 60);
   private static final long GIB = 1L << 30;
   private static final long AMPLE = 1L << 50;
 

@@ -13,20 +13,20 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /// Ruins a broker for some minutes, from a seed: `MINUTES [SEED]`. Exit code 1 says that a promise
-/// was broken. `defences MINUTES [WORDS]` takes away one defence after the other for at most so
+/// was broken. `mutants MINUTES [WORDS]` takes away one defence after the other for at most so
 /// long.
 ///
-/// `-Dbarnabas.home` names the folder of the launcher, `-Druin.folder` where everything is kept
-/// (`-Druin.keep=true` also if all held), `-Druin.only` the kinds of story to play, `-Druin.nodes`
-/// the size of clusters, `-Druin.faults` parts of the names of their faults, `-Druin.story` how
-/// many seconds a story takes, `-Druin.rest` how many ms the broker is left alone on average,
-/// `-Druin.pause` how many ms a writer rests between bursts, `-Druin.earlier` the launcher of the
+/// `-Dbarnabas.home` names the folder of the launcher, `-Dchaos.folder` where everything is kept
+/// (`-Dchaos.keep=true` also if all held), `-Dchaos.only` the kinds of story to play, `-Dchaos.nodes`
+/// the size of clusters, `-Dchaos.faults` parts of the names of their faults, `-Dchaos.story` how
+/// many seconds a story takes, `-Dchaos.rest` how many ms the broker is left alone on average,
+/// `-Dchaos.pause` how many ms a writer rests between bursts, `-Dchaos.earlier` the launcher of the
 /// release that upgrades begin with.
 public final class Main {
   private Main() {}
 
   public static void main(String[] args) throws IOException, InterruptedException {
-    if (args.length > 1 && args[0].equals("defences")) {
+    if (args.length > 1 && List.of("mutants", "defences").contains(args[0])) {
       String words = args.length > 2 ? args[2] : "";
       System.exit(SafeguardCheck.run(plan(Double.parseDouble(args[1]), 1), words) == 0 ? 0 : 1);
     }
@@ -40,20 +40,20 @@ public final class Main {
     Path home = Path.of(System.getProperty("barnabas.home", "."));
     return new Plan(
         home,
-        System.getProperty("ruin.earlier", ""),
+        System.getProperty("chaos.earlier", ""),
         folder(),
         seed,
-        System.getProperty("ruin.only", ""),
-        Integer.getInteger("ruin.nodes", 0),
-        System.getProperty("ruin.faults", ""),
+        System.getProperty("chaos.only", ""),
+        Integer.getInteger("chaos.nodes", 0),
+        System.getProperty("chaos.faults", ""),
         (long) (minutes * 60),
-        Long.getLong("ruin.story", 150),
-        Integer.getInteger("ruin.rest", 4_000),
-        Integer.getInteger("ruin.pause", 60));
+        Long.getLong("chaos.story", 150),
+        Integer.getInteger("chaos.rest", 4_000),
+        Integer.getInteger("chaos.pause", 60));
   }
 
   private static Path folder() throws IOException {
-    String given = System.getProperty("ruin.folder", "");
+    String given = System.getProperty("chaos.folder", "");
     return given.isEmpty() ? Files.createTempDirectory("barnabas-ruin-") : Path.of(given);
   }
 
@@ -70,7 +70,7 @@ public final class Main {
         "clients: kafka-clients " + AppInfoParser.getVersion() + ", " + librdkafka());
     if (violation == null) {
       System.out.println("lost 0, doubled 0: every promise held");
-      if (!Boolean.getBoolean("ruin.keep")) {
+      if (!Boolean.getBoolean("chaos.keep")) {
         campaign.clean();
       }
     }

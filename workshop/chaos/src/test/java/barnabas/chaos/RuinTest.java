@@ -12,10 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Proves on the real process, in short stories, what `./check ruin` proves in long ones.
+/// Proves on the real process, in short stories, what `./check chaos` proves in long ones.
 class RuinTest {
   private static final Path HOME = Path.of(System.getProperty("barnabas.home", "../.."));
-  private static final Path TARGET = Path.of(System.getProperty("ruin.target", "target"));
+  private static final Path TARGET = Path.of(System.getProperty("chaos.target", "target"));
 
   /// Several as a rule, but a busy machine may take most of the time for one start.
   private static final int KILLS_MIN = 1;
@@ -52,7 +52,7 @@ class RuinTest {
             HOME,
             "",
             folder,
-            Long.getLong("ruin.seed", 3),
+            Long.getLong("chaos.seed", 3),
             kind,
             3,
             "SIGKILL",

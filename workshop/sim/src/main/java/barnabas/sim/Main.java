@@ -48,7 +48,7 @@ public final class Main {
                                           the same with clusters that have logins and ACLs:
                                           from 5000000000 on
              barnabas sim --told SEED     play a seed and tell all that happens and is logged
-             barnabas sim --defences [WORDS [STARTS]]
+             barnabas sim --mutants [WORDS [STARTS]]
                                           take away one defence of the product after the other,
                                           or those with these words, until a checker notices;
                                           with STARTS, from seeds 0, 1000, 2000 ... on
@@ -74,7 +74,7 @@ public final class Main {
           ? usage()
           : switch (arguments.getFirst()) {
             case "--told" -> rest.size() == 1 ? told(Long.parseLong(rest.getFirst())) : usage();
-            case "--defences" -> defences(rest);
+            case "--mutants", "--defences" -> defences(rest);
             case "--spread" -> spread(rest, Seeds::alone);
             case "--transactions" -> spread(rest, Seeds.TRANSACTIONS::spread);
             case "--clusters" -> spread(rest, Seeds.CLUSTERS::spread);

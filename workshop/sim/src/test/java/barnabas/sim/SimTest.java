@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proves over many seeds that what the product promises holds through crashes, power cuts, broken,
 /// full and slow disks and bad links, and that a run is nothing but its seed.
+@Tag("simulator")
 final class SimTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// late; nodes crash, resign and have full disks. In even seeds voters are added and removed, in
 /// odd ones disks are emptied or put back from older copies, one at a time.
 class CoreStormTest {
-  private static final int SEEDS = Integer.getInteger("quorum.coreStorms", 150);
+  private static final int SEEDS = Integer.getInteger("barnabas.seeds", 150);
   private static final long FIRST_SEED = Long.getLong("quorum.coreStorm", 1);
   private static final int STEPS = 4_000;
 

@@ -115,7 +115,7 @@ class ArtifactsTest {
   @ParameterizedTest
   @ValueSource(strings = {"application", "testkit"})
   void eachAlsoHasTheVersionThatEarlierProjectsAskFor(String module) throws IOException {
-    Path folder = BuiltBroker.ROOT.resolve(module).resolve("target/artifact");
+    Path folder = BuiltBroker.ROOT.resolve("sdk/" + module).resolve("target/artifact");
     String pom = Files.readString(folder.resolve("pom.xml"));
 
     assertThat(Files.readString(folder.resolve("snapshot.pom")))

@@ -42,9 +42,9 @@ class PackagingTest {
         .containsExactly(
             "fails nothing: broker.aot flink.aot server.aot",
             MISSING + "flink.aot: not done in 2 s (BARNABAS_CACHE_SECONDS sets the limit)",
-            "hangs flink.Rehearsal: broker.aot server.aot",
+            "hangs flink.TrainingRun: broker.aot server.aot",
             MISSING + "broker.aot: the JVM ended with exit code 3",
-            "fails tools.Rehearsal: flink.aot server.aot",
+            "fails tools.TrainingRun: flink.aot server.aot",
             MISSING + "of SQL: the broker for it did not start",
             "fails host.Main: broker.aot");
     assertThat(ended.code()).isZero();

@@ -29,7 +29,7 @@ public class TestkitJarTest {
   private static final long BYTES_MAX = 6_000_000;
 
   public static Path jar() throws IOException {
-    Path folder = Path.of(System.getProperty("compat.root"), "testkit", "target");
+    Path folder = Path.of(System.getProperty("compat.root"), "sdk", "testkit", "target");
     try (var files = Files.newDirectoryStream(folder, "testkit-*.jar")) {
       return files.iterator().next();
     }

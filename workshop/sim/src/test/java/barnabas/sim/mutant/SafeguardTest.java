@@ -3,10 +3,12 @@ package barnabas.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proves the checkers: a product without one of its defences is caught within few seeds. The test
-/// command plays those that a few seeds show; `./check defences` plays all, from several seeds on.
+/// command plays those that a few seeds show; `./check mutants` plays all, from several seeds on.
+@Tag("simulator")
 final class SafeguardTest {
   private static final int FEW = 10;
 

@@ -35,9 +35,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The same random records go through a query and through Kafka Streams. They are out of order,
-/// some are late, and some lack a key or a value. `-Dsql.seeds=100` tries more.
+/// some are late, and some lack a key or a value. `-Dbarnabas.seeds=100` tries more.
 class SameAsStreamsTest {
-  private static final int SEEDS = Integer.getInteger("sql.seeds", 1);
+  private static final int SEEDS = Integer.getInteger("barnabas.seeds", 1);
   private static final int RECORDS = 250;
   private static final long DAY_MS = 86_400_000;
   private static final long END_MS = 3 * DAY_MS;

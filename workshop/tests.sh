@@ -1,0 +1,206 @@
+# Selects and runs the JUnit tests, and reports where the time went. Sourced by ./check, in the repository's root.
+
+# shellcheck disable=SC2207
+modules=($(sed -n 's|.*<module>\(.*\)</module>.*|\1|p' pom.xml))
+spotless=com.diffplug.spotless:spotless-maven-plugin
+logs=$PWD/target/check
+few_seeds=10
+
+# These modules' tests start the built broker, or use its jars.
+needs_build='^workshop/(compat|chaos)$'
+# These modules' tests only compute: they never wait for the clock, a socket or another process.
+computes_only='^(core/.*|workshop/(generator|prelink|sim|sim/ports|rules|fuzz))$'
+# The tests of `broker` that exercise `replica`.
+replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence)Test'
+
+maven() { mvn -B -ntp -T2 "$@"; }
+
+# Prints the folder of the module with this folder, artifact id or last folder name.
+folder_of() {
+  local module
+  for module in "${modules[@]}"; do
+    if [ "$module" = "${1%/}" ] || grep -q "^  <artifactId>$1<" "$module/pom.xml"; then echo "$module"; return; fi
+  done
+  printf '%s\n' "${modules[@]}" | grep -m 1 "/$1\$"
+}
+
+# Prints the modules that match a regular expression; with -v, the others.
+modules_like() { printf '%s\n' "${modules[@]}" | grep -E "$@"; }
+
+# Prints the test classes of modules, as Surefire's include patterns.
+tests_of() {
+  local module
+  for module; do
+    [ ! -d "$module/src/test/java" ] || find "$module/src/test/java" -name '*Test.java' | sed 's|.*/src/test/java/||'
+  done
+}
+
+# Like tests_of, with the tests in other modules that a change of these must pass.
+tests_for() {
+  tests_of "$@"
+  if [[ " $* " = *' core/replica '* ]]; then tests_of core/broker | grep -E "$replication_tests"; fi
+}
+
+# Forgets the reports of earlier runs, and prints the time report when the script ends.
+begin() {
+  local module
+  rm -rf "$logs"
+  for module in "${modules[@]}"; do rm -rf "$module/target/surefire-reports"; done
+  mkdir -p "$logs"
+  : >"$logs/steps"
+  trap 'report $?' EXIT
+}
+
+# Runs a command, and records its output and its time under a name.
+step() {
+  local name=$1 status=0 TIMEFORMAT="$1 %R %U %S" LC_NUMERIC=C
+  shift
+  { time "$@" 2>&1 | tee "$logs/$name.log" || status=$?; } 2>>"$logs/steps"
+  [ "$status" -eq 0 ] || echo "$name" >>"$logs/failed"
+  return "$status"
+}
+
+# Runs two commands concurrently, and fails if either fails. Unlike a background job, a pipeline receives Ctrl-C.
+both() { { "$1" >&3 | "$2"; } 3>&1; }
+
+# Runs a Maven build of all modules with Error Prone and NullAway. Other builds skip these, and Maven would consider
+# their classes up to date, so those classes are deleted first.
+linted() {
+  local module classes
+  for module in "${modules[@]}"; do
+    for classes in "$module"/target/{classes,test-classes}; do
+      [ -d "$classes" ] || continue
+      if [ ! -e target/linted ] || [ -n "$(find "$classes" -name '*.class' -newer target/linted -print -quit)" ]; then
+        rm -r "$classes"
+      fi
+    done
+  done
+  "$@" && touch target/linted
+}
+
+check_format() { step format nice mvn -B -ntp -q "$spotless:check"; }
+compile_all() { step compile linted maven -q process-test-classes; }
+build_all() { step build linted ./barnabas build -DskipTests install; }
+
+# Runs the compiled tests that standard input lists. The compile phase only tells Maven where the modules' classes are.
+#   run_tests NAME PRIORITY [MAVEN OPTION...]
+run_tests() {
+  cat >"$logs/$1.tests"
+  step "$1" nice -n "$2" mvn -B -ntp -T2 --fail-at-end -Dmaven.main.skip -Dmaven.resources.skip -Dexec.skip \
+    -Dsurefire.includesFile="$logs/$1.tests" ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} "${@:3}" compile surefire:test </dev/null |
+    without_progress
+}
+
+# Drops Maven's lines about steps that did nothing.
+without_progress() {
+  grep --line-buffered -vE '^\[INFO\] *($|-|Building |Skipping |skip |Scanning |Reactor |Regist|Recompiling |Nothing |Copying |Results:|Finished |Not compiling|No tests|Using |T E S T S|Running |.* SUCCESS \[|.*\[(jar|pom)\]$)' || true
+}
+
+check_module() {
+  local module=$1 class=${2%%#*} projects=$1 tests
+  tests=$(tests_for "$module")
+  if [ -n "$class" ]; then
+    tests=$(grep -E "/$class(Test)?\.java\$" <<<"$tests") || { echo "$module has no test class $class" >&2; exit 2; }
+    [[ $2 != *'#'* ]] || tests=$(sed "s/\$/#${2#*#}/" <<<"$tests")
+  fi
+  [ -n "$tests" ] || { echo "$module has no tests of its own" >&2; exit 2; }
+  [ "$module" != core/replica ] || projects+=,core/broker
+  [[ $module != core/* ]] || : "${SEEDS:=$few_seeds}"
+  begin
+  if [[ $module =~ $needs_build ]]; then
+    step build ./barnabas build -Dlint.skip -DskipTests verify
+    run_tests tests 0 <<<"$tests"
+  else
+    echo "$tests" >"$logs/tests.tests"
+    step tests maven -Dlint.skip -pl "$projects" -am -Dsurefire.includesFile="$logs/tests.tests" \
+      ${SEEDS:+-Dbarnabas.seeds="$SEEDS"} test | without_progress
+  fi
+  require_tests
+}
+
+# Surefire passes if a method name matches nothing.
+require_tests() {
+  grep -q 'Tests run: [1-9]' "$logs/tests.log" || { echo "no test has run" >&2; exit 2; }
+}
+
+# Prints the modules with files that differ from a commit. The rules check all Java files and pages, and compat the scripts.
+changed_modules() {
+  local file
+  { git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard; } | while read -r file; do
+    case $file in
+      pom.xml | .mvn/*) modules_like -v "$needs_build" ;;
+      barnabas | packaging/* | Dockerfile) echo workshop/compat ;;
+      *.java | *.md) echo workshop/rules ;;
+    esac
+    while [[ $file = */* ]]; do
+      file=${file%/*}
+      if modules_like -x "$file"; then break; fi
+    done
+  done | sort -u
+}
+
+check_changed() {
+  local changed compile=compile_all
+  changed=$(changed_modules "$1")
+  [ -n "$changed" ] || { echo "no module differs from $1"; return; }
+  # shellcheck disable=SC2086
+  set -- $changed
+  echo "testing $*"
+  if grep -qE "$needs_build" <<<"$changed"; then compile=build_all; fi
+  begin
+  both check_format "$compile"
+  tests_for "$@" | run_tests tests 0
+}
+
+check_quick() {
+  begin
+  both check_format compile_all
+  # shellcheck disable=SC2046
+  tests_of $(modules_like -v "$needs_build") | run_tests tests 0 -DexcludedGroups=simulator
+}
+
+# The tests that only compute run at a low priority, on the CPU time that the others leave while they wait.
+check_full() {
+  workshop/needs tests
+  begin
+  both check_format build_all
+  both computing_tests waiting_tests
+}
+
+# shellcheck disable=SC2046
+computing_tests() { tests_of $(modules_like "$computes_only") | run_tests computing 15 -DforkCount=1; }
+
+waiting_tests() {
+  local example status=0
+  # The examples are separate projects, which find the client and the testkit in the local Maven repository.
+  for example in examples/*/; do
+    step "$(basename "$example")" maven -f "$example" verify | without_progress || status=1
+  done
+  # shellcheck disable=SC2046
+  tests_of $(modules_like -v "$computes_only") | run_tests waiting 0 && return "$status"
+}
+
+# Prints the seconds per step, per module and for the slowest test classes, then the verdict.
+report() {
+  local module
+  printf '\n%-44s %7s %7s\n' step seconds CPU
+  awk '{ printf "  %-42s %7.0f %7.0f\n", $1, $2, $3 + $4 }' "$logs/steps"
+  for module in "${modules[@]}"; do
+    [ ! -d "$module/target/surefire-reports" ] || find "$module/target/surefire-reports" -name 'TEST-*.xml' \
+      -exec sed -n "s|.*<testsuite .* name=\"\([^\"]*\)\" time=\"\([0-9.]*\)\" tests=\"\([0-9]*\)\".*|\2 \3 \1 $module|p" {} +
+  done | sort -rn >"$logs/classes"
+  if [ -s "$logs/classes" ]; then
+    printf '%-44s %7s %7s\n' 'module (sum of its classes, which overlap)' seconds tests
+    awk '{ seconds[$4] += $1; tests[$4] += $2 }
+      END { for (module in tests) printf "  %-42s %7.0f %7d\n", module, seconds[module], tests[module] }' "$logs/classes" |
+      sort -k2,2rn
+    printf '%-44s %7s %7s\n' 'slowest test classes' seconds tests
+    awk 'NR <= 20 { sub(/^barnabas\./, "", $3); printf "  %-42s %7.1f %7d\n", $3, $1, $2 }' "$logs/classes"
+  fi
+  if [ "$1" -eq 0 ]; then
+    echo "PASSED in $SECONDS s"
+  else
+    cat "$logs"/*.log | grep -E '^\[ERROR\]   [A-Z]' || true
+    echo "FAILED after $SECONDS s: $([ ! -e "$logs/failed" ] || paste -sd ' ' "$logs/failed"); see ${logs#"$PWD"/}"
+  fi
+}
