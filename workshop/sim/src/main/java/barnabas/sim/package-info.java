@@ -1,14 +1,15 @@
-/// The simulator: whole nodes, the same [barnabas.broker.Node] that `host` runs, with the clients
-/// of `client`, in one thread and from one seed. Owned by whoever runs a [barnabas.sim.run.Run].
+/// The deterministic simulator. It runs complete nodes (the same [barnabas.broker.Node] that `host`
+/// runs) and their clients in one thread, from one seed. Start with [barnabas.sim.run.Run].
 ///
-/// A seed draws a [barnabas.sim.scenario.Scenario]: brokers, topics, clients, and a list of acts,
-/// each a deed of a client or a fault, at a time. A run plays it in two phases: under faults
-/// nothing that was promised may break; then the faults end and everything must serve again within
-/// a bound. At last clients stop, all that the cluster shows is taken down, and taken down again
-/// after restarts. The checkers of [barnabas.sim.check] watch what clients see.
+/// A seed generates a [barnabas.sim.scenario.Scenario]: brokers, topics, clients and a list of
+/// timed events, each a client action or a fault. A run has two phases. In the safety phase, faults
+/// are injected and no guarantee may be violated. In the liveness phase, the faults end and the
+/// cluster must recover within a time limit. Finally the clients stop, and the cluster's visible
+/// state is read before and after restarts. The checkers in [barnabas.sim.check] verify what the
+/// clients observe.
 ///
-/// A story is data, so a failing one can be played again with acts left out. Nothing here reads a
-/// clock, a thread or the order of a hash table (but [barnabas.sim.Main], which measures): the same
-/// story gives the same trace.
+/// A scenario is plain data, so a failing one can be replayed with events removed. The same
+/// scenario always gives the same trace: nothing here depends on real time, threads or hash order,
+/// except that [barnabas.sim.Main] measures elapsed time.
 @org.jspecify.annotations.NullMarked
 package barnabas.sim;

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What was acknowledged is there at the end, unless a stated deletion took it or it was damaged at
-/// rest. Of compacted topics only that they are there: the rest is [CompactionKeeps]'s.
+/// Checks that every acknowledged record is readable at the end, unless it was deleted by request
+/// or retention, or corrupted on disk. For compacted topics it checks only the partition's
+/// existence and start offset; [CompactionKeeps] checks their records.
 public final class AcknowledgedIsReadable implements Checker {
   private static final String PROMISE = "acknowledged is readable";
 

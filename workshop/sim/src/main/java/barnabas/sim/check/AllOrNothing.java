@@ -3,7 +3,8 @@ package barnabas.sim.check;
 import barnabas.client.TopicPartition;
 import java.util.List;
 
-/// All records of a transaction are there if any was seen, or if its producer heard of the commit.
+/// Checks that transactions are atomic: all records of a transaction are present if any of them was
+/// read, or if its commit was acknowledged.
 public final class AllOrNothing implements Checker {
   private static final String PROMISE = "all of a transaction or nothing";
 

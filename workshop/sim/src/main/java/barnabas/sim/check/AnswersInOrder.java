@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Every request is answered at most once, and in the order in which a connection brought them.
-/// That each is answered at all is the run's bound on liveness.
+/// Checks that each request gets at most one response, in the connection's request order. The run's
+/// liveness check covers missing responses.
 public final class AnswersInOrder implements Checker {
   private static final String PROMISE = "every request is answered once and in order";
 

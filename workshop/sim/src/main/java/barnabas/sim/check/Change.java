@@ -2,7 +2,7 @@ package barnabas.sim.check;
 
 import org.jspecify.annotations.Nullable;
 
-/// A change of the metadata. Only one at a time is under way on each topic.
+/// A metadata change by an admin client. At most one is in progress per topic.
 public sealed interface Change {
   /// The topic that it concerns.
   String topic();
@@ -19,9 +19,9 @@ public sealed interface Change {
   /// One of its configs has that value, or none of its own.
   record Configured(String topic, String key, @Nullable String value) implements Change {}
 
-  /// A partition begins at that offset or behind it.
+  /// A partition's log start offset is at least this one.
   record Trimmed(String topic, int partition, long start) implements Change {}
 
-  /// It is not known whether this was done; whatever was done before is open from now on.
+  /// A change has an unknown outcome, so nothing is expected of the topic from now on.
   record Open(String topic) implements Change {}
 }

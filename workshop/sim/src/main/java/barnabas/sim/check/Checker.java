@@ -4,21 +4,21 @@ import barnabas.client.TopicPartition;
 import java.util.List;
 import java.util.SortedSet;
 
-/// One promise, held against what clients see. Each method is called when its event happens, and
-/// throws a [Violation] if that breaks the promise.
+/// Checks one property against the clients' observations. Each method is called when its event
+/// occurs, and throws a [Violation] if the event violates the property.
 public interface Checker {
 
-  /// A producer took a record.
+  /// A producer accepted a record for sending.
   default void sent(SentRecord record) {}
 
   /// A record that was sent belongs to a transaction. All who read its topic do so with
   /// `read_committed`.
   default void wrote(TransactionFacts transaction, SentRecord record) {}
 
-  /// A member of a group has made a record of one that it read, with a share of its worth.
+  /// A group member produced an output record from an input record, with a share of its amount.
   default void derived(String group, long inputId, SentRecord output, int cents) {}
 
-  /// A producer heard that the cluster has a record; of one in a transaction, that it is committed.
+  /// A record was acknowledged or, in a transaction, its commit was.
   ///
   /// @param offset where, or -1 if the broker no longer knew
   default void acknowledged(SentRecord record, TopicPartition partition, long offset) {}
@@ -52,10 +52,10 @@ public interface Checker {
   /// An answer reached a client.
   default void answered(long connection, int correlationId) {}
 
-  /// A client sent a request that checkers look into, or got the answer.
+  /// A client sent a request that checkers inspect, or received its response.
   default void exchanged(Exchange exchange) {}
 
-  /// An administrator heard that a change is done.
+  /// A metadata change was acknowledged.
   default void changed(Change change) {}
 
   /// The run is over, faults are healed, nothing is under way.

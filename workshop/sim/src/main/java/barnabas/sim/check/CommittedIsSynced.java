@@ -2,8 +2,8 @@ package barnabas.sim.check;
 
 import barnabas.metadata.image.PartitionState;
 
-/// What any leader of one partition has committed is synced on every replica that may be elected:
-/// the members of the ISR and the ELR (KIP-966).
+/// Checks that the records committed by any leader of a partition are synced on every electable
+/// replica: the members of the ISR and the ELR (KIP-966).
 public final class CommittedIsSynced {
   private static final String PROMISE = "committed is synced on ISR and ELR";
 

@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// A group's committed offset is a register: whoever asks gets the last one that was acknowledged
-/// before he asked, or one that was under way or open since. It never goes back by itself, and a
-/// refused commit has no effect.
+/// Checks that a group's committed offset behaves as a register. OffsetFetch returns the last
+/// commit that was acknowledged before the request, or one that is concurrent or has an unknown
+/// outcome. The offset never goes back by itself, and a rejected commit has no effect.
 public final class CommittedOffsets implements Checker {
   private static final String PROMISE = "committed offsets never regress";
   private static final long NEVER = Long.MAX_VALUE;
   private static final long NONE = -1;
 
-  /// Nobody waits longer for an answer.
+  /// No client waits longer for a response.
   private static final long ASKING_NANOS_MAX = 200_000_000_000L;
 
   private final Map<String, Map<TopicPartition, List<Write>>> groups = new TreeMap<>();
@@ -97,8 +97,7 @@ public final class CommittedOffsets implements Checker {
     }
   }
 
-  /// What was over before this one began is not seen any more by those who ask from now on, and
-  /// those who asked before have their answers after a while.
+  /// Forgets the commits that this one supersedes, once no pending fetch can still return them.
   private static void forgetHidden(List<Write> writes, Write done) {
     long hiddenNanos = Math.min(done.sentNanos, done.doneNanos - ASKING_NANOS_MAX);
     writes.removeIf(write -> write.doneNanos < hiddenNanos);
@@ -139,7 +138,7 @@ public final class CommittedOffsets implements Checker {
                 .forEach(name -> check(group, name, inventory.committed(group, name), nowNanos)));
   }
 
-  /// Whether an offset may be seen by somebody who asked at that time.
+  /// Checks that a fetch sent at `askedNanos` may return this offset.
   private void check(String group, TopicPartition name, long offset, long askedNanos) {
     List<Write> writes = writes(group, name);
     boolean legal =

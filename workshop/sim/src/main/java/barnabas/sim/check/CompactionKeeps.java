@@ -11,8 +11,9 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Of each key in a compacted topic the last record stays; if that is a tombstone it may go, but
-/// nothing older of its key is there then. Held against a map of what was acknowledged or read.
+/// Checks that compaction keeps the latest record of each key. A tombstone may be removed, but then
+/// no older record of its key may remain. The model is a map of the acknowledged and consumed
+/// records.
 public final class CompactionKeeps implements Checker {
   private static final String PROMISE = "compaction keeps the latest of each key, resurrects none";
 

@@ -7,8 +7,9 @@ import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Payload;
 
-/// Damaged bytes are never served, and nothing is refused as damaged but what is: every batch that
-/// a fetch gives has a valid checksum, and every refusal names an offset that was damaged at rest.
+/// Checks that corrupt data is never served, and that only corrupt data is rejected. Every fetched
+/// batch must have a valid checksum, and every CORRUPT_MESSAGE must concern an offset that the
+/// simulator corrupted.
 public final class DamageIsNotServed implements Checker {
   private static final String PROMISE = "damage is refused, and nothing else";
 

@@ -12,12 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Whoever is new in a group comes to an epoch or generation that is no lower than any that
-/// somebody in it was told before, through restarts and from one protocol to the other. Else what
-/// is left of the former would be fenced no more.
+/// Checks that a new group member's epoch or generation is at least as high as any that the group
+/// has issued before, across restarts and protocol changes. Otherwise former members would no
+/// longer be fenced.
 ///
-/// A group that never committed anything may be forgotten when its members are gone, and begin
-/// anew.
+/// A group that never committed an offset may be deleted when it is empty, and start over.
 public final class EpochsRise implements Checker {
   private static final String PROMISE = "epochs of groups never go back";
   private static final int JOINS = 0;

@@ -4,16 +4,15 @@ import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
 import org.jspecify.annotations.Nullable;
 
-/// A request on one connection and what became of it, as seen where the client's bytes leave and
-/// arrive.
+/// A request and its response, as observed at the client's end of the connection.
 ///
 /// @param connection the connection's number in the run
 /// @param client the client's node
 /// @param broker the broker's host and port
 /// @param correlationId as the client chose it
-/// @param sentNanos when it left
+/// @param sentNanos when the request was sent
 /// @param version of request and response
-/// @param response null when it leaves
+/// @param response null when the request is being sent
 public record Exchange(
     long connection,
     String client,

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Every record that was acknowledged reaches some member of each group that reads its topic,
-/// through all rebalances: nobody commits what was not delivered, and no commit is lost.
+/// Checks that every acknowledged record reaches some member of each subscribed group, across all
+/// rebalances: no member commits undelivered records, and no commit is lost.
 public final class GroupsMissNothing implements Checker {
   private static final String PROMISE = "groups miss nothing";
 

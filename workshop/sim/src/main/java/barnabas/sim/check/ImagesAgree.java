@@ -4,8 +4,8 @@ import barnabas.metadata.image.ClusterImage;
 import java.util.HashMap;
 import java.util.Map;
 
-/// At one index of the metadata log every process has the same image, whether it came by entries or
-/// by a snapshot. No process goes back.
+/// Checks that all processes have the same metadata image at a given index of the metadata log,
+/// whether they built it from entries or from a snapshot, and that no process's index decreases.
 public final class ImagesAgree {
   private static final String PROMISE = "one image per index";
 

@@ -4,7 +4,7 @@ import barnabas.client.TopicPartition;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// All that a cluster shows of itself while nobody changes it.
+/// A snapshot of an idle cluster as clients see it: topics, records, configs and committed offsets.
 ///
 /// @param topics by name
 /// @param groups committed offsets by group
@@ -20,7 +20,7 @@ public record Inventory(
   /// A partition: its bounds and the value at every offset.
   public record Content(long start, long end, SortedMap<Long, Long> values) {}
 
-  /// Who is shown the value at an offset.
+  /// Receives the value at each offset.
   public interface ValueVisitor {
     void value(TopicPartition partition, long offset, long id);
   }

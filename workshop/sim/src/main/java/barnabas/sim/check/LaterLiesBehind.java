@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A record lies behind every record of its partition that was acknowledged before it was sent.
+/// Checks real-time order: a record has a higher offset than every record of its partition that was
+/// acknowledged before it was sent.
 public final class LaterLiesBehind implements Checker {
   private static final String PROMISE = "later lies behind earlier";
 

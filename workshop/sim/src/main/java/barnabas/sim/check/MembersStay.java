@@ -6,9 +6,9 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.HeartbeatRequest;
 import barnabas.wire.HeartbeatResponse;
 
-/// A member whose session has not run out is known to its group, whatever became of the broker
-/// meanwhile: a group loses only those who leave, who fall silent, and who don't do their part of a
-/// rebalance in time.
+/// Checks that a member with an unexpired session stays in its group, even across broker failures.
+/// A group may remove only members that leave, stop sending heartbeats, or miss the rebalance
+/// timeout.
 public final class MembersStay implements Checker {
   private static final String PROMISE = "a member that keeps its session stays in its group";
 

@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// An administrator's change that was acknowledged is there until the next one.
+/// Checks that an acknowledged metadata change stays in effect until the next change.
 public final class MetadataIsKept implements Checker {
   private static final String PROMISE = "acknowledged changes of metadata stay";
 

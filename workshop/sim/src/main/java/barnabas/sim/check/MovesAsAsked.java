@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A partition has the replicas that it was made with, or ones that were asked for. A move takes
-/// none away before it ends, and ends only with its new replicas in sync. The last move that was
-/// accepted decides where a partition stays.
+/// Checks reassignments. A partition has its initial replicas or requested ones. A reassignment
+/// removes no replica before it completes, and completes only when its new replicas are in sync.
+/// The last accepted reassignment determines the final replicas.
 public final class MovesAsAsked {
 
   private static final String PROMISE = "replicas move as asked";

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A record of an idempotent producer is at one place only, however often it was sent.
+/// Checks that a record of an idempotent producer is stored only once, however often it was sent.
 public final class NoDuplicates implements Checker {
   private static final String PROMISE = "no duplicate with idempotence";
 

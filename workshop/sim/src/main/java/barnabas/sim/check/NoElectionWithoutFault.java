@@ -2,8 +2,8 @@ package barnabas.sim.check;
 
 import barnabas.metadata.image.PartitionState;
 
-/// A healthy cluster that is left alone keeps its controller, its brokers and its ISRs, whatever
-/// its wall clocks do. A partition's lead may only return to the preferred replica.
+/// Checks that a healthy, undisturbed cluster keeps its controller, its brokers and its ISRs, even
+/// if wall clocks jump. A partition's leadership may only return to the preferred replica.
 public final class NoElectionWithoutFault {
   private static final String PROMISE = "no election without a fault";
 

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Once a member was given its part in a generation of a group, no commit of an older generation
-/// that is sent after that succeeds. In a group of the consumer protocol each member has an epoch
-/// of its own: that is for [OnlyReadersCommit].
+/// Checks that once a member has received its assignment for a generation, any commit sent later
+/// with an older generation fails. [OnlyReadersCommit] covers the consumer protocol, in which each
+/// member has its own epoch.
 public final class NoStaleGeneration implements Checker {
   private static final String PROMISE = "no commit of a stale generation succeeds";
 

@@ -4,8 +4,8 @@ import barnabas.client.TopicPartition;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What any reader was given is there at the end, unless the topic or a stated deletion took it: no
-/// phantom reads.
+/// Checks that there are no phantom reads: every record that a consumer received still exists at
+/// the end, unless its topic was deleted, or retention or a request removed it.
 public final class NothingReadVanishes implements Checker {
   private static final String PROMISE = "nothing read vanishes";
 

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// An offset that was sent in a transaction counts if and only if the transaction commits, and no
-/// stable offset is told while a transaction that will commit has a later one (KIP-447). For groups
-/// whose offsets rise, and come from transactions alone.
+/// Checks that an offset sent in a transaction takes effect if and only if the transaction commits.
+/// Also checks that no stable offset is returned while a transaction that will commit holds a later
+/// one (KIP-447). Applies to groups whose offsets only increase and come only from transactions.
 public final class OffsetsGoWithRecords implements Checker {
   private static final String PROMISE = "offsets count with their transaction";
   private static final long NONE = -1;

@@ -3,8 +3,8 @@ package barnabas.sim.check;
 import java.util.HashMap;
 import java.util.Map;
 
-/// One process leads the quorum in a term, and one a partition in a leader epoch. The next process
-/// on the same machine is another one.
+/// Checks that at most one process leads the quorum in a term, or a partition in a leader epoch. A
+/// restarted process counts as a different process.
 public final class OneLeader {
   private static final String PROMISE = "one leader an epoch and a term";
 

@@ -9,8 +9,8 @@ import barnabas.wire.SyncGroupResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// In one generation of a group a partition has one owner. A static member that comes back is the
-/// same owner under another id.
+/// Checks that a partition has one owner in each generation of a group. A static member that
+/// rejoins with a new member id counts as the same owner.
 public final class OneOwner implements Checker {
   private static final String PROMISE = "one owner per partition and generation";
 

@@ -3,8 +3,8 @@ package barnabas.sim.check;
 import barnabas.client.TopicPartition;
 import java.util.SortedSet;
 
-/// Nobody in a group begins to read a partition while another reads it whom the group can't have
-/// given up: it has neither let it go, nor left, nor been silent for its session timeout.
+/// Checks that no group member starts to read a partition while another member still holds it. A
+/// member holds a partition until it releases it, leaves the group, or exceeds its session timeout.
 public final class OneReader implements Checker {
   private static final String PROMISE = "one reader per partition at any moment";
 

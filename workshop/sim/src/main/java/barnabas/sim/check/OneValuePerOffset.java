@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An offset of a partition has one value for ever, whoever says so: an acknowledgement, a reader,
-/// or the cluster after the run.
+/// Checks that an offset of a partition always holds the same record, in acknowledgements, in reads
+/// and in the final snapshot.
 public final class OneValuePerOffset implements Checker {
   private static final String PROMISE = "one value per offset";
 

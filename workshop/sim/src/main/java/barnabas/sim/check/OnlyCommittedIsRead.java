@@ -2,8 +2,8 @@ package barnabas.sim.check;
 
 import barnabas.client.TopicPartition;
 
-/// Nobody with `read_committed` gets a record before its producer has asked for the commit, nor one
-/// of a transaction that is said to be aborted, then or later.
+/// Checks that a `read_committed` consumer never gets a record before its producer has requested
+/// the commit, nor a record of a transaction that is reported as aborted at any time.
 public final class OnlyCommittedIsRead implements Checker {
   private static final String PROMISE = "nothing aborted or undecided is read";
 

@@ -6,8 +6,8 @@ import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitResponse;
 import java.util.SortedSet;
 
-/// Once another member of its group reads a partition, no commit of it that a member sends
-/// succeeds, whoever brings it: neither one of a former generation nor one of a former epoch.
+/// Checks that once another member of the group reads a partition, its former owner can no longer
+/// commit an offset for it. This covers stale generations and stale epochs, on any connection.
 public final class OnlyReadersCommit implements Checker {
   private static final String PROMISE = "no commit of a former reader succeeds";
 

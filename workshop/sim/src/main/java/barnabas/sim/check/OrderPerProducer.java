@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The records of an idempotent producer lie in a partition in the order in which it took them.
+/// Checks that the records of an idempotent producer are stored in each partition in send order.
 public final class OrderPerProducer implements Checker {
   private static final String PROMISE = "order per producer and partition";
 

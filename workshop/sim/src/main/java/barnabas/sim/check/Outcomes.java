@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Which transactions are known to have committed: their producer was told so, or one of their
-/// records was seen. Owned by its checker.
+/// Tracks the transactions that are known to have committed, because the commit was acknowledged or
+/// one of their records was read. Owned by its checker.
 final class Outcomes {
   private final Map<Long, TransactionFacts> byRecord = new HashMap<>();
   private final Set<TransactionFacts> all = new LinkedHashSet<>();

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A new partition has no replica on a cordoned broker, and lies in as many racks as it can.
+/// Checks that a new partition has no replica on a cordoned broker, and spans as many racks as
+/// possible.
 public final class PlacementSpreads {
 
   private static final String PROMISE = "new replicas are spread";

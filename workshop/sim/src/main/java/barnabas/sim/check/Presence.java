@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Since when members of groups have been silent, as their group may see it, and for how long they
-/// may be. Owned by its checker.
+/// Models the sessions of group members: the latest time at which each member was certainly in its
+/// group, and its timeout. Owned by its checker.
 final class Presence {
   static final long NANOS_PER_MS = 1_000_000;
 
@@ -33,7 +33,7 @@ final class Presence {
   /// By group and instance id, the member's id.
   private final Map<String, String> instances = new HashMap<>();
 
-  /// Takes note of what a member says or hears.
+  /// Updates the model from a member's request or response.
   void exchanged(Exchange exchange) {
     switch (exchange.request()) {
       case JoinGroupRequest request -> joins(exchange, request);
@@ -96,8 +96,7 @@ final class Presence {
     }
   }
 
-  /// A member that has something to give up has only so long for that, however often it is heard
-  /// of.
+  /// Heartbeats do not extend the deadline of a member that must still release partitions.
   private void heard(
       Exchange exchange,
       ConsumerGroupHeartbeatRequest request,
@@ -142,8 +141,8 @@ final class Presence {
     }
   }
 
-  /// For how long the group may have heard nothing of a member, in ms, if that is shorter than its
-  /// patience; -1 if it may be given up.
+  /// The longest time in ms that the coordinator may have gone without a heartbeat from the member,
+  /// or -1 if the member may have expired.
   long silentMs(String id, long nowNanos) {
     Member member = members.get(id);
     Long kept = member == null ? null : member.keptNanos;

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A reader that was given a partition gets its records one after the other; it skips only what was
-/// deleted or compacted meanwhile, damaged at rest, or not committed by its transaction.
+/// Checks that a consumer receives a partition's records in offset order. It may skip only records
+/// that were deleted, compacted, corrupted on disk, or not committed by their transaction.
 public final class ReadersGoForward implements Checker {
   private static final String PROMISE = "readers go forward";
 

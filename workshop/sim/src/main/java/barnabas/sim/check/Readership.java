@@ -9,8 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which member of a group reads a partition, by what members do, and whether its group may have
-/// given it up meanwhile. Owned by its checker.
+/// Tracks which group member reads each partition, and whether the group may have expired that
+/// member. Owned by its checker.
 final class Readership {
   private final Presence presence = new Presence();
 
@@ -43,8 +43,8 @@ final class Readership {
     return members.getOrDefault(client, "");
   }
 
-  /// Somebody other than a member who has read a partition since before `sinceNanos` and may not
-  /// have been given up, or null.
+  /// Returns another member that has read the partition since before `sinceNanos` and cannot have
+  /// expired, or null.
   @Nullable String other(
       String memberId, String group, TopicPartition partition, long sinceNanos, long nowNanos) {
     for (Map.Entry<String, Long> reader : of(group, partition).entrySet()) {

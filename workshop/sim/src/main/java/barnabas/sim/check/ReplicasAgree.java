@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Replicas that are in sync show a `read_committed` consumer the same records, and know the same
-/// of producers and transactions. Each deletes and compacts at its own time.
+/// Checks that in-sync replicas hold the same `read_committed` records and the same producer and
+/// transaction state. Each replica may delete and compact at a different time.
 public final class ReplicasAgree {
   public static final String PROMISE = "replicas agree";
 

@@ -1,11 +1,11 @@
 package barnabas.sim.check;
 
-/// A record that a producer was given. Its value holds the id, so that every value is unique.
+/// A record that was passed to a producer. Its value contains the id, so every value is unique.
 ///
-/// @param id its place among all records of the run
-/// @param session the producer's name with the number of its life
+/// @param id its index among all records of the run
+/// @param session the producer's name with the number of its process run
 /// @param idempotent whether the producer promises neither duplicates nor a change of order
-/// @param topic where it is to go
+/// @param topic the destination topic
 /// @param key its key in a compacted topic, [#NO_KEY] elsewhere
 /// @param tombstone whether it deletes its key
 public record SentRecord(

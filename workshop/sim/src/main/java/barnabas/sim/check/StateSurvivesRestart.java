@@ -4,8 +4,8 @@ import barnabas.client.TopicPartition;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What the cluster shows after a restart is what it showed before: live state equals replayed
-/// state.
+/// Checks that the cluster shows the same state after a restart as before it: the replayed state
+/// equals the live state.
 public final class StateSurvivesRestart implements Checker {
   private static final String PROMISE = "live state equals replayed state";
 

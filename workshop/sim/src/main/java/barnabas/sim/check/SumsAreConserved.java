@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// In consume-transform-produce each input is worth [#CENTS], which are shared out among its
-/// outputs. The outputs that can be read add up to that for each input before the group's committed
-/// offset, and to nothing for the others.
+/// Checks exactly-once processing in a consume-transform-produce pipeline. Each input is worth
+/// [#CENTS], split among its outputs. The readable outputs must add up to that amount for each
+/// input below the group's committed offset, and to zero for the others.
 public final class SumsAreConserved implements Checker {
   public static final int CENTS = 100;
 

@@ -4,7 +4,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// What was asked of a topic: what its partitions may therefore lose. Owned by the run.
+/// The checkers' model of one topic: the settings, deletions and injected corruption that determine
+/// which records it may lose. Owned by the run.
 public final class TopicFacts {
   private final boolean durable;
   private boolean expires;
@@ -26,7 +27,7 @@ public final class TopicFacts {
     expires = true;
   }
 
-  /// Has it known that the topic is compacted.
+  /// Marks the topic as compacted.
   ///
   /// @param marksStay whether tombstones stay longer than a run lasts
   public void compacts(boolean marksStay) {
@@ -44,7 +45,7 @@ public final class TopicFacts {
     return tombstonesStay;
   }
 
-  /// Has it known that transactions write to the topic.
+  /// Records that transactions write to the topic.
   public void takeTransactions() {
     transactional = true;
   }
@@ -62,17 +63,17 @@ public final class TopicFacts {
     return deletionAsked;
   }
 
-  /// Somebody asks for its end.
+  /// Records a request to delete the topic.
   public void askDeletion() {
     deletionAsked = true;
   }
 
-  /// Somebody asks for the end of a partition's records before an offset.
+  /// Records a request to delete a partition's records before an offset.
   public void askStart(int partition, long offset) {
     startAsked.merge(partition, offset, Math::max);
   }
 
-  /// Whether any partition may lose records that nobody has read.
+  /// Whether any partition may lose unread records.
   public boolean losesFromStart() {
     return expires || !startAsked.isEmpty();
   }

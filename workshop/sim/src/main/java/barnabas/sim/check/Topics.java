@@ -5,8 +5,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What was asked of the run's topics, by their names, which no two of them share. Owned by the
-/// run.
+/// The [TopicFacts] of a run's topics, by name. Names are unique within a run. Owned by the run.
 public final class Topics {
   private static final TopicFacts UNKNOWN = new TopicFacts(false, true);
 
@@ -15,8 +14,8 @@ public final class Topics {
   private boolean clockWrong;
   private boolean replicated;
 
-  /// Has it known that partitions have replicas. Each deletes and compacts at its own time, and a
-  /// new leader may not know the last high watermark yet.
+  /// Records that partitions are replicated. Each replica deletes and compacts at its own time, and
+  /// a new leader may not know the latest high watermark yet.
   public void replicate() {
     replicated = true;
   }
@@ -56,7 +55,7 @@ public final class Topics {
     repeating.add(session);
   }
 
-  /// Whether records of a producer's life may be there twice, and out of order.
+  /// Whether the records of a producer's process may be duplicated and out of order.
   public boolean mayBeTwice(String session) {
     return repeating.contains(session);
   }

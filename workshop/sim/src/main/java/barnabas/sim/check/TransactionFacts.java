@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// What a producer has done in one transaction, and what it has heard of it. Owned by the run.
+/// The checkers' model of one transaction: its acknowledged records and offsets, and its outcome as
+/// far as the producer knows it. Owned by the run.
 public final class TransactionFacts {
   private final String name;
   private final List<Written> written = new ArrayList<>();
@@ -24,7 +25,7 @@ public final class TransactionFacts {
     state = next;
   }
 
-  /// Whether its producer has asked for the commit, and has not heard that there was none.
+  /// Whether the producer has requested the commit and has not been notified of an abort.
   boolean mayHaveCommitted() {
     return state == State.COMMIT_ASKED || state == State.COMMITTED;
   }

@@ -1,6 +1,6 @@
 package barnabas.sim.check;
 
-/// A promise was broken. The message says which and by what.
+/// Thrown when a checked property is violated. The message names the property and the cause.
 public final class Violation extends AssertionError {
   private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class Violation extends AssertionError {
     this.promise = promise;
   }
 
-  /// The promise in a few words, the same for every way of breaking it.
+  /// The property's short name, which is the same for all of its violations.
   public String promise() {
     return promise;
   }

@@ -6,10 +6,10 @@ import barnabas.wire.FetchResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What clients hear of a partition's start, last stable offset and high watermark never goes back:
-/// an answer to a fetch says no less than the answers that had come before it was sent. With
-/// replicas that holds within a leader epoch, for fetches that name it. A fetch that names a rack
-/// may be answered by any replica, and each learns of them at its own time.
+/// Checks that a partition's log start offset, last stable offset and high watermark never
+/// decrease: a fetch returns at least the values received before it was sent. With replication,
+/// this holds within a leader epoch, for fetches that specify it. Fetches with a rack are exempt,
+/// because any replica may answer them, and replicas learn these offsets at different times.
 public final class WatermarksRise implements Checker {
   private static final String PROMISE = "watermarks rise";
 

@@ -1,9 +1,9 @@
-/// What the product promises, held against what its clients saw: one checker per file. Owned by the
-/// run that they watch.
+/// Checkers that verify the product's guarantees, one checker per file. Each is owned by the run
+/// that it observes. Start with [Checker].
 ///
-/// A checker hears of everything in the order in which it happened, keeps a model of its own, and
-/// throws a [barnabas.sim.check.Violation] at the event that breaks the promise, or at the end. It
-/// knows nothing of how the broker works. An outcome that a client was not told is *open*: the
-/// cluster may have done it, may do it yet, or never.
+/// A checker receives all observations in order and keeps its own model. It throws a
+/// [barnabas.sim.check.Violation] at the event that violates its property, or at the end of the
+/// run. It does not know how the broker works. An outcome that no client has learned is *open*: the
+/// operation may have taken effect, may do so later, or never.
 @org.jspecify.annotations.NullMarked
 package barnabas.sim.check;

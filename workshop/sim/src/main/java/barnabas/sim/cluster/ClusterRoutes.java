@@ -18,8 +18,8 @@ import barnabas.world.Network;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Leads a request to the leader or coordinator that the newest metadata names, which that broker
-/// may not know yet. A value.
+/// Routes a request to the leader or coordinator according to the newest metadata, which that
+/// broker may not have yet. A value.
 public record ClusterRoutes(Insight insight, SimRandomness chance) implements Routes {
   public static final String OFFSETS = "__consumer_offsets";
   public static final String TRANSACTIONS = "__transaction_state";

@@ -18,7 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads all that one replica holds from its log. Used once, by the run between events.
+/// Reads the full contents of one replica directly from its log. Used once, by the run between
+/// events.
 final class CopyReader {
   private static final int BYTES_MAX = 1 << 20;
   private static final long READ_MS_MAX = 10_000;

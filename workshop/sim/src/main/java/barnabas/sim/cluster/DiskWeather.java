@@ -9,7 +9,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a disk does to the operations on it at the moment. Owned by its machine.
+/// The faults that are currently active on a machine's disks, applied to each disk operation. Owned
+/// by its machine.
 public final class DiskWeather implements DiskFaults {
   /// A task of a thousand operations still comes to its end.
   private static final int SLOW_PERCENT = 3;
@@ -86,7 +87,7 @@ public final class DiskWeather implements DiskFaults {
         : Fault.NONE;
   }
 
-  /// Calls somebody once when a file whose path matches is next opened or changed.
+  /// Calls the listener once, when a matching file is next opened or changed.
   public void await(String files, Runnable listener) {
     awaited = Pattern.compile(files);
     onAwaited = listener;
@@ -110,7 +111,7 @@ public final class DiskWeather implements DiskFaults {
     unreadable = files;
   }
 
-  /// Room ran out: a log may not have been begun since.
+  /// Records that the disk was full, so creating a log may have failed.
   public void filled() {
     wasFilled = true;
   }
@@ -159,7 +160,7 @@ public final class DiskWeather implements DiskFaults {
     unreadable = null;
   }
 
-  /// Whether an operation has failed in this life of the process.
+  /// Whether an operation has failed since the process started.
   public boolean hasFailed() {
     return failed;
   }

@@ -27,8 +27,8 @@ import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Sees the metadata of all nodes of a cluster at once, as no client can, and holds it against the
-/// checkers. Owned by the cluster.
+/// Observes the metadata of all nodes directly, which no client can do, and passes it to the
+/// cluster's checkers. Owned by the cluster.
 public final class Insight {
   private static final long EVENTS_PER_SECOND_MAX = 200_000;
   private static final String QUORUM = "the quorum";
@@ -58,7 +58,7 @@ public final class Insight {
 
   /// Watches every process from now on.
   ///
-  /// @param listener hears of each moment with its node's id
+  /// @param listener receives each fault trigger with the id of its node
   public void begin(ObjIntConsumer<Event.Moment> listener) {
     moments = listener;
     watchPace(world.events());

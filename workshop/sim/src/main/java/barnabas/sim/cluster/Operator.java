@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the metadata through any node that serves, and takes a refusal for an answer. Owned by
+/// Submits metadata changes through any running node. A rejected change is not an error. Owned by
 /// the cluster.
 public final class Operator {
   private static final int TIMEOUT_MS = 5_000;

@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sees the replicas of all nodes at once, and holds each commit against the checkers. Of a node
-/// that is down it sees what its last process had. Owned by the cluster.
+/// Observes the replicas on all nodes directly, and passes each commit to the checkers. For a node
+/// that is down, it uses the state of its last process. Owned by the cluster.
 public final class Replicas {
   private final SimWorld world;
   private final OneLeader leaders;
@@ -90,7 +90,7 @@ public final class Replicas {
     }
   }
 
-  /// Requires that whoever may be elected has all that is committed.
+  /// Requires that every electable replica has all committed records.
   void check(PartitionId id) {
     PartitionState state = image.get().partition(id);
     CommittedIsSynced commit = commits.get(id);

@@ -4,7 +4,7 @@ import barnabas.wire.RequestMessage;
 import barnabas.world.Network;
 import java.util.List;
 
-/// Where clients find their cluster.
+/// Tells a simulated client which broker to contact.
 public interface Routes {
 
   /// All of its brokers.

@@ -9,8 +9,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Sees from what a broker does to one of its disks that it met something that it has to meet now
-/// and then, and passes on what the weather makes of it. Owned by its machine.
+/// Counts coverage points, such as a segment roll or a journal replay, by watching the operations
+/// on one disk. It leaves fault injection to the [DiskFaults] that it wraps. Owned by its machine.
 final class Sightings implements DiskFaults {
 
   private static final Pattern LOG_FOLDER = Pattern.compile(".*\\.\\d+");

@@ -15,8 +15,8 @@ import barnabas.world.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What befalls markers, verifications and their answers on their way inside a broker. Owned by its
-/// machine.
+/// Delays, duplicates or drops transaction markers, verifications and their responses inside a
+/// broker. Owned by its machine.
 public final class TransactionWeather {
   private final SimWorld world;
   private Event.@Nullable UnsteadyTransactionLink unsteady;
@@ -46,7 +46,7 @@ public final class TransactionWeather {
     stepsLeft = 0;
   }
 
-  /// The link of a loop in this weather.
+  /// Wraps a loop's link with these faults.
   TransactionLink around(Loop loop, TransactionLink link) {
     return new TransactionLink() {
       @Override

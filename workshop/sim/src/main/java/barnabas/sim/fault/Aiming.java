@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/// Finds the moment and the node for a fault. Owned by the cluster.
+/// Holds a fault until its trigger occurs, and selects the target node by its role. Owned by the
+/// cluster.
 public final class Aiming {
-  /// A fault waits so long for its moment.
+  /// How long a fault waits for its trigger.
   private static final long ARMED_MS = 20_000;
 
   private final SimWorld world;
@@ -81,7 +82,7 @@ public final class Aiming {
     }
   }
 
-  /// Who has that role now; any node if nobody has.
+  /// The nodes that have the target role now, or any node if none has it.
   public List<BrokerMachine> victims(Event.Aimed aimed) {
     List<BrokerMachine> all = insight.nodes();
     if (aimed.aim() == Event.Aim.EVERY_NODE) {

@@ -16,7 +16,7 @@ import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The brokers of a run and what befalls them. Owned by the run.
+/// Holds the brokers of a run, and dispatches each fault to its injector. Owned by the run.
 public final class Cluster {
   private final SimWorld world;
   private final Director director;
@@ -115,14 +115,14 @@ public final class Cluster {
             .noneMatch(each -> each.isPaused() || each.isStarved());
   }
 
-  /// Lets a fault happen.
+  /// Injects a fault, unless the phase with faults is over.
   public void befall(Event.Fault fault) {
     if (!healed) {
       strike(fault, brokers.get(fault.broker()));
     }
   }
 
-  /// Lets a fault befall a node, also after all others have ended.
+  /// Injects a fault into a node, even after the phase with faults.
   public void strike(Event.Fault fault, BrokerMachine broker) {
     if (!broker.installation().present()) {
       return;
@@ -162,7 +162,7 @@ public final class Cluster {
     }
   }
 
-  /// As often to as fro.
+  /// Jumps the clock and undoes the jump, repeatedly.
   private void strobe(BrokerMachine broker, long jumpMs, long everyMs, int times) {
     if (times > 0) {
       broker.machine().jumpWall(jumpMs);

@@ -10,7 +10,8 @@ import barnabas.sim.scenario.Event;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Makes brokers' disks fail, fill up, slow down and hang for a while. Owned by the cluster.
+/// Injects temporary disk faults: failed operations, a full disk, slow operations and hangs. Owned
+/// by the cluster.
 final class DiskTrouble {
   /// Files that are read while a broker runs and when it starts.
   private static final Pattern READ = Pattern.compile("[^/]+/.*");

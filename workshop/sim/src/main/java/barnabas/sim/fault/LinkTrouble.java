@@ -8,8 +8,8 @@ import barnabas.sim.scenario.Director;
 import barnabas.sim.scenario.Event;
 import java.util.List;
 
-/// Cuts, slows and forgets what lies between brokers and others, and holds up clients. Owned by the
-/// cluster.
+/// Injects network faults between a broker and other machines (cuts, delays, dropped connections),
+/// and pauses clients. Owned by the cluster.
 final class LinkTrouble {
   private static final int FORGOTTEN_PERCENT = 60;
 
@@ -55,12 +55,12 @@ final class LinkTrouble {
     }
   }
 
-  /// Lets nobody reach a machine.
+  /// Cuts a machine off from all others.
   void isolate(String name) {
     others(name).forEach(peer -> world.wires().cut(name, peer));
   }
 
-  /// Lets everybody reach it again.
+  /// Reconnects an isolated machine.
   void connect(String name) {
     others(name).forEach(peer -> world.wires().heal(name, peer));
   }

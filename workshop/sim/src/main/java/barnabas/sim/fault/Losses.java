@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Destroys disks and damages records for good, within what a cluster promises to bear: one node's
-/// at a time, and only what has two copies by its settings. Owned by the cluster.
+/// Destroys disks and corrupts records permanently, within the cluster's guarantees: on one node at
+/// a time, and only where the settings require a second copy. Owned by the cluster.
 final class Losses {
   private static final long LOOK_MS = 1_200;
 
@@ -105,7 +105,7 @@ final class Losses {
     return Objects.requireNonNull(insight.node(1).shape().roles()).voters();
   }
 
-  /// Runs a task once two looks in a row have found all voters and replicas in sync.
+  /// Runs a task once two consecutive polls have found all voters and replicas in sync.
   private void whenWhole(boolean wasWhole, Runnable task) {
     boolean whole = insight.voters().size() == founders() && convergence.isInSync();
     if (whole && wasWhole && !healed) {

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Cuts and slows what lies between the nodes of a cluster. Owned by the cluster.
+/// Injects network partitions and delays between the nodes of a cluster. Owned by the cluster.
 final class PeerTrouble {
   private final SimWorld world;
   private final SimWires wires;

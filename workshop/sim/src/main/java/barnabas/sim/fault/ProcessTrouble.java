@@ -6,7 +6,8 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.Director;
 import barnabas.sim.scenario.Event;
 
-/// Ends brokers' processes in all the ways there are. Owned by the cluster.
+/// Injects process faults: kills, power cuts, shutdowns, pauses and CPU starvation. Owned by the
+/// cluster.
 final class ProcessTrouble {
   private final Director director;
   private boolean healed;

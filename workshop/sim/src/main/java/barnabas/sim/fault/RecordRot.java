@@ -17,10 +17,10 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
-/// Flips bits in batches of clients' records at rest, and tells the checkers which: these may be
-/// refused from then on, and nothing else. Used once.
+/// Flips bits in stored record batches and reports the affected offsets to the checkers. From then
+/// on, a broker may reject reads of these offsets, and of no others. Used once.
 ///
-/// The records themselves say which topic they belong to.
+/// A batch's topic is derived from the ids of its records.
 final class RecordRot {
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 20;
 

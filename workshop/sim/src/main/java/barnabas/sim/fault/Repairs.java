@@ -4,8 +4,8 @@ import barnabas.sim.scenario.Director;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What is put right after a while, or when all faults end, whichever comes first. Owned by who
-/// does the damage.
+/// Pending actions that undo an injected fault. Each runs after its delay or when all faults end,
+/// whichever comes first. Owned by the fault's injector.
 final class Repairs {
   private final Director director;
   private final List<Runnable> open = new ArrayList<>();

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Flips bits on a medium at rest. Used once.
+/// Flips bits in the files of a simulated disk while no process uses it. Used once.
 final class Rot {
-  /// What a start makes anew from other files: nothing that was promised may depend on them.
+  /// Files that recovery rebuilds from other files. No guarantee may depend on them.
   static final Pattern MADE_ANEW =
       Pattern.compile(
           "checkpoint|[^/]{22}\\.\\d+/(epochs|.*\\.blocks|.*\\.producers|.*\\.aborted)");

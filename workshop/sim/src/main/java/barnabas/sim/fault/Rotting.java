@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Damage at rest: what flips on the media of brokers that are down. Owned by the cluster.
+/// Corrupts files on the disks of brokers that are down. Owned by the cluster.
 ///
-/// Between two damages of different files a broker has served again: what one node keeps twice may
-/// be lost once.
+/// A broker must have served again before it is corrupted a second time, because data that a node
+/// stores twice survives the loss of only one copy.
 final class Rotting {
   private static final String JOURNAL = "journal.ring";
   private static final int JOURNAL_HEADS_BYTES = 8192;

@@ -9,15 +9,14 @@ import barnabas.sim.scenario.Director;
 import barnabas.sim.scenario.Event;
 import java.util.List;
 
-/// Puts other disks in the place of a broker's own for a while: empty ones, and copies of an
-/// earlier day. Owned by the cluster.
+/// Temporarily replaces a broker's disk with an empty one or an older copy. Owned by the cluster.
 ///
-/// Not once room has run out: where a log could not be begun and an empty disk was there for a
-/// while, the broker can't tell that log from one which that disk took with it.
+/// A broker whose disk has been full is skipped: it could not distinguish a log that it failed to
+/// create from one that disappeared with the disk.
 ///
-/// A broker with another disk to compare with must refuse an older one, and metadata that is gone
-/// or old. No client reaches it meanwhile, so that everything must be there once its own disk is
-/// back.
+/// A broker that has a second disk to compare with must refuse to start on an older disk, or on
+/// missing or old metadata. No client reaches it during the swap, so all data must be present once
+/// its own disk is back.
 final class Swapping {
   private final SimWorld world;
   private final Director director;

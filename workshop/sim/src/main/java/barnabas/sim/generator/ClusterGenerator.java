@@ -17,10 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// Draws the story of a cluster. Used once.
+/// Generates a cluster scenario. Used once.
 ///
-/// Topics, clients and deeds are drawn as for one broker. Then that broker's faults are aimed at
-/// nodes, and the faults of clusters are added.
+/// It generates topics, clients and client actions as for a single broker, directs that broker's
+/// faults at cluster nodes, and then adds the cluster faults.
 final class ClusterGenerator {
   private static final long SAFETY_MS_MIN = 45_000;
   private static final long HOUR_MS = 3_600_000;

@@ -5,8 +5,8 @@ import barnabas.sim.scenario.Event;
 import barnabas.sim.scenario.Scenario;
 import java.util.List;
 
-/// Draws coincidences: faults that come just when they hurt, which chance alone brings together too
-/// seldom. Used once.
+/// Generates faults that coincide with a vulnerable moment, which independent random timing would
+/// produce too rarely. Used once.
 final class CoincidenceGenerator extends EventGenerator {
   private static final int COUNT_MAX = 6;
   private static final int BURST_MAX = 12;
@@ -58,7 +58,7 @@ final class CoincidenceGenerator extends EventGenerator {
     burst(broker, atMs, 10_000, 400);
   }
 
-  /// Room runs out and comes back while batches are under way, and then the broker ends.
+  /// The disk fills up and is freed while batches are in flight, and then the broker crashes.
   private void fullWhileWritten(int broker, long atMs) {
     long atOnceMs = atMs;
     for (int times = 1 + chance.nextInt(4); times > 0; times--) {
@@ -100,7 +100,7 @@ final class CoincidenceGenerator extends EventGenerator {
     }
   }
 
-  /// Members die while the broker is not there to hear of it.
+  /// Group members die while the broker is down.
   private void membersDieWithIt(int broker, long atMs) {
     // Late in the story nobody comes or goes any more who would have the others notice.
     long endMs = chance.chance(50) ? safetyMs - 1 - chance.nextInt(5_000) : atMs;
@@ -112,15 +112,15 @@ final class CoincidenceGenerator extends EventGenerator {
     add(endMs, end(broker));
   }
 
-  /// A start finds no room, while groups want to commit.
+  /// The broker starts on a full disk while groups try to commit.
   private void startsWithoutRoom(int broker, long atMs) {
     burst(broker, atMs - 2_000, 4_000, 400);
     add(atMs, new Event.FillDisk(broker, chance.nextInt(2_000), 2_000 + chance.nextInt(20_000)));
     add(atMs + chance.nextInt(2_000), end(broker));
   }
 
-  /// A start can believe nothing of what was noted to make it short, and producers repeat what they
-  /// sent before.
+  /// The broker starts with corrupt checkpoints and snapshots, and producers resend earlier
+  /// batches.
   private void startsWithoutNotes(int broker, long atMs) {
     add(atMs, new Event.RotFiles(broker, 30 + chance.nextInt(100), chance.nextInt(1_000)));
     for (int repeater = 0; repeater < story.repeaters().size(); repeater++) {

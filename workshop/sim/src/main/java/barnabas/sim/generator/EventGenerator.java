@@ -6,7 +6,7 @@ import barnabas.sim.scenario.Scenario;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Draws acts into a story. Used once.
+/// Base class of the generators that add events to a scenario. Used once.
 abstract sealed class EventGenerator
     permits ClusterEventGenerator,
         WorkloadGenerator,
@@ -27,7 +27,7 @@ abstract sealed class EventGenerator
 
   abstract void draw();
 
-  /// Adds an act, in the story's time at the latest and at the earliest.
+  /// Adds an event, with its time clamped to the phase with faults.
   final void add(long atMs, Event act) {
     story.add(Math.clamp(atMs, 0, safetyMs - 1), act);
   }

@@ -8,7 +8,8 @@ import barnabas.sim.scenario.Layout;
 import barnabas.sim.scenario.Scenario;
 import java.util.List;
 
-/// Draws the sequences of faults that have cost replicated logs their records. Used once.
+/// Generates fault sequences that are known to cause data loss in replicated logs, such as those of
+/// KIP-101, KIP-279, KIP-903 and KIP-966. Used once.
 final class FailoverGenerator extends ClusterEventGenerator {
   private static final String REMADE = "remade";
   private static final long SPAN_MS = 15_000;
@@ -43,13 +44,13 @@ final class FailoverGenerator extends ClusterEventGenerator {
     }
   }
 
-  /// KIP-101: the follower has not heard the last high watermark.
+  /// KIP-101: the follower restarts before it has received the latest high watermark.
   private void followerRestartsAndLeaderDies() {
     strike(Aim.FOLLOWER, crash(chance.nextInt(100)), chance.nextInt(300));
     strike(Aim.LEADER, crash(chance.nextInt(5_000)), 2_000);
   }
 
-  /// KIP-279: one leader after the other writes what nobody copies.
+  /// KIP-279: successive leaders append records that no follower replicates.
   private void leadersLeaveTails() {
     for (int left = 2 + chance.nextInt(2); left > 0; left--) {
       long ms = 200 + chance.nextInt(1_500);
@@ -73,7 +74,7 @@ final class FailoverGenerator extends ClusterEventGenerator {
     strike(Aim.LEADER, worst(chance.nextInt(9_000)), 5_000);
   }
 
-  /// KIP-903: a follower catches up, and is gone again before the controller hears of it.
+  /// KIP-903: a follower catches up, and fails again before the controller gets the ISR change.
   private void isrChangeIsLate() {
     strike(Aim.FOLLOWER, new Event.Kill(AIMED, 1_500), 1_450);
     arm(Moment.NOW, Aim.LEADER, new Event.DelayConnections(AIMED, 30, 5_000));

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Draws which faults befall a story: a random subset of all kinds, and of these some. Used once.
+/// Generates a scenario's faults. It enables a random subset of the fault kinds, and picks each
+/// fault from that subset. Used once.
 final class FaultGenerator extends EventGenerator {
   private static final long HOUR_MS = 3_600_000;
   private static final long YEAR_MS = 365 * 24 * HOUR_MS;

@@ -5,9 +5,9 @@ import barnabas.sim.scenario.Scenario;
 import java.util.List;
 import java.util.SortedMap;
 
-/// Draws which protocols groups speak. Owned by the draw of a story.
+/// Chooses the protocol and membership options of each group. Owned by the scenario's generator.
 ///
-/// Chance here is its own, so that what else a seed draws does not depend on it.
+/// It has its own random source, so that it does not affect the rest of the scenario.
 final class GroupProtocolGenerator {
   /// Shorter than any session and any rebalance timeout that is drawn.
   private static final int HANDOVER_MS_SPAN = 4_000;

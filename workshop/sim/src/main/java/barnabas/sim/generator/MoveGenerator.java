@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Draws moves of replicas, with faults at each of their steps. Used once.
+/// Generates reassignments and log directory moves, with faults at each of their steps. Used once.
 final class MoveGenerator extends ClusterEventGenerator {
 
   private static final String LOG_FOLDERS = "[^/]{22}\\.\\d+[^/]*";
@@ -21,7 +21,7 @@ final class MoveGenerator extends ClusterEventGenerator {
   private final int replicasMin;
   private long atMs;
 
-  /// All acts of a sequence are about the same partition.
+  /// All events of a sequence concern the same partition.
   private String topic = "";
 
   private int choice;
@@ -104,7 +104,7 @@ final class MoveGenerator extends ClusterEventGenerator {
     }
   }
 
-  /// A broker loses a replica and gets it again, perhaps without hearing of either.
+  /// A broker loses a replica and gets it back, possibly while it is down or cut off.
   private void awayAndBack() {
     List<Integer> home =
         someBrokers(Math.min(layout.brokers(), Math.max(layout.replicas(), replicasMin + 1)));

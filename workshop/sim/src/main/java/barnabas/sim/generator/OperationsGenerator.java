@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Draws the story of a cluster with an operator: that of any cluster, with racks, moves and one
-/// plot added. Used once.
+/// Generates a scenario with operator actions: an ordinary cluster scenario plus racks,
+/// reassignments and one plan, such as an upgrade or a broker replacement. Used once.
 final class OperationsGenerator extends ClusterEventGenerator {
 
   private static final String RACK_AWARE =

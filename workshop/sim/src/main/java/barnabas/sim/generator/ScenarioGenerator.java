@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Draws a story from a seed. Used once.
+/// Generates a scenario from a seed. Used once.
 ///
-/// Sizes are small, so that a few minutes of a story meet what takes a real broker weeks: segments
-/// of some KiB, a journal that comes round every few dozen batches, snapshots after a few changes.
-/// Each seed draws which features it uses at all: with everything on, some faults would hide
-/// others.
+/// Sizes are small, so that a few simulated minutes reach states that take a real broker weeks:
+/// segments hold a few KiB, the journal wraps every few dozen batches, and snapshots follow a few
+/// changes. Each seed enables only a random subset of the features, because some faults would mask
+/// others if all were enabled.
 public final class ScenarioGenerator {
   private static final long SAFETY_MS_MIN = 180_000;
   private static final int SAFETY_MS_SPAN = 900_000;
 
-  /// Stories with transactions are short and dense: from this long to twice as long.
+  /// Scenarios with transactions are short and dense: they last between this and twice this.
   private static final long TRANSACTIONS_MS = 45_000;
 
   private final long seed;
@@ -51,7 +51,7 @@ public final class ScenarioGenerator {
     this.speech = new GroupProtocolGenerator(new SimRandomness(seed ^ 0x5350_4545_4348L));
   }
 
-  /// The story of a seed, the same each time.
+  /// Returns the scenario of a seed, which is always the same.
   public static Scenario draw(long seed) {
     ScenarioGenerator draw = new ScenarioGenerator(seed);
     return switch (Seeds.of(seed)) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Draws plots: some acts one after the other, of which only all together, in this order, show that
-/// something is kept. Each plays in a topic of its own, with one partition. Used once.
+/// Generates scripted event sequences that test a guarantee only if all steps occur in order. Each
+/// script uses its own topic with one partition. Used once.
 final class ScriptGenerator extends EventGenerator {
   private static final int PERCENT = 45;
   private static final long SPAN_MS = 100_000;
@@ -21,7 +21,7 @@ final class ScriptGenerator extends EventGenerator {
   /// Enough for each file of a kind to be hit.
   private static final int MANY_BITS = 400;
 
-  /// A segment that takes all of a plot.
+  /// A segment size that holds all records of a script.
   private static final String ROOMY = "" + (1 << 20);
 
   private static final int SEGMENT_MS = 200;
@@ -46,9 +46,9 @@ final class ScriptGenerator extends EventGenerator {
     }
   }
 
-  /// Appends find no room and are undone, though the journal has them, and those who sent them are
-  /// gone. Others are acknowledged in their place, then the process ends before the journal gives
-  /// up what it has.
+  /// Appends fail on a full disk and are undone, although the journal has them, and their producers
+  /// are gone. Other appends are acknowledged at those offsets. Then the process ends before the
+  /// journal drops the old entries.
   private void othersTakeThePlaceOfWhatFoundNoRoom(int broker, long atMs) {
     String topic =
         topic(broker, Map.of("compression.type", "uncompressed", "segment.bytes", ROOMY));

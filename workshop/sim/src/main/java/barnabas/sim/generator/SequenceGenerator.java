@@ -6,10 +6,10 @@ import barnabas.sim.scenario.Scenario;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Draws sequences: acts of which each prepares the next, so that something is met that takes
-/// several things one after the other. Used once.
+/// Generates event sequences in which each event sets up the next, to reach states that need
+/// several steps. Used once.
 ///
-/// Chance here is its own, so that what else a seed draws does not depend on it.
+/// It has its own random source, so that it does not affect the rest of the scenario.
 final class SequenceGenerator extends EventGenerator {
   private static final int TIMES_MAX = 2;
   private static final int LATE_COMMITS_MAX = 20;
@@ -45,9 +45,9 @@ final class SequenceGenerator extends EventGenerator {
     }
   }
 
-  /// The first batch that a producer sends to a partition finds no room, and smaller ones, on their
-  /// way behind it before their producer hears of that, would. The link is slow only once the
-  /// producer knows the topic, and all is written to one partition.
+  /// A producer's first batch for a partition does not fit on the disk, but the smaller batches
+  /// already in flight after it would. The link becomes slow only once the producer knows the
+  /// topic, and all records go to one partition.
   private void newcomerIsRefused(int broker, String topic) {
     List<Integer> writers =
         writers(broker).stream().filter(writer -> overtakes(story.writers().get(writer))).toList();
@@ -75,8 +75,8 @@ final class SequenceGenerator extends EventGenerator {
         && !"1".equals(writer.settings().get("max.in.flight.requests.per.connection"));
   }
 
-  /// A member dies with the broker, late in the story, when nobody comes or goes any more who would
-  /// have the others notice.
+  /// A member dies together with the broker, so late in the scenario that no other join or leave
+  /// triggers a rebalance.
   private void memberDiesWithIt(int broker) {
     long endMs = safetyMs - 1_000 - chance.nextInt(6_000);
     for (int group : groups(broker)) {

@@ -11,8 +11,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Draws single faults of a cluster: a random subset of all kinds, aimed at roles and moments. Used
-/// once.
+/// Generates individual cluster faults from a random subset of the fault kinds (swarm testing),
+/// each with a target role and a trigger. Used once.
 final class SwarmGenerator extends ClusterEventGenerator {
   private static final List<Aim> AIMS =
       List.of(

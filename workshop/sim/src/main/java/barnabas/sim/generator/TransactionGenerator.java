@@ -11,7 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Draws the topics, clients and acts of a story with transactions, for its one broker. Used once.
+/// Generates the topics, clients and events of a transactional scenario, as for a single broker.
+/// Used once.
 final class TransactionGenerator extends EventGenerator {
   private static final int BROKER = 0;
   private static final String INPUT = "input";
@@ -225,7 +226,7 @@ final class TransactionGenerator extends EventGenerator {
     return new Event.RotFiles(BROKER, 200, chance.nextInt(500));
   }
 
-  /// Adds up to so many acts, each at any time.
+  /// Adds up to `countMax` events at random times.
   private void some(int countMax, Supplier<Event> act) {
     for (int left = chance.nextInt(countMax + 1); left > 0; left--) {
       add(anyTime(), act.get());

@@ -29,7 +29,7 @@ import barnabas.sim.check.Topics;
 import barnabas.sim.check.WatermarksRise;
 import java.util.List;
 
-/// The checkers of a run.
+/// Creates the checkers of a run.
 public final class Checkers {
   private Checkers() {}
 

@@ -9,8 +9,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What members of groups have committed: for each of a member's epochs or generations the last
-/// commit, and of these the latest few. Owned by the run.
+/// Keeps recent OffsetCommit requests of each group for later replay: the last one per member and
+/// epoch or generation, and only the newest few of those. Owned by the run.
 public final class FormerCommits {
   private static final int KEPT = 8;
 

@@ -3,7 +3,7 @@ package barnabas.sim.history;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a byte stream into frames of four bytes of length and a body. Owned by its connection.
+/// Splits a byte stream into frames with a four-byte length prefix. Owned by its connection.
 public final class Frames {
   private static final int LENGTH_BYTES = 4;
 

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// What the clients of a run saw, told to every checker as it happens. Owned by the run.
+/// Receives the observations of a run's clients and forwards each to all checkers. Owned by the
+/// run.
 public final class History {
   /// Every so many records of compacted topics there is a tombstone.
   private static final int TOMBSTONE_EVERY = 6;
@@ -55,7 +56,7 @@ public final class History {
     checkers.forEach(checker -> checker.derived(group, inputId, output, cents));
   }
 
-  /// A producer heard that its transaction is committed.
+  /// A producer's commit was acknowledged.
   public void committed(TransactionFacts transaction) {
     transaction.become(TransactionFacts.State.COMMITTED);
     transaction
@@ -81,7 +82,7 @@ public final class History {
     checkers.forEach(checker -> checker.acknowledged(record, partition, offset));
   }
 
-  /// A batch was answered well, as the wire shows.
+  /// A Produce response acknowledged a batch.
   public void batchAcknowledged() {
     acknowledgedBatches++;
   }

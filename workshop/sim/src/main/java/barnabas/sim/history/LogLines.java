@@ -9,8 +9,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/// Takes the place of standard error, and tells each log line as an event of the machine that wrote
-/// it. Owned by the run.
+/// Replaces standard error, and adds each log line to the run's event log with the name of the
+/// machine that wrote it. Owned by the run.
 public final class LogLines extends OutputStream {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private Consumer<String> listener = _ -> {};

@@ -14,7 +14,7 @@ import barnabas.wire.ResponseMessage;
 import barnabas.wire.TxnOffsetCommitResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Answers from which it is seen that a broker met something that it has to meet now and then.
+/// Counts the coverage points that can be recognized from a broker's responses.
 final class Overheard {
   private Overheard() {}
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// What topics are called, by the ids that brokers have told, so that messages that name topics by
-/// id alone can be held against the others. Owned by the run.
+/// Maps topic ids to names, as learned from Metadata responses, so that messages with only topic
+/// ids can be compared with the others. Owned by the run.
 final class TopicNames {
   private final Map<Uuid, String> names = new TreeMap<>();
 

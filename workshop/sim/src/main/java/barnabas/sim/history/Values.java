@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the simulator's records hold: the record's id, and bytes that follow from it, so that a
-/// reader sees whether they are as they were written.
+/// Encodes and verifies the simulator's record values. A value is the record's id followed by bytes
+/// derived from it, so that a reader can detect corruption.
 public final class Values {
   private static final int ID_BYTES = 8;
   private static final String ID_HEADER = "id";

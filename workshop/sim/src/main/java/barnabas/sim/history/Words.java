@@ -27,7 +27,7 @@ import barnabas.wire.TxnOffsetCommitResponse;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Messages as a person wants to read them in a trace: what matters of each, and no more.
+/// Formats the relevant fields of requests and responses for a trace.
 public final class Words {
   private Words() {}
 

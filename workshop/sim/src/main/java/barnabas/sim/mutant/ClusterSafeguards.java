@@ -10,7 +10,7 @@ import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The defences that only clusters need.
+/// The safeguards that only cluster scenarios exercise.
 final class ClusterSafeguards {
   private static final String ELECTION = "quorum.raft.Election";
   private static final String ELIGIBILITY = "metadata.command.Eligibility";

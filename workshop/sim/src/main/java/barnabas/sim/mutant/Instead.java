@@ -12,8 +12,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 
-/// What a broken build does in the place of a call of the product. Loaded with it; each method gets
-/// the receiver of that call first.
+/// Faulty replacements for calls in the product, used by mutants and loaded with them. Each method
+/// takes the receiver of the original call as its first argument.
 public final class Instead {
   private static final byte SOMETHING = 0x5a;
 
@@ -30,7 +30,7 @@ public final class Instead {
     }
   }
 
-  /// Has the bytes of a request used for something else, though somebody may still read them.
+  /// Reuses a request's buffer while it may still be read.
   public static void useBytesAgain(Object request) throws ReflectiveOperationException {
     Field field = RequestContext.class.getDeclaredField("bodyBytes");
     field.setAccessible(true);
@@ -40,7 +40,7 @@ public final class Instead {
     }
   }
 
-  /// The same for a sync that somebody waits for.
+  /// Retries an asynchronous sync in the same way.
   public static void diskSyncAgain(Object disk, Loop owner, DiskFile file, Outcome<Long> outcome) {
     Disk synced = (Disk) disk;
     synced.sync(
@@ -55,7 +55,7 @@ public final class Instead {
     ((Machine<Object>) machine).apply(event);
   }
 
-  /// Has a follower cut its log at the last high watermark that it heard, as before KIP-101.
+  /// Truncates a follower's log to its last known high watermark, as before KIP-101.
   public static void truncateToHighWatermark(Object follower) throws ReflectiveOperationException {
     Field log = follower.getClass().getDeclaredField("log");
     Method truncate = follower.getClass().getDeclaredMethod("truncate", long.class);

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Plays broken builds and tells which promise noticed, and after how many seeds. Immutable.
+/// Runs mutants and reports which property detected each, and after how many seeds. Immutable.
 ///
-/// @param which the defences that are taken away
-/// @param starts each build plays seeds from each of these on, counted from its first seed
-/// @param seedsMax after so many seeds a broken build counts as unnoticed
-/// @param known seeds that have shown a missing defence before, by its words; they are played first
+/// @param which the safeguards to remove
+/// @param starts the offsets from each mutant's first seed at which a search starts
+/// @param seedsMax the number of seeds after which a mutant counts as undetected
+/// @param known seeds that have detected a mutant before, by the safeguard's name; they run first
 public record KillTable(
     Predicate<Safeguard> which, List<Long> starts, int seedsMax, Map<String, Long> known) {
 

@@ -7,12 +7,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Product and simulator loaded anew with one defence taken away. Owned by whoever plays it.
+/// A class loader that reloads the product and the simulator with one safeguard removed. Owned by
+/// its caller.
 final class MutantBuild extends ClassLoader {
   private static final Map<Long, Boolean> HOLDS = new ConcurrentHashMap<>();
 
-  /// None uses a later one. Those before the first defect are not loaded anew, so they are compiled
-  /// already.
+  /// Modules in dependency order. Those before the first mutated one are not reloaded, so their
+  /// code is already compiled.
   private static final List<String> ROOMS =
       List.of(
           "wire",
@@ -108,10 +109,10 @@ final class MutantBuild extends ClassLoader {
     }
   }
 
-  /// What became of some seeds.
+  /// The result of running seeds against a mutant.
   ///
-  /// @param seeds how many were played, the one that showed it included
+  /// @param seeds the number of seeds run, including the failing one
   /// @param seed the one that failed; -1 if none did
-  /// @param promise the one that was seen to be broken; null if none was
+  /// @param promise the violated property, or null
   record Notice(int seeds, long seed, @Nullable String promise) {}
 }

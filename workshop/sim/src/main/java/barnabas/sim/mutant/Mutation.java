@@ -14,7 +14,7 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import org.jspecify.annotations.Nullable;
 
-/// One change of one class file of the product.
+/// One bytecode change in one class of the product.
 ///
 /// @param in the class, without `barnabas.`
 /// @param method the method, with the lambdas in it

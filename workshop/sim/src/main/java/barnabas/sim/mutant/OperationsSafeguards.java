@@ -9,7 +9,7 @@ import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The defences of moves, upgrades and reads from followers.
+/// The safeguards for reassignments, directory moves, upgrades and follower reads.
 final class OperationsSafeguards {
 
   private static final String MOVE = "metadata.image.Move";

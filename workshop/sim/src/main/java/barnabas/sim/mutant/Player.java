@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Plays a seed for those who have loaded it with a loader of their own.
+/// The entry point that runs one seed inside a mutant's class loader.
 public final class Player {
   private static final Set<DiskFaults.Kind> SYNCS =
       EnumSet.of(DiskFaults.Kind.SYNC, DiskFaults.Kind.DURABLE_WRITE);

@@ -4,17 +4,17 @@ import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.Locale;
 
-/// Something that the product does so that a promise holds, and how it is taken away.
+/// A mechanism in the product that upholds a guarantee, and the mutations that remove it.
 ///
-/// @param words what it is
-/// @param few whether so few seeds show it that the test command plays them
-/// @param off what is changed in the product's class files
+/// @param words its name
+/// @param few whether few enough seeds detect its removal for the test command to run them
+/// @param off the changes to the product's class files
 /// @param unsynced syncs of files whose path matches do nothing; empty for none
-/// @param firstSeed where the seeds begin whose stories can show it
+/// @param firstSeed the start of the seed range that can detect its removal
 public record Safeguard(
     String words, boolean few, List<Mutation> off, String unsynced, long firstSeed) {
 
-  /// One that is seen soon to be gone.
+  /// A safeguard whose removal is detected within a few seeds.
   static Safeguard soon(String words, Mutation... off) {
     return new Safeguard(words, true, List.of(off), "", 0);
   }

@@ -11,7 +11,7 @@ import static barnabas.sim.mutant.Safeguard.unsynced;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The defences that are taken away, one at a time, to see that a checker notices.
+/// The list of all safeguards. Each is removed in turn to verify that a checker detects it.
 public final class Safeguards {
   private static final List<Safeguard> STORAGE =
       List.of(

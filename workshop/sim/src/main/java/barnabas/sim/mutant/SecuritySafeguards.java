@@ -9,7 +9,7 @@ import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The defences of logins, ACLs and links.
+/// The safeguards for authentication, ACLs and connections between nodes.
 final class SecuritySafeguards {
   private SecuritySafeguards() {}
 

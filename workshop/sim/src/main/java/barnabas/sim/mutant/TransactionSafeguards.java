@@ -11,7 +11,7 @@ import barnabas.sim.scenario.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The defences that only stories with transactions need.
+/// The safeguards that only transactional scenarios exercise.
 final class TransactionSafeguards {
   private static final String TRANSACTION = "coordinator.transaction.Transaction";
   private static final String COORDINATOR = "coordinator.transaction.TransactionCoordinator";

@@ -1,9 +1,9 @@
-/// Checks the checkers: builds of the product that are broken on purpose, each with one of its
-/// defences taken away, and how many seeds it takes until a promise is seen to be broken.
+/// Mutation testing for the checkers. Each mutant is a build of the product with one safeguard
+/// removed, and the test counts the seeds until a checker detects it. Start with [Safeguard].
 ///
-/// A [barnabas.sim.mutant.Safeguard] says what is changed in which class files; the product's
-/// sources know nothing of it. A [barnabas.sim.mutant.MutantBuild] loads product and simulator anew
-/// with that change. A defence that moves to another method has to be named anew in
-/// [barnabas.sim.mutant.Safeguards], and whoever forgets it is told.
+/// A [barnabas.sim.mutant.Safeguard] describes a change to class files; the product's sources
+/// contain no hooks for it. A [barnabas.sim.mutant.MutantBuild] reloads the product and the
+/// simulator with that change. When a safeguard moves to another method, its entry in
+/// [barnabas.sim.mutant.Safeguards] must be updated, or a test fails.
 @org.jspecify.annotations.NullMarked
 package barnabas.sim.mutant;

@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/// Moves a replica of a healed cluster between the two log directories of its node. Used by the run
-/// between events.
+/// Checks moves of a replica between the two log directories of its node, in a recovered cluster.
+/// Used by the run between events.
 final class DirectoryDrill {
   private static final String ARRIVES = "a replica changes its directory";
   private static final long MOVE_MS_MAX = 60_000;

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Operations on a healed cluster, where their outcome and their time can be required. Used once,
-/// by the run between events.
+/// Checks follower reads, directory moves, throttles and rolling restarts on a recovered cluster,
+/// where both the outcome and its timing can be asserted. Used once, by the run between events.
 final class Drills {
 
   private static final String THROTTLES = "a throttle holds moves up, and no write";

@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks for moves between brokers and between directories, each once. Reassignments leave one after
-/// the other, so that it is known which was the last. Owned by the run.
+/// Sends reassignment and log directory requests, without retries. Reassignments are sent one at a
+/// time, so that the last one is known. Owned by the run.
 final class MoveClient extends Client {
 
   private static final short REASSIGN_VERSION = 1;

@@ -8,7 +8,7 @@ import barnabas.sim.scenario.Director;
 import barnabas.sim.scenario.Operation;
 import barnabas.sim.workload.Stage;
 
-/// Does what a story's operator does. Owned by the run.
+/// Executes the operator actions of a scenario. Owned by the run.
 public final class Operations {
 
   private static final String PROMISE = "every move and procedure ends";

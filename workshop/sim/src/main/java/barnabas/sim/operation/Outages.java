@@ -12,8 +12,8 @@ import barnabas.sim.workload.Stage;
 import java.util.List;
 import java.util.Objects;
 
-/// Takes one node of a healthy cluster out, and requires that writes go on within a bound. Owned by
-/// the run.
+/// Takes one node of a healthy cluster out of service, and checks that writes resume within a time
+/// limit. Owned by the run.
 public final class Outages {
   private static final String PROMISE = "writes go on without one node";
 
@@ -28,10 +28,10 @@ public final class Outages {
   /// For a process whose machine refuses connections.
   static final long DEAD_MS_MAX = 1_500;
 
-  /// For a node that the others hear nothing of. The client's own timeouts are part of it.
+  /// For a node that is unreachable. Includes the client's own timeouts.
   private static final long SILENT_MS_MAX = 7_000;
 
-  /// For a node that is heard, but can't do its work.
+  /// For a node that is reachable but degraded.
   private static final long AILING_MS_MAX = LAG_MS_MAX + 15_000;
 
   private final Stage stage;

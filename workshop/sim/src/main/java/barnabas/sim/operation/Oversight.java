@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Holds what an operator's cluster does with replicas and feature levels against the checkers, and
-/// tells faults of these moments. Owned by the run.
+/// Checks each change of replica assignments and feature levels in a scenario with operator
+/// actions, and triggers the faults that wait for such a change. Owned by the run.
 final class Oversight {
 
   static final String PROMISE = "the level rises only when asked and known";

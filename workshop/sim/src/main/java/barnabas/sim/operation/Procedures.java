@@ -13,8 +13,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Takes an operator's procedures through their steps, whatever faults come between. Owned by the
-/// run.
+/// Runs multi-step operator procedures, retrying each step until it succeeds despite faults. Owned
+/// by the run.
 final class Procedures {
 
   private static final long LOOK_MS = 250;

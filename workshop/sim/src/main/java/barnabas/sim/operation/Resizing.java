@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The steps by which a cluster gains and loses nodes. Each looks at the newest metadata and asks
-/// for what is still to do, so it can be repeated after any fault. Owned by the run.
+/// The steps that add nodes to a cluster and remove them. Each step reads the newest metadata and
+/// requests only what is missing, so it can be repeated after any fault. Owned by the run.
 final class Resizing {
 
   private static final int REPLICAS = 3;

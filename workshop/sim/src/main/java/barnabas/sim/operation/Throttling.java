@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sets and lifts the throttles of KIP-73 and KIP-113 on all brokers. Each call asks for what is
-/// not so yet, and says whether all is. A value.
+/// Sets and removes the throttles of KIP-73 and KIP-113 on all brokers. Each call requests the
+/// missing changes, and returns whether all are in effect. A value.
 record Throttling(Insight insight, Operator operator) {
 
   boolean set(String topic, Operation.Rate rate, long bytesPerSecond) {

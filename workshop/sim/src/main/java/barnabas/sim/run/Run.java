@@ -37,7 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Plays one story from its beginning to its end. Used once, in one thread.
+/// Executes one scenario from start to end. Used once, in one thread.
 public final class Run {
   private static final String LIVENESS = "a healed cluster serves again";
   private static final long START_MS = 120_000;
@@ -75,10 +75,10 @@ public final class Run {
     this.operations = story.operated() ? new Operations(stage) : null;
   }
 
-  /// Plays a story.
+  /// Runs a scenario.
   ///
-  /// @param build what it is played with
-  /// @param linesMax how many of the last events are told in words
+  /// @param build the variant of the product to test
+  /// @param linesMax how many of the last events are logged
   public static Verdict play(Scenario story, Build build, int linesMax) {
     return play(new Run(story, build, linesMax));
   }
@@ -144,7 +144,7 @@ public final class Run {
     cluster.brokers().forEach(BrokerMachine::requireNoBugs);
   }
 
-  /// Its replicas agree, it stays as it is, and it bears an outage as a new one would.
+  /// Checks that the replicas agree, that the cluster is stable, and that it tolerates an outage.
   private void tryHealedCluster() {
     convergence.awaitInSync();
     convergence.compareReplicas();
@@ -170,8 +170,8 @@ public final class Run {
     }
   }
 
-  /// Nobody can tell that all that he has is of an earlier day, or empty: then that day's state is
-  /// there, whole, or nothing is.
+  /// Replaces all disks with empty ones or with older copies. A node cannot detect this, so it must
+  /// show exactly the older state, or no data.
   private void swapAllDisks(List<List<SimMedium.Image>> copies, Inventory before) {
     int way = world.chance().nextInt(4);
     if (way == 0) {
@@ -203,7 +203,7 @@ public final class Run {
     }
   }
 
-  /// The phase without faults: everything has to come to an end, and what is new to be served.
+  /// The liveness phase: all pending work must finish, and new requests must be served.
   private void settle() {
 
     await(START_MS, cluster::everybodyRuns, () -> "the end of the last pause");
@@ -251,7 +251,7 @@ public final class Run {
     }
   }
 
-  /// Clients hear what they have to do a moment later.
+  /// Also waits until the clients have received the command.
   private void writeOnceMore() {
     cast.writeOnceMore(story);
     world.runFor(HEAR_MS);

@@ -5,11 +5,11 @@ import barnabas.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes a failing story shorter: leaves acts out as long as the same promise is still broken. Used
-/// once.
+/// Minimizes a failing scenario by removing events as long as the same property is still violated.
+/// Used once.
 ///
-/// Leaving out an act changes the chance that later ones meet, so some shorter stories hold by
-/// luck; what is left at the end fails for certain, since it was played.
+/// Removing an event changes the random choices of later ones, so a shorter scenario may pass by
+/// luck. The result is certain to fail, because it has been run.
 public final class Shrink {
   private final Build build;
   private final String promise;
@@ -23,10 +23,10 @@ public final class Shrink {
     this.playsLeft = playsMax;
   }
 
-  /// The shortest story found.
+  /// Returns the shortest failing scenario found.
   ///
-  /// @param failed the verdict over the whole story
-  /// @param playsMax how many stories are tried
+  /// @param failed the result of the full scenario
+  /// @param playsMax the maximum number of scenarios to try
   public static Scenario of(Verdict failed, Build build, int playsMax) {
     String promise = failed.promise();
     if (promise == null) {
@@ -48,7 +48,7 @@ public final class Shrink {
     keepIfFailing(before);
   }
 
-  /// Pieces of half the story first, then smaller ones, down to single acts.
+  /// Removes chunks of half the scenario first, then smaller ones, down to single events.
   private void leaveOutPieces() {
     for (int piece = shortest.acts().size() / 2; piece > 0 && playsLeft > 0; piece /= 2) {
       int from = 0;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/// The figures of many runs. Owned by whoever counts.
+/// Aggregates the statistics of many runs. Owned by its caller.
 public final class Tally {
   private final List<Verdict> verdicts = new ArrayList<>();
   private final SortedMap<String, Long> counts = new TreeMap<>();
@@ -26,7 +26,7 @@ public final class Tally {
     return Collections.unmodifiableSortedMap(counts);
   }
 
-  /// What never happened, faults among it, of all that a range of seeds has to meet.
+  /// The coverage points and fault kinds of a seed range that never occurred.
   public List<String> unmet(Seeds range) {
     Stream<String> faults =
         Event.Fault.labels(range).stream()
@@ -46,7 +46,7 @@ public final class Tally {
     return verdicts.stream().filter(v -> !v.held()).map(v -> v.story().seed()).sorted().toList();
   }
 
-  /// In words, a line each.
+  /// A readable summary, line by line.
   ///
   /// @param seconds how long the runs took
   public List<String> words(double seconds) {

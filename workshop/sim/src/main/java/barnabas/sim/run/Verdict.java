@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// What became of a run.
+/// The result of a run.
 ///
-/// @param promise the promise that was broken, or null
-/// @param words how it was broken, or empty
-/// @param hash of all that happened
+/// @param promise the violated property, or null
+/// @param words a description of the violation, or empty
+/// @param hash the hash of the run's trace
 /// @param simulatedMs how much time passed in it
-/// @param counts what happened how often, faults among it
-/// @param lines the last events in words, if they were asked for
+/// @param counts how often each coverage point and fault occurred
+/// @param lines the last logged events, if they were requested
 public record Verdict(
     Scenario story,
     @Nullable String promise,

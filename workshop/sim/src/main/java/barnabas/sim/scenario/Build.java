@@ -5,14 +5,14 @@ import barnabas.sim.ports.DiskFaults;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// The build that a run tries: the product as it is, or one that is broken on purpose by what lies
-/// around it, to see that a checker notices. Immutable.
+/// The variant of the product that a run tests: unmodified, or with deliberately broken ports to
+/// verify that a checker detects the defect. Immutable.
 ///
-/// @param lies disk operations that are left out though they are said to be done
-/// @param ports puts something between a node and its ports
+/// @param lies the disk operations that report success without being performed
+/// @param ports wraps a node's ports
 public record Build(Predicate<DiskFaults.Operation> lies, UnaryOperator<Ports> ports) {
 
-  /// The product as it is.
+  /// The unmodified product.
   public static final Build SOUND = new Build(_ -> false, UnaryOperator.identity());
 
   /// A build that leaves some disk operations out.

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The last events of a run in words. Owned by the run. Written only for a run that is known to
-/// fail: the same story gives the same events again.
+/// A readable log of a run's most recent events. Owned by the run. It is filled only when a failing
+/// scenario is replayed, which reproduces the same events.
 public final class Chronicle {
   private static final int ALL_LINES_MIN = 100_000;
 
@@ -20,7 +20,7 @@ public final class Chronicle {
     this.linesMax = linesMax;
   }
 
-  /// Notes an event.
+  /// Logs an event.
   public void say(Supplier<String> words) {
     if (linesMax > 0) {
       if (lines.size() == linesMax) {
@@ -30,7 +30,7 @@ public final class Chronicle {
     }
   }
 
-  /// Notes an event of which there are too many to read, where all are told.
+  /// Logs a frequent event, only if the full trace was requested.
   public void whisper(Supplier<String> words) {
     if (linesMax >= ALL_LINES_MIN) {
       say(words);

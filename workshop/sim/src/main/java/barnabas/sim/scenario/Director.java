@@ -3,18 +3,18 @@ package barnabas.sim.scenario;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimWorld;
 
-/// Has things happen at their time, on a machine of its own that nothing befalls. A value.
+/// Schedules the simulator's own tasks, on a separate machine that no fault affects. A value.
 public record Director(SimWorld world) {
   private SimLoop loop() {
     return world.node("director").loop("l");
   }
 
-  /// Lets something happen as soon as what happens now is over.
+  /// Runs a task right after the current event.
   public void soon(Runnable task) {
     loop().post(task);
   }
 
-  /// Lets something happen after a while.
+  /// Runs a task after a delay.
   public void later(long ms, Runnable task) {
     loop().after(ms, task);
   }

@@ -6,15 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What happens in a story at one time. Values only, so that a story can be told without some of
-/// it.
+/// One step of a scenario: a fault, a client action or an operator action. Events are plain values,
+/// so that a scenario can be replayed without some of them.
 ///
-/// Brokers, writers, groups and repeaters are named by their number; times are milliseconds.
+/// Brokers, writers, groups and repeaters are identified by their index. Times are in milliseconds.
 public sealed interface Event {
 
-  /// Something goes wrong with a machine, a disk, a link or a clock.
+  /// A fault of a machine, a disk, a link or a clock.
   sealed interface Fault extends Event {
-    /// The broker that it befalls.
+    /// The index of the affected broker.
     int broker();
 
     /// The kind of fault, for counting.
@@ -46,83 +46,83 @@ public sealed interface Event {
         : Stream.of(of);
   }
 
-  /// A broker's process ends, or gets no time.
+  /// A broker's process ends or is paused.
   sealed interface OfProcess extends Fault {}
 
-  /// A disk goes wrong for a while.
+  /// A temporary disk fault.
   sealed interface OfDisk extends Fault {}
 
-  /// What lies between machines goes wrong, or a client's process does.
+  /// A fault of the network or of a client's process.
   sealed interface OfLink extends Fault {}
 
-  /// Something goes wrong between the coordinator of transactions and partitions.
+  /// A fault between the transaction coordinator and the partitions.
   sealed interface OfTransactions extends Fault {}
 
-  /// A clock goes wrong.
+  /// A fault of a wall clock.
   sealed interface OfClock extends Fault {}
 
-  /// What is stored goes wrong while nobody looks.
+  /// Stored data changes while the broker is down.
   sealed interface AtRest extends Fault {}
 
   /// Bits flip.
   sealed interface Rot extends AtRest {}
 
-  /// What only the nodes of a cluster suffer.
+  /// A fault that applies only to clusters.
   sealed interface OfCluster extends Fault {}
 
-  /// What lies between nodes goes wrong. `peers` has a bit for each node, the lowest for the first.
+  /// A network fault between nodes. `peers` is a bit mask; the lowest bit is the first node.
   sealed interface OfPeers extends OfCluster {}
 
-  /// A node loses what only other nodes can give back.
+  /// A node loses data that only other nodes can restore.
   sealed interface Loss extends OfCluster {}
 
   /// An operator changes who leads or votes.
   sealed interface OfOperator extends OfCluster {}
 
-  /// A client does something.
+  /// A client action.
   sealed interface Deed extends Event {}
 
   /// The process ends at once; what it wrote stays.
   record Kill(int broker, long downMs) implements OfProcess {}
 
-  /// The power goes, and with it what was not synced, or some of it.
+  /// The power is cut. Unsynced data is lost in whole or in part.
   record CutPower(int broker, long downMs) implements OfProcess {}
 
-  /// The power goes in the midst of a disk operation, so many from now.
+  /// The power is cut during a disk operation, `operations` from now.
   record CutPowerMidway(int broker, int operations, long downMs) implements OfProcess {}
 
-  /// The process is killed in the midst of a disk operation, so many from now.
+  /// The process is killed during a disk operation, `operations` from now.
   record KillMidway(int broker, int operations, long downMs) implements OfProcess {}
 
-  /// The process is killed, and so are the next ones, each after so many disk operations: most of
-  /// them while they start.
+  /// The process and its successors are killed, each after the given number of disk operations,
+  /// which is usually during startup.
   record KillStarts(int broker, List<Integer> operations) implements OfProcess {}
 
-  /// The process is killed twice, the second time so long after the first.
+  /// The process is killed twice, `gapMs` apart.
   record KillTwice(int broker, long gapMs) implements OfProcess {}
 
-  /// The process is killed again and again, whatever it is at.
+  /// The process is killed repeatedly, at a fixed interval.
   record Storm(int broker, int kills, long everyMs) implements OfProcess {}
 
-  /// A clean stop is cut short, so many disk operations after it began: by a kill or a power cut.
+  /// A kill or a power cut interrupts a clean shutdown after the given number of disk operations.
   record EndStopping(int broker, int operations, boolean power, long downMs) implements OfProcess {}
 
-  /// The power goes soon after a change of files of a kind, so many disk operations later.
+  /// The power is cut the given number of disk operations after a matching file changes.
   record CutPowerAt(int broker, String files, int operations, long downMs) implements OfProcess {}
 
   /// The process is stopped cleanly and started again.
   record Stop(int broker, long downMs) implements OfProcess {}
 
-  /// No loop of the process gets any time.
+  /// All loops of the process are paused.
   record Pause(int broker, long ms) implements OfProcess {}
 
-  /// The process lacks CPU time for a while: each task of a loop or a worker takes up to so long.
+  /// The process lacks CPU time for a while: each loop or worker task takes up to `taskNanosMax`.
   record Starve(int broker, long taskNanosMax, long ms) implements OfProcess, OfCluster {}
 
   /// The next operation of a kind fails with an input/output error, and so do some after it.
   record FailDisk(int broker, DiskFaults.Kind kind, int times, long downMs) implements OfDisk {}
 
-  /// The file system has little room left for a while.
+  /// The file system is almost full for a while.
   record FillDisk(int broker, long leftBytes, long ms) implements OfDisk {}
 
   /// A sector of a file can't be read for a while.
@@ -131,20 +131,19 @@ public sealed interface Event {
   /// No file whose path matches can be read for a while.
   record UnreadableFiles(int broker, String files, long ms) implements OfDisk {}
 
-  /// Every operation of the disk may take up to so much longer for a while.
+  /// Disk operations take up to `nanosMax` longer for a while.
   record SlowDisk(int broker, long nanosMax, long ms) implements OfDisk {}
 
-  /// The disk gets nothing done for a while; what was asked of it meanwhile is done after that.
+  /// The disk stalls for a while, and then completes the pending operations.
   record StallDisk(int broker, long ms) implements OfDisk {}
 
-  /// The disk answers no more; after a while somebody pulls the plug.
+  /// The disk hangs. After a while the power is cut.
   record HangDisk(int broker, long ms) implements OfDisk {}
 
   /// The file system is read-only for a while.
   record ReadOnlyDisk(int broker, long ms) implements OfDisk {}
 
-  /// The process ends, and before the next one begins some bits flip in files that can be made anew
-  /// from others.
+  /// The process is killed. Before the restart, bits flip in files that recovery can rebuild.
   record RotFiles(int broker, int bits, long downMs) implements Rot {}
 
   /// The process ends, one way or another, and before the next one begins some bits flip in batches
@@ -155,15 +154,15 @@ public sealed interface Event {
   /// byte is in the partitions' files too by then.
   record RotJournal(int broker, int bits, long downMs) implements Rot {}
 
-  /// The process ends, and a bit flips in what the node knows of its cluster. Somebody puts the
-  /// file of a backup in its place after a while.
+  /// The process is killed, and a bit flips in the node's cluster metadata. After a while the file
+  /// is restored.
   record RotMetadata(int broker, long ms) implements Rot {}
 
-  /// One of several disks is empty one day, or holds what it held at an earlier start. After a
-  /// while it is put back as it was.
+  /// One of several disks is temporarily replaced by an empty one, or by a copy from an earlier
+  /// start.
   record SwapDisk(int broker, int directory, boolean older, long ms) implements AtRest {}
 
-  /// A client's process gets no time: it neither reads nor writes, and its session runs out.
+  /// A client's process is paused: it neither reads nor writes, and its session expires.
   record PauseClient(int broker, String client, long ms) implements OfLink {}
 
   /// Everything between the broker and a client takes longer for a while.
@@ -172,7 +171,7 @@ public sealed interface Event {
   /// Nothing passes between the broker and a client for a while, one way or both.
   record CutLink(int broker, String client, Direction direction, long ms) implements OfLink {}
 
-  /// A client takes what arrives in small pieces with long pauses, for a while.
+  /// A client reads in small pieces with long pauses, for a while.
   record ReadSlowly(int broker, String client, int bytes, long everyMs, long ms)
       implements OfLink {}
 
@@ -182,7 +181,7 @@ public sealed interface Event {
   /// All connections of the broker are reset.
   record ResetConnections(int broker) implements OfLink {}
 
-  /// Some connections are gone at the broker's end, and the clients don't hear of it.
+  /// Some connections become half-open: the broker's end is gone, and the clients are not notified.
   record ForgetConnections(int broker) implements OfLink {}
 
   /// The wall clock jumps.
@@ -199,10 +198,10 @@ public sealed interface Event {
   record UnsteadyTransactionLink(int broker, int percent, long delayMsMax, long ms)
       implements OfTransactions {}
 
-  /// The process ends when so many markers and answers to them have set out.
+  /// The process ends after `steps` markers and marker responses have been sent.
   record EndAtMarker(int broker, int steps, Ending ending, long downMs) implements OfTransactions {}
 
-  /// A fault waits for a moment, and then befalls whoever has a role, in the place of its own
+  /// A fault that waits for a trigger and then hits the node with a given role, instead of its own
   /// broker.
   ///
   /// @param choice picks one of several nodes or partitions
@@ -212,7 +211,7 @@ public sealed interface Event {
   record CutPeers(int broker, int peers, Traffic traffic, Direction direction, long ms)
       implements OfPeers {}
 
-  /// The same again and again.
+  /// A network cut that repeats.
   record FlapPeers(int broker, CutPeers cut, long pauseMs, int times) implements OfPeers {}
 
   /// The network has two parts, each with some clients. The node and these peers are in one.
@@ -221,7 +220,7 @@ public sealed interface Event {
   /// Everything between a node and some others takes longer.
   record SlowPeers(int broker, int peers, long nanos, long ms) implements OfPeers {}
 
-  /// What a node sends on some of its connections is late, behind what it sends on newer ones.
+  /// Some connections of a node are delayed, so that newer connections overtake them.
   record DelayConnections(int broker, int percent, long msMax) implements OfPeers {}
 
   /// The disks begin no work for a while. What waits is lost if the process ends meanwhile.
@@ -256,10 +255,10 @@ public sealed interface Event {
   /// One of its instances is killed.
   record KillTransformer(int pipeline) implements Deed {}
 
-  /// One of them gets no time in its next transaction, before or after it sends its offsets.
+  /// One of its instances is paused in its next transaction, before or after it sends its offsets.
   record StallTransformer(int pipeline, boolean afterOffsets, long ms) implements Deed {}
 
-  /// A writer is given some records.
+  /// A writer sends some records.
   record Write(int writer, String topic, int count, int valueBytes, boolean keyed)
       implements Deed {}
 
@@ -278,16 +277,16 @@ public sealed interface Event {
   /// A commit of one of a group's members arrives once more, late.
   record CommitLate(int group) implements Deed {}
 
-  /// An outsider commits offsets of a group without members.
+  /// An admin client commits offsets for a group without members.
   record Commit(int broker, String group, String topic, long offset) implements Deed {}
 
-  /// A topic is made.
+  /// A topic is created.
   record CreateTopic(Scenario.Topic topic) implements Deed {}
 
-  /// A topic is removed.
+  /// A topic is deleted.
   record DeleteTopic(int broker, String topic) implements Deed {}
 
-  /// A topic is removed if it is there, and another is made under its name.
+  /// A topic is deleted if it exists, and created again with the same name.
   record RemakeTopic(int broker, String topic, int partitions) implements Deed {}
 
   /// A topic gets more partitions.
@@ -316,7 +315,7 @@ public sealed interface Event {
     TO_CONTROLLERS
   }
 
-  /// Whom a fault befalls.
+  /// The role of the node that a fault hits.
   enum Aim {
     ANY_NODE,
     EVERY_NODE,
@@ -333,7 +332,7 @@ public sealed interface Event {
     SAME
   }
 
-  /// When a fault comes, and which node that is about.
+  /// The trigger of a fault. Each constant's comment names the node that [Aim#SAME] then refers to.
   enum Moment {
     NOW,
     /// The new controller.
@@ -370,7 +369,7 @@ public sealed interface Event {
     FENCE_DURING_WRITE,
     /// The producer goes on after another has taken its transactional id.
     ZOMBIE,
-    /// Nobody uses its transactional id again.
+    /// The transactional id is never used again.
     ABANDON
   }
 

@@ -4,7 +4,8 @@ import barnabas.metadata.image.Features;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The release and the settings with which a machine starts its next process. Owned by the machine.
+/// The release and the settings that a machine uses for its next process start. Owned by the
+/// machine.
 public final class Installation {
 
   /// The highest `barnabas.version` of the previous release.

@@ -4,12 +4,12 @@ import barnabas.sim.ports.SimRandomness;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which nodes a cluster has, and how it keeps its records. Nodes with the controller role come
-/// first, and brokers last.
+/// The topology and replication settings of a simulated cluster. Nodes with the controller role
+/// come first, and brokers last.
 ///
-/// @param voters the controllers that form it
+/// @param voters the number of initial voters
 /// @param replicas the replication factor of its topics
-/// @param hazard never two in a story: together they would exceed what is promised
+/// @param hazard at most one per scenario, because two together would exceed the guarantees
 public record Layout(
     int nodes,
     int voters,
@@ -19,7 +19,7 @@ public record Layout(
     int inSyncMin,
     Hazard hazard) {
 
-  /// What uses up the cluster's redundancy, or changes it.
+  /// A kind of event that reduces or changes the cluster's redundancy.
   public enum Hazard {
     NONE,
     DESTROYED_DISKS,

@@ -2,17 +2,17 @@ package barnabas.sim.scenario;
 
 import java.util.List;
 
-/// What an operator does to a cluster while clients work and faults come. Nodes are named by their
-/// ids; a `choice` picks one of several, modulo their count.
+/// An operator action on a cluster, performed while clients run and faults are injected. Nodes are
+/// identified by their ids. A `choice` selects one of several candidates, modulo their count.
 public sealed interface Operation {
 
   /// Takes several steps, each repeated until it is done. Procedures run one after the other.
   sealed interface Procedure extends Operation {}
 
-  /// A partition is to have these replicas, whether it is moving or not.
+  /// Reassigns a partition, whether or not a reassignment is in progress.
   record Reassign(String topic, int choice, List<Integer> target) implements Operation {}
 
-  /// A partition's move is given up.
+  /// Cancels a partition's reassignment.
   record Cancel(String topic, int choice) implements Operation {}
 
   /// A node is to keep a partition in one of its log directories, whether it has a replica yet or
@@ -31,10 +31,10 @@ public sealed interface Operation {
   /// Nodes that run the previous release get this one, and the feature level is raised.
   record Upgrade() implements Procedure {}
 
-  /// The nodes that come later start, and one that is on its own gets the settings of a cluster.
+  /// Starts the additional nodes, and gives a standalone node the cluster's settings.
   record Expand() implements Procedure {}
 
-  /// All partitions get three replicas, those of internal topics unasked.
+  /// Raises all partitions to three replicas. Internal topics grow automatically.
   record Replicate() implements Procedure {}
 
   /// A node is drained, loses its vote and is unregistered.
@@ -42,7 +42,7 @@ public sealed interface Operation {
   /// @param dead whether it is gone for good before that
   record Remove(int nodeId, boolean dead) implements Procedure {}
 
-  /// The last node is restarted with the settings of a node on its own.
+  /// Restarts the last remaining node as a standalone node.
   record StandAlone() implements Procedure {}
 
   /// What a throttle limits.

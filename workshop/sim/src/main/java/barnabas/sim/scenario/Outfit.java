@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// What a broker's process has on its machine: its ports and its settings. A value.
+/// The simulated ports and the settings with which a broker process starts. A value.
 ///
-/// @param id the broker's number in its cluster
+/// @param id the broker's node id
 public record Outfit(SimNode machine, Scenario.Broker shape, int id) {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   public static final int PORT = 9092;
@@ -40,7 +40,7 @@ public record Outfit(SimNode machine, Scenario.Broker shape, int id) {
     return directories().mapToObj(i -> machine.medium(folder(i))).toList();
   }
 
-  /// What requests call a log directory.
+  /// The path that identifies a log directory in requests.
   public String path(int directory) {
     return machine.disk(folder(directory)).path();
   }
@@ -53,7 +53,7 @@ public record Outfit(SimNode machine, Scenario.Broker shape, int id) {
     return "data" + directory;
   }
 
-  /// The ports of this life of the machine. As in a real process, a single loop writes its journals
+  /// The ports for the current process run. As in a real process, a single loop writes its journals
   /// itself.
   public Ports ports() {
     List<Loop> loops =

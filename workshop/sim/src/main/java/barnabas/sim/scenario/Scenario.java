@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a run plays, as data: who there is, and what they do and suffer at which time.
+/// The complete input of one run: nodes, topics, clients, and the timed client actions and faults.
 ///
-/// @param seed the world's: how long each thing takes
-/// @param safetyMs how long the part with faults lasts
-/// @param outages faults that a healed cluster has to bear one at a time, while writes go on
+/// @param seed the seed of the simulated world, which determines all delays
+/// @param safetyMs the duration of the phase with faults
+/// @param outages faults that the recovered cluster must tolerate one at a time, while writes
+///     continue
 public record Scenario(
     long seed,
     SimTuning tuning,
@@ -39,13 +40,13 @@ public record Scenario(
   /// The first members of a group, whose machines are known by name.
   private static final int MEMBERS_NAMED = 24;
 
-  /// A node. Clients and topics name their cluster by the number of its first node.
+  /// A node. Clients and topics identify their cluster by the index of its first node.
   ///
   /// @param loops for connections and partitions
-  /// @param skewMs what its clock is off by
+  /// @param skewMs the offset of its wall clock
   /// @param keys its configuration
   /// @param directories log directories that it has
-  /// @param roles null if it is on its own
+  /// @param roles null for a standalone node
   public record Broker(
       int loops,
       long skewMs,
@@ -73,12 +74,12 @@ public record Scenario(
     }
   }
 
-  /// What a node is in a cluster, and what it is told of the others.
+  /// A node's roles in a cluster, and how it discovers the other nodes.
   ///
-  /// @param voters so many nodes, the first ones, form the cluster
-  /// @param bootstrap so many nodes, the first ones, are its bootstrap servers; 0 if it is told the
-  ///   voters
-  /// @param sharedListener whether brokers reach each other where clients do
+  /// @param voters the number of initial voters, which are the first nodes
+  /// @param bootstrap the number of its bootstrap servers, which are the first nodes; 0 if it has a
+  ///     static list of voters
+  /// @param sharedListener whether brokers and clients use the same listener
   public record Roles(
       boolean broker,
       boolean controller,
@@ -101,7 +102,7 @@ public record Scenario(
     LATER
   }
 
-  /// Longer than a story lasts, whatever its clocks do.
+  /// Longer than any scenario, including its clock jumps.
   public static final String FOREVER_MS = "100000000000";
 
   /// A topic of a broker.
@@ -123,7 +124,7 @@ public record Scenario(
       return policy().contains("compact");
     }
 
-    /// Whether tombstones stay longer than any story lasts.
+    /// Whether tombstones are retained for longer than any scenario lasts.
     public boolean tombstonesStay() {
       return configs.getOrDefault("delete.retention.ms", "0").equals(FOREVER_MS);
     }
@@ -162,14 +163,14 @@ public record Scenario(
       SortedMap<String, String> settings,
       Membership membership) {}
 
-  /// How the members of a group are members of it.
+  /// The protocol and behaviour of a group's members.
   ///
-  /// @param fixed whether they are static: whoever joins takes the place of one that is gone
+  /// @param fixed whether they are static members; a new member reuses the instance id of one that
+  ///     is gone
   /// @param assignor what those of the consumer protocol prefer; empty to leave it to the broker
-  /// @param byExpression whether those of the consumer protocol say their topics by an expression
-  /// @param byHand whether they commit what they read as soon as they have it, and neither at
-  ///   intervals nor before they give partitions up
-  /// @param handoverMs how long they may take over what they have read before they give it up
+  /// @param byExpression whether members of the consumer protocol subscribe by a regular expression
+  /// @param byHand whether they commit manually after each read, with auto-commit off
+  /// @param handoverMs the longest time that they take to release revoked partitions
   public record Membership(
       Speech speech,
       boolean fixed,
@@ -195,7 +196,7 @@ public record Scenario(
     }
   }
 
-  /// A client that repeats batches which were answered already.
+  /// A client that resends batches that were already acknowledged.
   public record Repeater(int broker, String topic) {}
 
   /// A transactional producer that also does what no client should.
@@ -213,10 +214,10 @@ public record Scenario(
   public record Pipeline(
       Group group, String output, String changelog, SortedMap<String, String> producer) {}
 
-  /// An act and when it happens.
+  /// An event and its time.
   public record Timed(long atMs, Event act) {}
 
-  /// The same story with other acts.
+  /// A copy of this scenario with other events.
   public Scenario withActs(List<Timed> others) {
     return new Scenario(
         seed,
@@ -249,7 +250,7 @@ public record Scenario(
     return clustered() ? 1 : brokers.size();
   }
 
-  /// Whether anybody writes in transactions.
+  /// Whether any client uses transactions.
   public boolean transactional() {
     return !transactors.isEmpty() || !pipelines.isEmpty();
   }
@@ -286,7 +287,7 @@ public record Scenario(
     return names;
   }
 
-  /// In words, a line each.
+  /// A readable description, one line per item.
   public List<String> words() {
     List<String> lines = new ArrayList<>();
     brokers.forEach(each -> lines.add(each.toString()));

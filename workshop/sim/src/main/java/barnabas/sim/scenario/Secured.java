@@ -14,8 +14,8 @@ import barnabas.metadata.acl.AccessPolicy;
 import java.util.List;
 import java.util.Map;
 
-/// The settings and users of a secured cluster. The controller and inter-broker listeners need a
-/// login. The story's usual clients keep their plain listener, as super users.
+/// The settings and users of a secured cluster. The controller and inter-broker listeners require
+/// authentication. The scenario's ordinary clients use the plaintext listener, as super users.
 public final class Secured {
   static final ListenerSecurity LISTENER =
       new ListenerSecurity(

@@ -2,9 +2,9 @@ package barnabas.sim.scenario;
 
 import java.util.stream.LongStream;
 
-/// The ranges of seeds, a billion each, by the kind of story that they draw.
+/// The seed ranges, of a billion seeds each. A seed's range determines the kind of scenario.
 public enum Seeds {
-  /// Nodes that are on their own.
+  /// Standalone nodes.
   PLAIN(0),
   /// One node with transactions.
   TRANSACTIONS(1_000_000_000L),
@@ -15,13 +15,14 @@ public enum Seeds {
   /// A cluster that grows, moves its replicas and is upgraded while faults come.
   OPERATIONS(4_000_000_000L),
 
-  /// A cluster with logins and changing ACLs, which strangers try while faults come.
+  /// A cluster with authentication and changing ACLs, which unauthorized clients try to use during
+  /// faults.
   SECURITY(5_000_000_000L);
 
   public static final long RANGE = 1_000_000_000;
 
-  /// The golden section of two ranges: what comes one after the other lies far apart, and none
-  /// comes twice, since it has no divisor in common with them.
+  /// The golden section of two ranges. Consecutive seeds lie far apart, and none repeats, since the
+  /// step is coprime with the size of the ranges.
   private static final long STEP = 1_236_067_977;
 
   private final long first;
@@ -38,12 +39,12 @@ public enum Seeds {
     return values()[Math.clamp(seed / RANGE, 0, values().length - 1)];
   }
 
-  /// So many seeds from all over this range, which follow from one number.
+  /// `count` seeds spread over this range, derived from one number.
   public LongStream spread(long from, int count) {
     return alone(from, count).map(seed -> first + seed % RANGE);
   }
 
-  /// The same over both ranges of nodes that are on their own.
+  /// Like [#spread], over both ranges of standalone nodes.
   public static LongStream alone(long from, int count) {
     return LongStream.range(0, count).map(index -> Math.floorMod(from + index * STEP, 2 * RANGE));
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// What has to happen now and then, or the seeds prove nothing of it. Each is counted in the world
-/// of its run under its words.
+/// Coverage points: rare situations that a set of seeds must reach at least once, or else those
+/// seeds have not tested them. Each run counts them under their descriptions.
 public enum Sometimes {
   START_AFTER_CLEAN_STOP("a start after a clean stop"),
   START_WITH_CHECKPOINT("a start finds a checkpoint and is not clean"),

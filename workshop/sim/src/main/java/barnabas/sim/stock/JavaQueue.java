@@ -2,9 +2,9 @@ package barnabas.sim.stock;
 
 import barnabas.client.TopicPartition;
 
-/// Sequences as in kafka-clients. The limit of requests in flight is per connection, so new batches
-/// go to a new leader while older ones are still in flight to the old one. A retry waits until it
-/// is the oldest batch. The epoch is bumped at once, also with batches in flight.
+/// Models the sequence handling of kafka-clients. The in-flight limit is per connection, so new
+/// batches go to a new leader while older ones are still in flight to the old one. A retry waits
+/// until it is the oldest batch. The epoch is bumped immediately, even with batches in flight.
 final class JavaQueue extends PartitionQueue {
 
   /// Whether a batch has expired that may or may not be stored. No new sequence is used meanwhile.

@@ -2,9 +2,10 @@ package barnabas.sim.stock;
 
 import barnabas.client.TopicPartition;
 
-/// Sequences as in librdkafka, by its INTRODUCTION.md. After an error or a leader change it waits
-/// until nothing is in flight, and then retries several batches at once. It bumps the epoch after
-/// every gap and every OUT_OF_ORDER_SEQUENCE_NUMBER, which is fatal for the oldest batch.
+/// Models the sequence handling of librdkafka, as its INTRODUCTION.md describes it. After an error
+/// or a leader change it waits until nothing is in flight, and then retries several batches at
+/// once. It bumps the epoch after every gap and every OUT_OF_ORDER_SEQUENCE_NUMBER. That error is
+/// fatal for the oldest batch.
 final class LibrdkafkaQueue extends PartitionQueue {
   private boolean bumpDue;
 

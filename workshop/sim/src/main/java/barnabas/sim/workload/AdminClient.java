@@ -25,7 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody who administers one cluster, one change after the other. Owned by the run.
+/// A simulated administrator that changes one cluster's metadata, one change at a time. Owned by
+/// the run.
 final class AdminClient extends Client {
   private static final short LIST_OFFSETS_VERSION = 7;
   private static final short DELETE_RECORDS_VERSION = 2;

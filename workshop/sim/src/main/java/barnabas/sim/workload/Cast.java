@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/// All clients of a run and what they do. Owned by the run.
+/// Holds all clients of a run and dispatches client actions to them. Owned by the run.
 public final class Cast {
   private final Stage stage;
   private final List<WriterClient> writers = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class Cast {
     admins.get(topic.broker()).create(topic);
   }
 
-  /// Lets a client do something.
+  /// Passes an action to its client.
   public void act(Event.Deed deed) {
     stage.chronicle().say(() -> "deed " + deed);
     switch (deed) {
@@ -102,7 +102,7 @@ public final class Cast {
     return admins.stream().allMatch(AdminClient::idle);
   }
 
-  /// Whether nothing that producers and administrators were told is under way.
+  /// Whether all producers and admin clients have finished their work.
   public boolean changesAreOver() {
     return adminsIdle()
         && writers.stream().allMatch(writer -> writer.undelivered() == 0)

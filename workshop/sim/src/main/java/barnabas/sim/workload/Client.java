@@ -17,7 +17,8 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// A machine with one client process on it, through all of the process's lives. Owned by the run.
+/// Base class of the simulated clients: a machine that runs one client process at a time. Owned by
+/// the run.
 public abstract class Client {
   public final Stage stage;
   protected final SimNode node;
@@ -38,17 +39,17 @@ public abstract class Client {
     node.kill();
   }
 
-  /// The network of this life, with an ear on it.
+  /// The current process's network, wrapped so that its traffic is recorded.
   Tap network() {
     return new Tap(node, stage.lines());
   }
 
-  /// A client of this life that sends single requests.
+  /// A client for single requests from the current process.
   public RawClient rawClient() {
     return new RawClient(node, network(), routes);
   }
 
-  /// The surroundings of a model of a stock client in this life.
+  /// The context for a model of kafka-clients or librdkafka in the current process.
   ClientContext surroundings(ClientSettings settings) {
     return new ClientContext(
         loop(),
@@ -58,7 +59,7 @@ public abstract class Client {
         stage.history().topics());
   }
 
-  /// The process's name with the number of its life.
+  /// The machine's name with the number of its process run.
   String session() {
     return node.name() + "." + node.lives();
   }
@@ -77,8 +78,8 @@ public abstract class Client {
     return id;
   }
 
-  /// Moves a consumer behind records that are refused because they were damaged at rest, as
-  /// somebody does who has read so in the broker's log.
+  /// Seeks past records that were corrupted on disk, as an operator would after reading the
+  /// broker's log.
   void skipDamage(Consumer consumer, Collection<TopicPartition> partitions) {
     skipDamage(partitions, consumer::position, consumer::seek);
   }

@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Allows the guest one topic after the other, takes most of them away again, and knows what each
-/// node has to answer. Owned by the run.
+/// Creates topic ACLs for the guest user, deletes most of them again, and tracks which
+/// authorization result each node must return. Owned by the run.
 ///
-/// A node that is cut off may go by old ACLs. It must know of a change that it has acknowledged
-/// itself, or that was acknowledged before its process began.
+/// An isolated node may use stale ACLs. It must apply a change that it acknowledged itself, or that
+/// was acknowledged before its process started.
 final class Grants {
   private static final String PREFIX = "guarded-";
   private static final int TIMEOUT_MS = 5_000;

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The members of a group, who come and go. Owned by the run.
+/// The changing set of members of one consumer group. Owned by the run.
 public final class GroupCrowd {
   private static final int MEMBERS_MAX = 4;
 

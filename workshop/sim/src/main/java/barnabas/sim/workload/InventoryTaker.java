@@ -40,8 +40,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Takes down all that a cluster shows of itself, by asking it. Owned by the run, which lets
-/// nothing else happen meanwhile.
+/// Reads a cluster's complete visible state through the Kafka protocol. Owned by the run, which
+/// starts no other work meanwhile.
 public final class InventoryTaker {
   private static final String PROMISE = "a healed cluster answers";
   private static final byte READ_COMMITTED = 1;

@@ -3,8 +3,8 @@ package barnabas.sim.workload;
 import barnabas.sim.scenario.Scenario;
 import barnabas.wire.OffsetCommitRequest;
 
-/// The way by which some commits of a group arrive once more, long after they were sent, when their
-/// member may have come to another epoch. Owned by the run.
+/// Resends old offset commits of a group, when their member may already be in a later epoch. Owned
+/// by the run.
 final class LateCommitter extends Client {
   private static final short VERSION = 9;
 

@@ -7,9 +7,9 @@ import barnabas.wire.ProduceRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What a client asks about one partition.
+/// Builds ListOffsets, Fetch and Produce requests for a single partition.
 ///
-/// @param index its number in its topic
+/// @param index the partition's number
 public record OnePartition(String topic, int index) {
   static final long LATEST = -1;
   static final long EARLIEST = -2;

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/// An impatient producer that writes one record to each partition of a topic, with acks=all. Owned
-/// by the run; the producer by its loop.
+/// A producer with short timeouts that writes one record to each partition of a topic, with
+/// acks=all. Owned by the run; its producer is owned by its loop.
 public final class ProbeClient extends Client {
   private static final int VALUE_BYTES = 20;
 

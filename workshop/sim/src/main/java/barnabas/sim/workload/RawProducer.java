@@ -17,11 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A transactional producer that does one step at a time, and keeps its requests to send them again
-/// when they must have no effect any more. Owned by its client's loop.
+/// A transactional producer that sends one request at a time. It keeps old requests and resends
+/// them when they must no longer have any effect. Owned by its client's loop.
 ///
-/// The older protocol can't tell a late request from one of the next transaction (KAFKA-17754). So
-/// it goes on with the same epoch only if none can be under way.
+/// The older transaction protocol cannot distinguish a late request from one of the next
+/// transaction (KAFKA-17754). So the producer keeps its epoch only if no request can still be in
+/// flight.
 final class RawProducer {
   private static final long PAUSE_MS = 250;
   private static final int FORMER_MAX = 12;

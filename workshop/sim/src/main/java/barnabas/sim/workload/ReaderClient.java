@@ -16,8 +16,8 @@ import java.util.StringJoiner;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 
-/// A consumer that reads all partitions of a topic from their beginning. Owned by the run; the
-/// consumer by its loop.
+/// A consumer that reads all partitions of a topic from the beginning. Owned by the run; its
+/// consumer is owned by its loop.
 final class ReaderClient extends Client implements ConsumerListener {
   private final Source consumer;
   private final List<TopicPartition> partitions = new ArrayList<>();

@@ -21,10 +21,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A client that sends batches which were answered already once more, as a retry does whose answer
-/// was lost, and compares the answers. It writes to partition 0 of a topic with a producer id of
-/// its own, and often begins where its epochs and sequence numbers are nearly used up; whenever it
-/// raises its epoch, what is sent under the one before must be refused. Owned by the run.
+/// A producer that resends acknowledged batches, like a retry after a lost response, and compares
+/// the responses. It writes to partition 0 of a topic with its own producer id, and often starts
+/// near the maximum epoch and sequence number. After each epoch bump, batches with the previous
+/// epoch must be rejected. Owned by the run.
 final class RepeaterClient extends Client {
   /// Brokers remember so many batches of a producer.
   private static final int REMEMBERED = 5;
@@ -168,7 +168,7 @@ final class RepeaterClient extends Client {
     return new Batch(record, built.bytes().slice(), -1, brokerStarts());
   }
 
-  /// Until it is answered well, since nobody knows whether it was done.
+  /// Retries until the batch is acknowledged, since the outcome of a failed attempt is unknown.
   private void first(Batch batch) {
     // Any broker may be a deposed leader, which lacks the later batches. Real clients don't return
     // to an earlier leader epoch.

@@ -6,6 +6,6 @@ import barnabas.sim.history.Tap;
 import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.Chronicle;
 
-/// What all clients of a run stand on.
+/// The parts of a run that all of its clients share.
 public record Stage(
     SimWorld world, Cluster cluster, History history, Chronicle chronicle, Tap.Lines lines) {}

@@ -31,10 +31,10 @@ import barnabas.wire.TxnOffsetCommitResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of a transactional producer with one epoch. A value.
+/// Builds the requests of a transactional producer for one epoch. A value.
 ///
 /// @param id its transactional id, and the name of the group whose offsets it commits
-/// @param raisesEpoch whether it speaks transaction.version 2, which the requests' versions say
+/// @param raisesEpoch whether it uses transaction.version 2, which the request versions indicate
 record TransactionRequests(String id, long producerId, short epoch, boolean raisesEpoch) {
   private static final byte TRANSACTION_KEY = 1;
   private static final int VALUE_BYTES = 40;

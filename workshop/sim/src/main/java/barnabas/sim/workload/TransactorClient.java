@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A producer that plays transactions request by request, and ends them in all the ways of
+/// A producer that runs transactions request by request, and ends them in each of the ways in
 /// [Event.Finish]. Owned by the run.
 final class TransactorClient extends Client {
   private static final String FENCED = "a fenced producer changes nothing";

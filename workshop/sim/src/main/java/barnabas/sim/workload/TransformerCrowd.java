@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The instances of a consume-transform-produce application, which come and go. Owned by the run.
+/// The changing set of instances of a consume-transform-produce application. Owned by the run.
 public final class TransformerCrowd {
   private static final int INSTANCES_MAX = 3;
 

@@ -23,8 +23,9 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One connection of a client to a broker's secured listener: it logs in, or fails to, and asks for
-/// the guarded topics either way. Owned by the client's loop.
+/// One client connection to a broker's secured listener. It tries to authenticate, and then
+/// requests metadata for the protected topics whether or not that succeeded. Owned by the client's
+/// loop.
 final class Visit {
   static final String LOGINS = "only the right password logs in";
   static final String ACLS = "an acknowledged ACL counts";

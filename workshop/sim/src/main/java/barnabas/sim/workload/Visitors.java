@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who comes to a secured cluster through the whole story, while its ACLs change: a guest, a
-/// stranger, and both in the guise of a node. Owned by the run.
+/// Tests a secured cluster throughout a scenario while its ACLs change. It connects as the guest
+/// user and as an unauthenticated client, and has both impersonate a node. Owned by the run.
 public final class Visitors {
   private static final long ROUND_MS_MAX = 3_000;
 

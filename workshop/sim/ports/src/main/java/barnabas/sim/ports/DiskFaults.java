@@ -1,6 +1,6 @@
 package barnabas.sim.ports;
 
-/// The hook through which every operation of a medium passes.
+/// The fault injection hook that every operation on a simulated disk passes through.
 public interface DiskFaults {
 
   /// No faults at all.
@@ -55,14 +55,14 @@ public interface DiskFaults {
   /// It goes well.
   record None() implements Fault {}
 
-  /// It fails with an `IOException` of these words. A write may have come part of the way; after a
-  /// sync, what it should have made durable counts as clean, and isn't.
+  /// The operation throws an `IOException` with this message. A write may be partly done. After a
+  /// failed sync, the affected pages count as clean although they are not durable.
   record Fails(String words) implements Fault {}
 
-  /// It goes well, that much later.
+  /// The operation succeeds after this delay.
   record Slow(long nanos) implements Fault {}
 
-  /// It goes well, not before a time of the world.
+  /// The operation succeeds, but not before this simulated time.
   record LateUntil(long nanos) implements Fault {}
 
   /// It never comes to an end in this life. Alone in a task of its own lane, or a write, read or
@@ -72,7 +72,7 @@ public interface DiskFaults {
   /// A read gives wrong bytes: one bit is flipped in what it gives, not on the medium.
   record ReadsWrong() implements Fault {}
 
-  /// It says that it went well. A sync makes nothing durable, a durable write is no more than a
-  /// write. Shows that a test would notice if the software left the sync out.
+  /// The operation reports success, but a sync makes nothing durable and a durable write is an
+  /// ordinary write. Shows that a test would detect a missing sync.
   record Lies() implements Fault {}
 }

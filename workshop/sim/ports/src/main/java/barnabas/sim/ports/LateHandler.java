@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A handler that is made on its loop, when its connection opens. Owned by the connection.
+/// A connection handler that creates its delegate on the connection's loop, when the connection
+/// opens. Owned by the connection.
 final class LateHandler implements ConnectionHandler {
   private final Supplier<ConnectionHandler> maker;
   private @Nullable ConnectionHandler made;

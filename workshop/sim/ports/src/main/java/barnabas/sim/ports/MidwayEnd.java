@@ -1,7 +1,7 @@
 package barnabas.sim.ports;
 
-/// Ends whatever is running because its process is killed or the power of its node goes. Not an
-/// exception, so that no code under test mistakes it for a failed operation.
+/// Aborts the running task when its process is killed or its node loses power. It is an `Error`, so
+/// that the code under test cannot mistake it for a failed operation.
 final class MidwayEnd extends Error {
   private static final long serialVersionUID = 1;
 

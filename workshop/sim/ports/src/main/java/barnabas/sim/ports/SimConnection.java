@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One end of a byte stream between two loops. What is sent travels in pieces of random size; no
-/// more than a window is under way, so that a reader who pauses is felt. Owned by its loop.
+/// One end of a simulated TCP connection between two loops. Data travels in pieces of random size.
+/// At most one window is in flight, so a paused reader causes backpressure. Owned by its loop.
 public final class SimConnection implements Connection {
   private final SimWorld world;
   private final SimNode.Life life;
@@ -203,7 +203,7 @@ public final class SimConnection implements Connection {
         });
   }
 
-  /// Tells the sender that there is room again, once half the window has been taken.
+  /// Reopens the sender's window once half of it has been read.
   private void acknowledge(int count) {
     takenBytes += count;
     SimConnection sender = peer();

@@ -13,12 +13,12 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A log directory in one life of a node. Owned by its node.
+/// A simulated log directory during one process run. Owned by its node.
 ///
-/// A task runs as one event, on its own or, on a loop that may block, possibly inside the call; the
-/// power can go at any of its operations. Writes, reads and syncs of a loop complete inside the
-/// call or later, those of one file in order; a buffer is read when the write is done, not when it
-/// was asked for.
+/// A task runs as one event. On a loop that may block, it can also run inside the call. The power
+/// can be cut at any of its operations. A loop's writes, reads and syncs complete inside the call
+/// or later, in order for each file. A write reads its buffer when it executes, not when it is
+/// submitted.
 public final class SimDisk implements Disk {
   private static final long OPERATION_NANOS = 20_000;
 
@@ -68,8 +68,8 @@ public final class SimDisk implements Disk {
     }
   }
 
-  /// What takes long keeps the loop from its next turn. A hang would keep it for ever, and with it
-  /// whoever tests; here it is a failure.
+  /// A slow operation delays the loop's next turn. A hang would block the loop and the test
+  /// forever, so it becomes a failure here.
   @Override
   public <T> T call(Loop owner, Task<T> task) throws IOException {
     requireAlive();

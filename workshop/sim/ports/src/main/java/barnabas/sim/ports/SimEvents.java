@@ -3,10 +3,10 @@ package barnabas.sim.ports;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// What will happen in a world, ordered by (time, sequence). Owned by the world.
+/// The queue of a world's pending events, ordered by (time, sequence). Owned by the world.
 ///
-/// Most events are due within a moment, while most of those that wait are timeouts. Each kind has a
-/// heap of its own, so that the busy one stays small.
+/// Most events are due almost immediately, while most queued events are timeouts. Each kind has its
+/// own heap, so that the busy heap stays small.
 final class SimEvents {
   private static final long SOON_NANOS = 20_000_000;
 

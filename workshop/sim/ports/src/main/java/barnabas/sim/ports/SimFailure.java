@@ -2,7 +2,7 @@ package barnabas.sim.ports;
 
 import org.jspecify.annotations.Nullable;
 
-/// A simulated world met a bug. The message names the seed and the last events.
+/// Thrown when a simulation hits a bug. The message includes the seed and the last events.
 public final class SimFailure extends AssertionError {
   private static final long serialVersionUID = 1;
 

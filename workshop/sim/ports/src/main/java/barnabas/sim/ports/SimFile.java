@@ -7,8 +7,8 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// An open file of one life. Owned by its disk; misuse (after closing, unaligned, in another life)
-/// is a bug and throws.
+/// An open simulated file, valid for one process run. Owned by its disk. Misuse (after closing,
+/// unaligned, or from another process run) is a bug and throws.
 public final class SimFile implements DiskFile {
   private final SimDisk disk;
   private final String path;
@@ -174,7 +174,7 @@ public final class SimFile implements DiskFile {
     disk.requireAlive();
   }
 
-  /// A piece of a file. Owned by whoever was handed it.
+  /// A slice of a file. Owned by its receiver.
   static final class Slice implements FileSlice {
     private final SimFile file;
     private final long position;

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.util.List;
 
-/// The files of a medium, for the tasks of one life. Owned by its disk.
+/// A simulated disk's files during one process run. Owned by its disk.
 final class SimFolder implements Folder {
   private final SimDisk disk;
   private final SimMedium medium;

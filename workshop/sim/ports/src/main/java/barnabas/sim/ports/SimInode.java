@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One file's content in two layers: what readers see, and what the medium holds. Owned by its
-/// medium.
+/// The contents of one simulated file in two layers: the page cache that readers see, and the
+/// durable data. Owned by its medium.
 final class SimInode {
   private final SparseBytes seen = new SparseBytes();
   private final SparseBytes held = new SparseBytes();

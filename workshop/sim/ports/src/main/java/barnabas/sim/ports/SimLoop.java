@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A loop in one life of a node. Messages and timers that are due gather in its mailbox; a turn
-/// runs all of them, then what was asked for at the turn's end. Owned by its world.
+/// A simulated event loop during one process run. Messages and due timers collect in its mailbox. A
+/// turn runs all of them, and then the end-of-turn tasks. Owned by its world.
 public final class SimLoop implements Loop {
   private static final long MESSAGE_NANOS = 1_000;
   private static final long TURN_NANOS = 1_000;
@@ -80,7 +80,7 @@ public final class SimLoop implements Loop {
     return world.running() == this;
   }
 
-  /// Whoever drives the world may stand in for the loop between two events.
+  /// The test that drives the world may act as the loop between two events.
   @Override
   public void requireCurrent() {
     SimLoop running = world.running();
@@ -120,13 +120,12 @@ public final class SimLoop implements Loop {
     return turns;
   }
 
-  /// Puts something into the mailbox at a given time. For the ports of this room: no delay is
-  /// added.
+  /// Adds a message to the mailbox at the given time, without extra delay. For the simulated ports.
   void deliver(long atNanos, Runnable message) {
     world.schedule(life, atNanos, name, () -> arrive(message));
   }
 
-  /// Takes no turn for so long, as a thread that waits for its disk. For the ports of this room.
+  /// Blocks the loop for this long, like a thread that waits for its disk. For the simulated ports.
   void block(long nanos) {
     blockedUntilNanos = Math.max(blockedUntilNanos, world.nanos() + nanos);
   }

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What lies beneath a log directory: names and files, each with a layer that is seen and a layer
-/// that survives a power cut. It outlives the lives of its node, which owns it.
+/// The simulated storage device of a log directory. Its names and files each have a visible layer
+/// and a durable layer that survives a power cut. Owned by its node, and kept across process runs.
 ///
-/// Tests damage it here, and set the hook through which every operation passes.
+/// Tests use it to corrupt files and to install the [DiskFaults] hook.
 public final class SimMedium {
-  /// What fits if nobody says otherwise: more than any run writes.
+  /// The default capacity, which is more than any run writes.
   public static final long ROOMY_BYTES = 1L << 40;
 
   private final SimRandomness chance;
@@ -135,7 +135,7 @@ public final class SimMedium {
     return names.list(folder);
   }
 
-  /// Whether so many bytes more would fit. What is taken up is only counted where room is scarce.
+  /// Whether this many more bytes fit. Usage is computed only if the capacity is limited.
   boolean hasRoomFor(long bytes) {
     return bytes <= 0 || capacityBytes == ROOMY_BYTES || usedBytes() + bytes <= capacityBytes;
   }

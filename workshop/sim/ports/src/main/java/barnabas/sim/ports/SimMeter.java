@@ -4,7 +4,7 @@ import barnabas.world.Meter;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Counts what one life of a node reports, for tests to read. Owned by its node.
+/// Records the metrics of one process run, for tests to read. Owned by its node.
 public final class SimMeter implements Meter {
   private final Map<String, Sum> sums = new TreeMap<>();
 

@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The names on a medium in two layers: what programs see, and what the medium holds. A path leads
-/// to a file's content or to a folder. Owned by its medium.
+/// The directory tree of a simulated disk in two layers: the visible entries and the durable ones.
+/// A path refers to a file's contents or to a folder. Owned by its medium.
 final class SimNames {
   private SortedMap<String, Entry> seen = new TreeMap<>();
   private SortedMap<String, Entry> held = new TreeMap<>();

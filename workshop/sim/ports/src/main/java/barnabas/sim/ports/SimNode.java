@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One machine of a world. It outlives the process on it: its media and its clock stay when the
-/// process is killed or the power is cut. Owned by its world.
+/// One simulated machine. Its disks and its clock persist when its process is killed or its power
+/// is cut. Owned by its world.
 public final class SimNode {
   /// Where every wall clock begins: 2026-01-01T00:00:00Z.
   public static final long WALL_START_MS = 1_767_225_600_000L;
@@ -45,12 +45,12 @@ public final class SimNode {
     return world;
   }
 
-  /// Chance for the software on this node.
+  /// The random source for the software on this node.
   public SimRandomness randomness() {
     return randomness;
   }
 
-  /// The loop of that name in this life; it comes to be when first asked for.
+  /// The current process's loop with this name, created on first use.
   public SimLoop loop(String loopName) {
     return loop(loopName, false);
   }
@@ -69,27 +69,27 @@ public final class SimNode {
     return loop;
   }
 
-  /// The log directory at that path, as this life sees it.
+  /// The log directory at this path, for the current process.
   public SimDisk disk(String path) {
     return life.disks.computeIfAbsent(path, p -> new SimDisk(world, life, p, medium(p)));
   }
 
-  /// What lies beneath the log directory at that path, in every life.
+  /// The storage device of the log directory at this path, shared by all process runs.
   public SimMedium medium(String path) {
     return media.computeIfAbsent(path, p -> new SimMedium(world.chance()));
   }
 
-  /// The network as this life sees it.
+  /// The current process's network.
   public SimNetwork network() {
     return life.network;
   }
 
-  /// The work port of this life.
+  /// The current process's worker pool.
   public SimWork work() {
     return life.work;
   }
 
-  /// The meter of this life.
+  /// The current process's meter.
   public SimMeter meter() {
     return life.meter;
   }
@@ -109,12 +109,12 @@ public final class SimNode {
     wallSkewMs += ms;
   }
 
-  /// The lives that this node has had, this one included.
+  /// The number of process runs on this node, including the current one.
   public int lives() {
     return life.number;
   }
 
-  /// Disk operations that this node has done, in all of its lives.
+  /// The number of disk operations on this node, over all process runs.
   public long steps() {
     return steps;
   }
@@ -197,21 +197,21 @@ public final class SimNode {
     return pausedUntilNanos > world.nanos();
   }
 
-  /// Resets all connections of this life; both ends hear of it.
+  /// Resets all connections of the current process. Both ends are notified.
   public void resetConnections() {
     life.network.resetConnections();
   }
 
-  /// Lets some of this life's connections end at this end only: the other end hears nothing, as
-  /// when a firewall forgets them.
+  /// Drops some connections at this end only. The other end is not notified, as when a firewall
+  /// forgets a connection.
   ///
   /// @param percent of them
   public void forgetConnections(int percent) {
     life.network.forgetConnections(percent);
   }
 
-  /// Holds back what some of this life's connections send, each for a time of its own. Newer
-  /// connections overtake them.
+  /// Delays the outgoing data of some connections, each by a different time. Newer connections
+  /// overtake them.
   public void delayConnections(int percent, long msMax) {
     life.network.delayConnections(percent, msMax * NANOS_PER_MS);
   }
@@ -258,7 +258,7 @@ public final class SimNode {
     }
   }
 
-  /// Calls `listener` when this life ends, whichever way, before anything else happens.
+  /// Calls `listener` as soon as the current process ends, for any reason.
   public void onDeath(Runnable listener) {
     life.mourners.add(listener);
   }
@@ -272,7 +272,7 @@ public final class SimNode {
     public static final Reading AT_ONCE = new Reading(Integer.MAX_VALUE, 0);
   }
 
-  /// From one start of the process on a node to its end. Everything in memory belongs to a life.
+  /// One process run on a node, from its start to its end. All in-memory state belongs to one.
   static final class Life {
     private final SimNode node;
     private final int number;

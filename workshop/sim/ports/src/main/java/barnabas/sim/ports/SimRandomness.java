@@ -2,7 +2,7 @@ package barnabas.sim.ports;
 
 import barnabas.world.Randomness;
 
-/// Chance drawn from a seed, by SplitMix64 (Steele, Lea and Flood, OOPSLA 2014).
+/// A seeded random number generator, using SplitMix64 (Steele, Lea and Flood, OOPSLA 2014).
 public final class SimRandomness implements Randomness {
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 

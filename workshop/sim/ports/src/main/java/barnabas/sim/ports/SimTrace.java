@@ -2,8 +2,8 @@ package barnabas.sim.ports;
 
 import java.util.zip.CRC32C;
 
-/// What has happened in a world: a rolling hash of all of it, and the last events in words. Owned
-/// by the world.
+/// The trace of a simulation: a rolling hash of all events, and descriptions of the most recent
+/// ones. Owned by the world.
 final class SimTrace {
   private static final int LAST_EVENTS = 256;
 

@@ -1,14 +1,15 @@
 package barnabas.sim.ports;
 
-/// How rough a simulated world is. Times are nanoseconds.
+/// The latency and fragmentation parameters of a simulated world. Times are in nanoseconds.
 ///
 /// @param messageNanosMax a message between loops takes up to this long
 /// @param turnNanosMax a loop that has something to do waits up to this long, so that more gathers
 /// @param diskNanosMax an operation of a disk takes up to this long
 /// @param networkNanosMax a piece of a byte stream takes up to this long
-/// @param inlinePercent how often a disk operation that may complete before its call returns does
+/// @param inlinePercent the share of eligible disk operations that complete before their call
+///     returns
 /// @param pieceBytesMax byte streams arrive in pieces of up to this many bytes
-/// @param windowBytes of a byte stream may be under way
+/// @param windowBytes the most bytes in flight on one byte stream
 public record SimTuning(
     long messageNanosMax,
     long turnNanosMax,

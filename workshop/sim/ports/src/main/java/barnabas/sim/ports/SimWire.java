@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/// The way from one node to another. Owned by its world.
+/// The one-way network path from one node to another. Owned by its world.
 ///
-/// What can't pass is kept and delivered when it can, as TCP does with its retransmissions.
+/// Data that cannot pass is held and delivered once the path is restored, like TCP retransmission.
 final class SimWire {
   private static final long WIRE_NANOS = 50_000;
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What lies between the nodes: who listens where, which directions are cut, how slow they are.
-/// Owned by its world.
+/// The simulated network between all nodes: the listeners, and the cuts and delays in each
+/// direction. Owned by its world.
 public final class SimWires {
 
   private final SimWorld world;

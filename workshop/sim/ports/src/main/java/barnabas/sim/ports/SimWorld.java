@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated world: nodes that share one queue of events ordered by (time, sequence). Owned by
-/// the thread that drives it; nothing in it happens but in [#step] and the methods that call it.
+/// A simulated world: nodes that share one event queue ordered by (time, sequence). Owned by the
+/// thread that drives it. Events run only in [#step] and the methods that call it.
 public final class SimWorld {
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -64,7 +64,7 @@ public final class SimWorld {
     return events;
   }
 
-  /// Counts something that a run must meet now and then, such as a torn write.
+  /// Counts a coverage point, such as a torn write.
   public void count(String happening) {
     counts.merge(happening, 1L, Long::sum);
   }
@@ -84,7 +84,7 @@ public final class SimWorld {
     return trace.lastEvents();
   }
 
-  /// Chance for whoever drives this world: workloads, faults. Part of the seed.
+  /// The random source for the test's workloads and faults. It is derived from the seed.
   public SimRandomness chance() {
     return chance;
   }
@@ -175,7 +175,7 @@ public final class SimWorld {
     running = loop;
   }
 
-  /// Something that happens later, if the life lasts till then.
+  /// Schedules an action, which is dropped if the process ends first.
   void schedule(SimNode.Life life, long atNanos, String what, Runnable action) {
     queue.add(new Event(Math.max(atNanos, nowNanos), ++lastSequence, life, what, action), nowNanos);
   }

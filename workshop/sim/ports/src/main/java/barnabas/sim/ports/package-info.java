@@ -1,14 +1,13 @@
-/// The ports of `barnabas.world`, simulated: one queue of events ordered by (time, sequence), drawn
-/// from one seed, in one thread. Owned by whoever drives the [barnabas.sim.ports.SimWorld], usually
-/// a test.
+/// Simulated implementations of the ports in `barnabas.world`. They run in one thread, from one
+/// seed, on one event queue ordered by (time, sequence). Owned by the thread that drives the
+/// simulation, usually a test. Start with [SimWorld].
 ///
-/// A world has nodes, a node has loops, disks, a network, work and a wall clock. Killing a node or
-/// cutting its power ends its *life*: its loops, timers, messages and connections vanish, its media
-/// stay. What is asked from the node afterwards belongs to its next life, so that starting a node
-/// again is nothing but building it again.
+/// A world has nodes. A node has loops, disks, a network, workers and a wall clock. Killing a node
+/// or cutting its power ends the current *process run*: its loops, timers, messages and connections
+/// vanish, while its disk contents remain. Ports requested afterwards belong to the next process
+/// run, so a test restarts a node by constructing it again.
 ///
-/// Whatever happens is mixed into a rolling hash. The same seed and the same calls give the same
-/// hash; whoever reads a clock, a thread or the order of a hash table breaks that, and a test sees
-/// it.
+/// Every event is mixed into a rolling hash. The same seed and the same calls give the same hash.
+/// Code that depends on real time, threads or hash order breaks this, which a test detects.
 @org.jspecify.annotations.NullMarked
 package barnabas.sim.ports;
