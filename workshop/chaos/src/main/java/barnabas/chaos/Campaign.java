@@ -56,8 +56,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Stories, one after the other. Those on the machine's own disk share one data directory, which
-/// grows old with them; the others have a fresh one each.
+/// Runs chaos scenarios one after the other until its time is up. Single-broker kill scenarios on
+/// the machine's own disk share one data directory, which ages with them. All others get a fresh
+/// one.
 public final class Campaign {
   private static final int SMALL_MEBIBYTES = 64;
   private static final int POWERED_MEBIBYTES = 512;
@@ -75,9 +76,9 @@ public final class Campaign {
   private final List<String> lasting;
   private int number;
 
-  /// What a story has before its brokers start.
+  /// The parts of a scenario that exist before its brokers start.
   ///
-  /// @param prefix how the names of its topics and groups begin
+  /// @param prefix the prefix of its topic and group names
   private record Setting(
       Kind kind,
       String prefix,
@@ -130,7 +131,7 @@ public final class Campaign {
     return figures;
   }
 
-  /// @return what was broken, or null if everything held
+  /// @return the first violation, or null if there was none
   @Nullable Violation play() throws IOException, InterruptedException {
     long end = System.nanoTime() + plan.seconds() * 1_000_000_000;
     do {
@@ -418,7 +419,7 @@ public final class Campaign {
     }
   }
 
-  /// Whoever ends the harness before its time ends the broker and the clients, and unmounts.
+  /// The shutdown hook: kills the brokers and clients, and unmounts the disks.
   void leaveNothing() {
     ProcessHandle.current()
         .descendants()

@@ -1,6 +1,6 @@
 package barnabas.chaos;
 
-/// What a story tells.
+/// The kinds of chaos scenario.
 enum Kind {
   KILLS,
   FULL,

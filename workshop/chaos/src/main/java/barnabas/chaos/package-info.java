@@ -1,4 +1,5 @@
-/// A real broker's process, ruined: killed, paused, short of room and with damaged files, while
-/// stock clients use it, and their history held against the simulator's checkers.
+/// Chaos tests against real broker processes. Brokers are killed, paused, starved of disk space and
+/// given corrupt files while kafka-clients and librdkafka use them. The simulator's checkers verify
+/// the clients' history. Start with [Campaign].
 @org.jspecify.annotations.NullMarked
 package barnabas.chaos;

@@ -27,9 +27,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/// The stock Java administrator: makes, grows, configures and deletes topics of his own, and trims
-/// the partitions of one that others use, one change after the other. A change whose outcome he is
-/// not told is open, and he leaves that topic alone.
+/// A workload for the Java admin client. It creates, expands, configures and deletes its own
+/// topics, and deletes records from one shared topic, one change at a time. If the outcome of a
+/// change is unknown, it stops using that topic.
 public final class Administrator extends Life {
   private static final int TOPICS_MAX = 8;
 
@@ -39,7 +39,7 @@ public final class Administrator extends Life {
   private final Set<String> unsure = new HashSet<>();
   private int made;
 
-  /// @param prefix how the names of his topics begin
+  /// @param prefix the prefix of its topic names
   Administrator(Stage stage, String prefix, Stage.Topic trimmed, SplittableRandom chance) {
     super(stage, "a0", chance);
     this.prefix = prefix;

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/// The clients of a story, with their topics and groups. Owned by the story.
+/// Creates, starts and stops the clients of a scenario, with their topics and groups. Owned by the
+/// scenario.
 public final class Cast {
   private static final long DRAIN_TIMEOUT_MS = 120_000;
   private static final String RANGE = "org.apache.kafka.clients.consumer.RangeAssignor";
@@ -38,8 +39,8 @@ public final class Cast {
     this.ledger = new Ledger(stage, "keys-" + prefix, chance.split());
   }
 
-  /// The topics of a story: one of three partitions, one whose segments roll often, one that is
-  /// trimmed.
+  /// The topics of a scenario: one with three partitions, one whose segments roll often, and one
+  /// for DeleteRecords.
   public static List<Stage.Topic> topics(String prefix, SplittableRandom chance) {
     Map<String, String> rolls =
         Map.of("segment.bytes", "1048576", "segment.ms", "" + (1_000 + chance.nextInt(9_000)));
@@ -78,7 +79,7 @@ public final class Cast {
     }
   }
 
-  /// What is kept of the story's keys.
+  /// The workload for the compacted topic.
   public Ledger ledger() {
     return ledger;
   }
@@ -118,7 +119,8 @@ public final class Cast {
     }
   }
 
-  /// Writers get all acknowledged, readers and groups read all, and everybody leaves.
+  /// Waits until all writes are acknowledged and all consumers have caught up, and stops the
+  /// clients.
   public void drain() throws InterruptedException {
     stage.witness().say("RUIN  ends; everybody comes to an end");
     readers.forEach(Player::settle);

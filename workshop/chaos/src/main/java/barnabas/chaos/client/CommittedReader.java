@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A read_committed consumer of all partitions, while they are written. Each life begins at some
-/// earlier offset, which is often in the middle of a transaction.
+/// A `read_committed` consumer that reads all partitions while they are written. Each client
+/// instance starts at an earlier offset, often in the middle of a transaction.
 public final class CommittedReader extends Life {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int OFFSETS_BACK_MAX = 2_000;

@@ -21,7 +21,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/// What the broker shows of transactions once their producers are gone. Owned by the story.
+/// Reads the final state of the transactional topics after their producers have stopped. Owned by
+/// the scenario.
 public record FinalRead(Stage stage, Admin admin) {
   private static final String OFFSETS = "__consumer_offsets";
   private static final Duration POLL = Duration.ofMillis(50);
@@ -60,7 +61,8 @@ public record FinalRead(Stage stage, Admin admin) {
     return contents;
   }
 
-  /// Looks where readers don't: at the coordinator's transactions, and at those with offsets.
+  /// Checks for open transactions that consumers cannot see: at the coordinator, and in the offsets
+  /// topic.
   public void requireAllEnded() throws InterruptedException {
     long deadline = System.nanoTime() + HANGING_NANOS;
     for (List<TransactionListing> open = open(); !open.isEmpty(); open = open()) {

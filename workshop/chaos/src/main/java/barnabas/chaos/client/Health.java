@@ -23,13 +23,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Looks at a cluster as its operator would, with stock clients. Owned by the story.
+/// Checks a cluster's health with the standard Java clients, as an operator would. Owned by the
+/// scenario.
 public final class Health {
   public static final String TOPIC = "probe";
   private static final int TIMEOUT_MS = 90_000;
   private static final int PAUSE_MS = 500;
 
-  /// One good answer may come from a node that has not heard of the last fault yet.
+  /// A single good response may come from a node that has not noticed the last fault yet.
   private static final int GOOD_LOOKS = 2;
 
   private final Stage stage;

@@ -15,8 +15,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.errors.RetriableException;
 
-/// The stock Java consumer as a member of a group, who comes, commits and goes. What it was given
-/// it has consumed before it commits.
+/// A Java consumer that repeatedly joins a group, commits and leaves. It processes all polled
+/// records before it commits.
 final class JavaMember extends Life {
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -40,7 +40,7 @@ final class JavaMember extends Life {
     this.assignor = assignor;
   }
 
-  /// How a life commits.
+  /// How a client instance commits.
   private enum Commits {
     SYNC,
     ASYNC,

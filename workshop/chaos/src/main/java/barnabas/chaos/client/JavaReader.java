@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// The stock Java consumer, assigned to all partitions of one topic. Each life begins at the
-/// beginning, or at an offset that an earlier one has come to.
+/// A Java consumer that is assigned all partitions of one topic. Each client instance starts at the
+/// beginning, or at an offset that an earlier instance has reached.
 public final class JavaReader extends Life {
   private static final Duration POLL = Duration.ofMillis(200);
 

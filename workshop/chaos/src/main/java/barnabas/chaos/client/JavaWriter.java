@@ -15,15 +15,15 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// The stock Java producer, idempotent or not, with drawn settings in each life. Some lives end
-/// with all acknowledged, some in the midst of it.
+/// A Java producer, idempotent or not, with random settings for each client instance. Some
+/// instances flush before they close, and some close with records in flight.
 final class JavaWriter extends Life {
   private static final String[] CODECS = {"none", "gzip", "snappy", "lz4", "zstd"};
   private static final Duration LAST_FLUSH = Duration.ofSeconds(60);
 
   private final boolean idempotent;
 
-  /// How many records of this life were not acknowledged yet.
+  /// The number of unacknowledged records of the current instance.
   private volatile AtomicLong open = new AtomicLong();
 
   JavaWriter(Stage stage, String name, boolean idempotent, SplittableRandom chance) {

@@ -28,8 +28,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Takes down all that the broker shows of a story, with a reader and an administrator who took no
-/// part in it. Owned by the story, which lets nothing else happen meanwhile.
+/// Reads the final state of a scenario's topics and groups, with a consumer and an admin client
+/// that took no part in it. Owned by the scenario, which starts no other work meanwhile.
 public final class LastLook implements AutoCloseable {
   private static final String PROMISE = "a healed broker answers";
   private static final long READ_TIMEOUT_MS = 180_000;
@@ -39,7 +39,7 @@ public final class LastLook implements AutoCloseable {
   private final String prefix;
   private final SplittableRandom chance;
 
-  /// @param prefix how the names of the story's topics and groups begin
+  /// @param prefix the prefix of the scenario's topic and group names
   public LastLook(String bootstrap, String prefix, SplittableRandom chance) {
     this.bootstrap = bootstrap;
     this.prefix = prefix;
@@ -171,7 +171,7 @@ public final class LastLook implements AutoCloseable {
     return offsets;
   }
 
-  /// Appends a record of nobody's.
+  /// Appends a record that the checkers do not track.
   ///
   /// @return its offset
   public long append(TopicPartition place) throws InterruptedException {

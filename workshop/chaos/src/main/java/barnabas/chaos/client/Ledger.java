@@ -21,11 +21,11 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/// The stock Java producer on a compacted topic of few keys, of which it is the only writer, and
-/// what it knows of each: compaction keeps the latest value of a key, resurrects none, and leaves
-/// every other record at its offset.
+/// A Java producer that is the only writer of a compacted topic with few keys. It verifies that
+/// compaction keeps the latest value of each key, restores no deleted key, and moves no record to
+/// another offset.
 ///
-/// An entry's number is in its header, so that the mark of a deletion has one too.
+/// Each record's number is in a header, so that tombstones have one too.
 public final class Ledger extends Life {
   static final int PARTITIONS = 2;
 
@@ -49,7 +49,7 @@ public final class Ledger extends Life {
     }
   }
 
-  /// @param deletes whether it is the mark of a deletion
+  /// @param deletes whether it is a tombstone
   private record Entry(int key, boolean deletes) {}
 
   Map<String, String> configs() {

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
-/// A client of librdkafka. Each life is a process; some are ended, some are killed.
+/// A librdkafka producer or consumer. Each client instance is a separate process, which is either
+/// stopped cleanly or killed.
 final class LibrdkafkaPlayer extends Life {
   private static final String[] CODECS = {"none", "gzip", "snappy", "lz4", "zstd"};
   private static final long END_TIMEOUT_MS = 75_000;
@@ -23,7 +24,7 @@ final class LibrdkafkaPlayer extends Life {
 
   private final Role role;
 
-  /// What was sent in this life and not answered yet.
+  /// The unacknowledged records of the current instance.
   private volatile Map<Long, Place> open = new ConcurrentHashMap<>();
 
   private final Map<TopicPartition, Long> next = new ConcurrentHashMap<>();

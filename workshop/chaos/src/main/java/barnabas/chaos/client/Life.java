@@ -4,7 +4,7 @@ import barnabas.chaos.process.Stage;
 import barnabas.sim.check.Violation;
 import java.util.SplittableRandom;
 
-/// What all players of this process have in common: a thread that lives one life after the other.
+/// Base class of the workloads: a thread that runs one client instance after the other.
 public abstract class Life implements Player {
   final Stage stage;
   final SplittableRandom chance;
@@ -36,12 +36,12 @@ public abstract class Life implements Player {
     }
   }
 
-  /// One life: with a new client, until [#isOver] says so.
+  /// Runs one client instance until [#isOver] returns true.
   ///
-  /// @param session the name of this life
+  /// @param session the instance's name
   abstract void live(String session);
 
-  /// Whether a life ends that was to last until then.
+  /// Whether an instance with this deadline should stop now.
   final boolean isOver(long untilNanos) {
     return stopping || (!settling && System.nanoTime() > untilNanos);
   }

@@ -3,18 +3,18 @@ package barnabas.chaos.client;
 import barnabas.client.TopicPartition;
 import java.util.Map;
 
-/// A client that uses the broker while it is being ruined, in one life after the other, on threads
-/// of its own.
+/// A workload that uses the broker during faults. It runs on its own threads and replaces its
+/// client instance repeatedly.
 public interface Player {
   String name();
 
   void start();
 
-  /// Lets the life that it lives be its last: it goes on, and brings what it began to an end.
+  /// Makes the current client instance the last one. It keeps running and finishes its work.
   void settle();
 
-  /// Whether it has read all that there is up to these offsets, of what it is to read; whether all
-  /// is acknowledged that it was given to write.
+  /// Whether a consumer has read its partitions up to these offsets, or all of a producer's records
+  /// are acknowledged.
   boolean done(Map<TopicPartition, Long> ends);
 
   /// Asks it to end.

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 
-/// What a partition with damage shows: the records that can be read, and the offsets whose fetch
-/// the broker refuses.
+/// The result of reading a corrupt partition: the readable records, and the offsets at which the
+/// broker rejects a fetch.
 ///
 /// @param values by offset
 public record Survey(SortedMap<Long, Long> values, SortedSet<Long> refused) {

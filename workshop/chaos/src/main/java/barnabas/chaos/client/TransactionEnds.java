@@ -8,8 +8,9 @@ import barnabas.wire.EndTxnResponse;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Watches EndTxn on the wire: counts which protocol the clients really speak, and lets a kill be
-/// aimed at the few ms between a decision and its markers. Shared by the witness and the story.
+/// Observes EndTxn requests on the wire. It counts which transaction protocol the clients really
+/// use, and lets a kill target the few milliseconds between the decision and its markers. Shared by
+/// the history recorder and the scenario.
 public final class TransactionEnds implements Checker {
   public static final String VERSION_2 = "EndTxn of transaction.version 2";
   public static final String OLDER = "EndTxn of the older protocol";

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/// What transactional producers did and what read_committed consumers read, and the verdict on it.
-/// Shared by all threads of a story. Clients report through pipes of their own, in no common order,
-/// so nothing is judged before the end.
+/// Records what transactional producers did and what `read_committed` consumers read, and verifies
+/// it. Shared by all threads of a scenario. Clients report through separate pipes, in no global
+/// order, so verification waits until the end.
 ///
-/// A record is known by its key, `TRANSACTION:INDEX`. The key of a copy goes on with `<` and the
-/// key of its original.
+/// A record is identified by its key, `TRANSACTION:INDEX`. The key of a copy continues with `<` and
+/// the key of its original.
 public final class TransactionHistory {
   static final String WHOLE = "a transaction is visible as a whole or not at all";
   static final String ONCE = "nothing is doubled";

@@ -23,9 +23,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Transactional producers of kafka-clients in a process of their own, so that they can be killed.
-/// Arguments and printed lines are those of the writer and the copier of `transactions.py`. Each
-/// object is owned by a thread.
+/// Runs transactional kafka-clients producers in a separate process, so that they can be killed.
+/// Its arguments and output match the writer and the copier of `transactions.py`. Each instance is
+/// owned by one thread.
 public final class TransactionalClient {
   private static final int WRITERS = 3;
   private static final int RECORDS_MAX = 12;

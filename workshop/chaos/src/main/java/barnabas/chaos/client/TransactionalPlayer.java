@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// A transactional writer or copier. Each life is a process that ends by SIGKILL. Some are paused
-/// before, beyond their transaction's and their session's time, and some meet a rival with the same
-/// transactional id.
+/// A transactional writer or copier workload. Each client instance is a process that ends by
+/// SIGKILL. Some are first paused beyond their transaction and session timeouts, and some compete
+/// with a second process that has the same transactional id.
 public final class TransactionalPlayer extends Life {
   public static final int TIMEOUT_MS = 4_000;
 

@@ -8,14 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// A file that takes up the room of a disk.
+/// A file that fills a disk.
 record Ballast(Path file) {
   private static final int PIECE_BYTES = 1 << 16;
 
   /// The rest is only allocated, which takes no time.
   private static final int WRITTEN_BYTES_MAX = 16 << 20;
 
-  /// Takes all room of the folder's disk but for some bytes.
+  /// Fills the folder's disk, leaving `leave` bytes free.
   static Ballast put(Path folder, long leave) throws IOException, InterruptedException {
     Path file = folder.resolve("ballast");
     long bulk = Files.getFileStore(folder).getUsableSpace() - leave - WRITTEN_BYTES_MAX;

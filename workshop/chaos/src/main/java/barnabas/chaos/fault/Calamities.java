@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// What may befall a broker, by the ground that its data lies on. Owned by the story.
+/// The faults for a single broker, depending on the kind of storage that holds its data. Owned by
+/// the scenario.
 public final class Calamities {
   public static final String POWER_CUTS = "power cuts of a real file system";
 
@@ -36,7 +37,7 @@ public final class Calamities {
     this.chance = chance;
   }
 
-  /// All that may happen on a ground.
+  /// The faults that are possible on this storage.
   public List<Calamity> on(Ground ground) {
     List<Calamity> all = new ArrayList<>();
     all.add(new Calamity("kill", 60, killer::killAndStart));
@@ -57,7 +58,7 @@ public final class Calamities {
     return all;
   }
 
-  /// A topic takes all room, until it is deleted.
+  /// A topic fills the disk, and is then deleted.
   private void flood() throws IOException, InterruptedException {
     String topic = "flood-" + ++floods;
     witness.ruin(topic + " takes all room");
@@ -77,7 +78,7 @@ public final class Calamities {
     wiretap.reset();
   }
 
-  /// Files that can be made anew are damaged while the broker is down.
+  /// Corrupts files that recovery can rebuild, while the broker is down.
   private void rot(Path data) throws IOException, InterruptedException {
     killer.kill();
     for (String done : new Rot(data, chance).damageRebuildable(1 + chance.nextInt(4))) {
@@ -98,8 +99,8 @@ public final class Calamities {
     killer.serve();
   }
 
-  /// Every file and folder takes no change for a while. What has failed stays failed until the
-  /// broker is started again.
+  /// Makes all files and folders immutable for a while. What has failed stays failed until the
+  /// broker restarts.
   private void makeReadOnly(Path data) throws IOException, InterruptedException {
     int ms = chance.nextInt(READ_ONLY_MS_MAX);
     witness.ruin("nothing can be written for " + ms + " ms");
@@ -113,8 +114,8 @@ public final class Calamities {
     killer.killQuietly();
   }
 
-  /// Ballast takes nearly all the room; the broker may be killed and started meanwhile. It goes on
-  /// by itself once there is room again.
+  /// Fills the disk almost completely, and may restart the broker meanwhile. The broker must resume
+  /// by itself once there is free space again.
   private void fill(Ground.SmallDisk disk) throws IOException, InterruptedException {
     int left = chance.nextInt(3) == 0 ? 0 : chance.nextInt(600_000);
     witness.ruin("the disk is full but for " + left + " bytes");

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Something that befalls the broker. When it is over the broker serves, or will by itself.
+/// A fault that a scenario can inject. Afterwards the broker is serving, or will recover by itself.
 ///
-/// @param weight how often it comes, beside others
+/// @param weight its relative frequency
 public record Calamity(String name, int weight, Deed deed) {
-  /// One of them, by their weights.
+  /// Picks a random fault, by weight.
   static Calamity draw(List<Calamity> calamities, SplittableRandom chance) {
     int draw = chance.nextInt(calamities.stream().mapToInt(Calamity::weight).sum());
     int index = 0;
@@ -18,7 +18,7 @@ public record Calamity(String name, int weight, Deed deed) {
     return calamities.get(index);
   }
 
-  /// How it is done.
+  /// Injects the fault.
   public interface Deed {
     void strike() throws IOException, InterruptedException;
   }

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 
-/// Several nodes as the target of a story. Between two calamities it mostly waits until they have
-/// recovered, and then counts what they do without a reason. Owned by the story.
+/// A multi-node cluster as the target of faults. Between faults it usually waits for recovery, and
+/// then counts the elections and fencings that occur without a fault. Owned by the scenario.
 public final class Cluster implements Target {
   public static final String FENCINGS = "fencings";
   static final String ELECTIONS = "elections of a controller";
@@ -48,7 +48,7 @@ public final class Cluster implements Target {
     return health;
   }
 
-  /// Whether it had recovered from the last calamity when the present one began.
+  /// Whether it had recovered from the previous fault when the current one began.
   boolean wasWhole() {
     return wasWhole;
   }

@@ -16,9 +16,9 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/// What may befall a cluster. While one node has a fault, the others must take writes for all
-/// partitions. With faults of several nodes, the cluster need only recover and lose nothing. Owned
-/// by the story.
+/// The faults for a cluster. While one node is faulty, the others must accept writes for all
+/// partitions. When several nodes are faulty, the cluster only has to recover without data loss.
+/// Owned by the scenario.
 public final class ClusterCalamities {
   private static final int SHORT_MS_MAX = 1_500;
   private static final int LONG_MS_MAX = 8_000;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A topic that takes all room of a disk. Owned by who lets it rise.
+/// A topic that fills a disk. Owned by its creator.
 final class Flood implements AutoCloseable {
   private static final int RECORD_BYTES = 200_000;
   private static final int REFUSALS = 4;
@@ -46,9 +46,9 @@ final class Flood implements AutoCloseable {
                 0));
   }
 
-  /// Writes until there is no room: an error is told, and the broker goes on.
+  /// Writes until the disk is full. The broker must return an error and keep running.
   ///
-  /// @return how many records it took
+  /// @return the number of records written
   long rise() throws InterruptedException {
     try {
       admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();

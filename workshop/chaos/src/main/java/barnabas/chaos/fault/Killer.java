@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Who ends the broker's process at random moments, and starts it again: SIGKILL while it serves,
-/// while it starts and while it is paused; SIGTERM; pauses by SIGSTOP. Owned by the story.
+/// A single broker as the target of faults. It sends SIGKILL (while the broker serves, starts or is
+/// paused), SIGTERM and SIGSTOP at random moments, and restarts the broker. Owned by the scenario.
 public final class Killer implements Target {
   public static final String KILLS = "kills";
   static final String KILLS_IN_START = "kills, of them while it started";
@@ -104,9 +104,9 @@ public final class Killer implements Target {
     broker.startAgain();
   }
 
-  /// Starts it where it may find no room, or something that it can't make good.
+  /// Starts the broker on a disk that may be full or corrupt.
   ///
-  /// @return whether it serves; if not it has refused that in one line
+  /// @return true if it serves, false if it refused to start with a one-line message
   public boolean serveOrRefuse() throws IOException, InterruptedException {
     launch();
     long ms = broker.awaitServing(START_TIMEOUT_MS);

@@ -4,8 +4,7 @@ import barnabas.chaos.process.Pause;
 import java.io.IOException;
 import java.util.List;
 
-/// A cluster that goes through a procedure once, however long that takes, in place of drawn
-/// calamities.
+/// A cluster that runs one operator procedure to completion, instead of random faults.
 public record OperatedCluster(Cluster cluster, Procedure procedure) implements Target {
   /// What an operator does with a cluster while its clients go on.
   public interface Procedure {

@@ -14,9 +14,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The committed records in the segments of one replica. Each replica compacts at its own times, so
-/// those of a compacted topic must agree on the offsets that both have, and on each key's last
-/// value.
+/// The committed records in one replica's segments. Replicas compact at different times, so those
+/// of a compacted topic must agree only on their common offsets and on each key's last value.
 final class ReplicaContent {
   static final String PROMISE = "replicas are the same";
   private static final int BATCH_BYTES_MAX = 64 << 20;

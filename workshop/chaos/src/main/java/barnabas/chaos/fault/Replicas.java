@@ -21,8 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Compares what the replicas of a partition have in their files. Clients only ever see the
-/// leader's.
+/// Compares the files of a partition's replicas, since clients see only the leader's data.
 public record Replicas(Admin admin, Machines machines, Figures figures) {
   public static final String COMPARED = "records compared between replicas";
 

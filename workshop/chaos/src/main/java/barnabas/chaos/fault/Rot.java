@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/// Damages files of a broker that is down. Owned by the story.
+/// Corrupts the files of a broker that is down. Owned by the scenario.
 public final class Rot {
   /// Behind the journal's two heads.
   public static final long RING_BEGIN = 8192;
@@ -25,9 +25,9 @@ public final class Rot {
     this.chance = chance;
   }
 
-  /// Damages some files that can be made anew from others.
+  /// Corrupts some files that recovery can rebuild.
   ///
-  /// @return what was done, in words
+  /// @return a description of each change
   public List<String> damageRebuildable(int count) throws IOException {
     List<Path> files = files(Rot::isRebuildable);
     List<String> done = new ArrayList<>();

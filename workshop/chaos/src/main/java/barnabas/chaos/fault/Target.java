@@ -3,11 +3,12 @@ package barnabas.chaos.fault;
 import java.io.IOException;
 import java.util.List;
 
-/// What a story ruins: one broker, or a cluster. It serves whenever one of these calls returns.
+/// The system under test: one broker or a cluster. It is serving whenever one of these methods
+/// returns.
 public sealed interface Target permits Killer, Cluster, OperatedCluster {
   void awaitServing() throws IOException, InterruptedException;
 
-  /// Lets one calamity after the other strike.
+  /// Injects one fault after the other.
   ///
   /// @param restMs the time between two of them, on average
   void play(List<Calamity> calamities, long untilNanos, int restMs)

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// The broker's process, started as a user starts it. Owned by the story.
+/// A broker process, started with the launcher as a user would. Owned by the scenario.
 public final class BrokerProcess implements AutoCloseable {
   private static final int PROBE_TIMEOUT_MS = 1_000;
   private static final int PROBE_PAUSE_MS = 5;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The key and trust files of a cluster that changes from one authority to another.
+/// The key and trust files of a cluster that migrates from one certificate authority to another.
 public record Certificates(Path folder, Authority old, Authority renewed) {
   public Certificates(Path folder) {
     this(folder, Authority.create("CN=old"), Authority.create("CN=renewed"));

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A client in a process of its own, spoken with in lines. Owned by its player.
+/// A client in a child process, controlled by text lines on its standard input and output. Owned by
+/// its workload.
 public final class ClientProcess implements AutoCloseable {
   public static final String PYTHON = "/usr/bin/python3";
   public static final String SCRIPT = "librdkafka.py";

@@ -3,7 +3,7 @@ package barnabas.chaos.process;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// Runs one of the system's commands.
+/// Runs an operating system command.
 public final class Command {
   private Command() {}
 

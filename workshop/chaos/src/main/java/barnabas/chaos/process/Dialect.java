@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Brings what clients of all versions say into the form that checkers read: topics by name, and
-/// committed offsets by group. It learns the names from the answers to Metadata. Shared by the
-/// connections of a story.
+/// Normalizes requests and responses of all versions for the checkers: topics by name, and
+/// committed offsets by group. It learns topic names from Metadata responses. Shared by the
+/// connections of a scenario.
 final class Dialect {
   private final Map<Uuid, String> names = new ConcurrentHashMap<>();
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a client wants to read over a connection: a request within a fetch session (KIP-227) names
-/// only what has changed since the last one. Owned by the connection's thread.
+/// Reconstructs full Fetch requests from the incremental ones of a fetch session (KIP-227), which
+/// list only the changes. Owned by the connection's thread.
 final class FetchSession {
   private final Map<TopicPartition, FetchRequest.FetchPartition> wanted = new TreeMap<>();
 

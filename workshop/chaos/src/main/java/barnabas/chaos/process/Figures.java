@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 
-/// What is counted over all stories. Shared by all threads.
+/// Counters and timings, accumulated over all scenarios. Shared by all threads.
 public final class Figures {
   private final Map<String, Long> counts = new TreeMap<>();
   private final Map<String, List<Long>> times = new TreeMap<>();
@@ -33,8 +33,8 @@ public final class Figures {
     times.computeIfAbsent(what, w -> new ArrayList<>()).add(ms);
   }
 
-  /// A client was told an error, which is its right. One that no client should know is told with
-  /// its place.
+  /// Counts an error that a client received. An exception that is not Kafka's is counted with its
+  /// source location.
   public void refused(Throwable refused) {
     boolean stated = refused instanceof KafkaException;
     StackTraceElement[] trace = refused.getStackTrace();

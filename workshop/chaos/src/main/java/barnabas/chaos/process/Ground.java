@@ -5,7 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Where the broker's data lies.
+/// The storage for a broker's data: a plain folder, a small tmpfs, or a file system whose power can
+/// be cut.
 public sealed interface Ground extends AutoCloseable {
   String SMALL = "small";
   String POWERED = "powered";

@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 
-/// Where a node listens. Only clients go through the wiretap.
+/// The listener addresses of one node. Only client traffic goes through the recording proxy.
 ///
-/// @param tap the address that clients are told
+/// @param tap the advertised address for clients
 public record Listeners(
     InetSocketAddress clients,
     String tap,

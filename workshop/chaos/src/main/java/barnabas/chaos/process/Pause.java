@@ -2,8 +2,8 @@ package barnabas.chaos.process;
 
 import java.util.concurrent.locks.LockSupport;
 
-/// Lets time pass. What befalls a real process befalls it at moments of the real clock, which
-/// nobody but the clock can tell of.
+/// Sleeps in real time. Faults of real processes are timed by the clock, so there is no condition
+/// to wait for.
 public final class Pause {
   private Pause() {}
 

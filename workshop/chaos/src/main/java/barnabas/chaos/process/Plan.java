@@ -5,15 +5,15 @@ import java.nio.file.Path;
 /// The options of a chaos run.
 ///
 /// @param home the folder of the broker's launcher
-/// @param earlier the launcher of the release that upgrades begin with; empty if there is none
-/// @param folder takes everything that it leaves behind
-/// @param only the kinds of story that are played in turn, with commas; empty for all
-/// @param nodes of a cluster, 3 or 5; 0 to draw it
-/// @param faults chooses those of a cluster, see `ClusterCalamities.named`
-/// @param seconds how long it takes, drains included, about
-/// @param storySeconds how long the clients of a story are ruined
-/// @param restMs how long the broker is left alone between two things that befall it, on average
-/// @param pauseMs how long writers rest between bursts, on average
+/// @param earlier the launcher of the release that upgrades start from; empty if there is none
+/// @param folder the folder for all data and logs
+/// @param only the kinds of scenario to run in turn, separated by commas; empty for all
+/// @param nodes the cluster size, 3 or 5; 0 for random
+/// @param faults selects the cluster faults, see `ClusterCalamities.named`
+/// @param seconds the approximate total duration
+/// @param storySeconds how long faults are injected in each scenario
+/// @param restMs the average time between two faults
+/// @param pauseMs the average pause of producers between bursts
 public record Plan(
     Path home,
     String earlier,

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Puts nodes and consumers into racks, if the story has any, and watches on the wire that
-/// consumers are sent to their own rack and get records there (KIP-392). Shared by the witness and
-/// the players.
+/// Assigns racks to nodes and consumers, if the scenario uses racks. It checks on the wire that
+/// consumers are redirected to their own rack and get records there (KIP-392). Shared by the
+/// history recorder and the workloads.
 public final class Racks implements Checker {
   private static final String PROMISE = "consumers read in their rack";
   private static final int COUNT = 3;

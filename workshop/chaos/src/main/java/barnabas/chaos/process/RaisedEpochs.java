@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Notes which producers of librdkafka send anew, under a higher epoch, what they sent before and
-/// heard nothing of: that is their choice, and no broker can know such a batch again. Owned by the
-/// witness.
+/// Detects librdkafka producers that resend an unanswered batch with a higher epoch. No broker can
+/// recognize such a batch as a duplicate, so the checkers must allow it. Owned by the history
+/// recorder.
 final class RaisedEpochs implements Checker {
   private final Topics topics;
   private final Figures figures;

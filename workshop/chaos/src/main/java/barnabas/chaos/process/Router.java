@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A network namespace for each node, with this process's namespace as the router between them. A
-/// cut link drops packets without a word to either end. Needs root. Owned by the story.
+/// Gives each node a network namespace, and routes between them in this process's namespace. A cut
+/// link drops packets silently. Needs root. Owned by the scenario.
 ///
-/// The namespaces have no names: each lives as long as a process that waits for the end of its
-/// input, so nothing stays behind however this process ends.
+/// The namespaces are anonymous. Each exists as long as a holder process that waits for the end of
+/// its input, so nothing is left behind however this process ends.
 public final class Router implements AutoCloseable {
   /// `./check ruin` sets it where it could give this process a network namespace of its own.
   private static final String PERMITTED = "ruin.namespace";

@@ -7,12 +7,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
-/// What the players of a story share.
+/// The state that the workloads of a scenario share.
 ///
 /// @param bootstrap where the broker is reached
 /// @param replicas the replication factor of all topics, or -1 for the cluster's default
-/// @param folder takes what clients print
-/// @param pauseMs how long writers rest between bursts, on average
+/// @param folder the folder for client output
+/// @param pauseMs the average pause of producers between bursts
 public record Stage(
     Witness witness,
     Figures figures,

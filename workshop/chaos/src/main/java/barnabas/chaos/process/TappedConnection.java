@@ -24,7 +24,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// One client's connection, from both sides. Two threads pass its bytes on, one each way.
+/// One client connection through the recording proxy. Two threads forward its bytes, one in each
+/// direction.
 final class TappedConnection {
   /// What checkers look into; the rest is only counted.
   private static final Set<ApiKey> HEARD =
@@ -81,7 +82,7 @@ final class TappedConnection {
     }
   }
 
-  /// What hears the frames that pass in one direction.
+  /// Receives the frames of one direction.
   private interface Ear {
     void heard(ByteBuffer frame);
   }

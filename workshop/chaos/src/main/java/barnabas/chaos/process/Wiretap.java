@@ -12,9 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/// What clients connect to instead of the broker: passes every byte on, both ways, and tells the
-/// witness of every request before the broker has the last byte of it, and of every answer before
-/// the client has. Owned by the story.
+/// A recording proxy between clients and brokers. It forwards all bytes, and reports each request
+/// and response to the [Witness] before the receiver gets its last byte. Owned by the scenario.
 public final class Wiretap implements AutoCloseable {
   /// The id of clients whose requests the checkers are not to look into.
   public static final String UNHEARD = "unheard";

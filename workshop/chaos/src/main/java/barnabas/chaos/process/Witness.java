@@ -24,9 +24,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Brings what the clients of a story see into one order, tells it to the checkers, and writes it
-/// down. Shared by all threads of a story; the first violation is kept, and nothing is checked
-/// behind it.
+/// Puts the observations of a scenario's clients into one order, passes them to the checkers, and
+/// logs them. Shared by all threads of a scenario. It keeps the first violation and checks nothing
+/// after it.
 public final class Witness implements AutoCloseable {
   private static final int TAIL_LINES = 40;
 
@@ -41,9 +41,9 @@ public final class Witness implements AutoCloseable {
   private long nowNanos;
   private @Nullable Violation violation;
 
-  /// @param events the file that takes every event, in words
-  /// @param schedule takes what befalls the broker
-  /// @param chosen gives the checkers
+  /// @param events the file that logs every event
+  /// @param schedule the log of injected faults
+  /// @param chosen creates the checkers
   public Witness(
       Path events, PrintStream schedule, Figures figures, Function<Topics, List<Checker>> chosen)
       throws IOException {
@@ -153,13 +153,13 @@ public final class Witness implements AutoCloseable {
     tell(() -> words, _ -> {});
   }
 
-  /// Notes what befalls the broker, also in the campaign's schedule.
+  /// Logs a fault, in the campaign's schedule too.
   public synchronized void ruin(String words) {
     say("RUIN  " + words);
     schedule.println(tail.getLast());
   }
 
-  /// A promise was seen broken by somebody else than the checkers.
+  /// Records a violation that was detected outside the checkers.
   public synchronized void broken(Violation found) {
     if (violation == null) {
       violation = found;

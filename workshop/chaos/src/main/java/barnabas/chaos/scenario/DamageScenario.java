@@ -18,10 +18,10 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// After some kills a broker's files are damaged while it is down, one after the other, each time
-/// in a fresh copy of what it left behind. What can be made anew must be as before; damaged records
-/// are refused and never served, with all around them readable and no offset given twice; damaged
-/// metadata is refused in one line. Owned by the campaign.
+/// Tests recovery from corrupt files. After some kills, each round corrupts files in a fresh copy
+/// of the stopped broker's data. Files that can be rebuilt must make no difference. Corrupt records
+/// must be rejected and never served, their neighbours must stay readable, and no offset may be
+/// reused. Corrupt metadata must stop the start with a one-line message. Owned by the campaign.
 public record DamageScenario(
     Stage stage,
     Cast cast,

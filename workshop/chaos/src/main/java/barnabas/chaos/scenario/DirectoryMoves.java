@@ -15,9 +15,9 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Moves a node's replicas of the players' topics to each of its log directories in turn, with the
-/// stock administrator. The node is killed during a throttled copy, and again about when the copies
-/// take over.
+/// Moves a node's replicas of the workload topics to each of its log directories in turn, with the
+/// Java admin client. The node is killed during a throttled copy, and again at about the time of
+/// the switch.
 record DirectoryMoves(Operator operator, Machine node) {
   private static final ConfigEntry SLOW =
       new ConfigEntry("replica.alter.log.dirs.io.max.bytes.per.second", "10000");

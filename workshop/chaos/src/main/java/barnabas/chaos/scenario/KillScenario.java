@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// A broker or a cluster suffers calamities while clients of all kinds use it; then they come to an
-/// end, all that it shows is held against what they saw, and once more after a last restart. Owned
+/// Injects faults into a broker or a cluster while all kinds of clients use it. Then it stops the
+/// clients and compares the final state with their history, before and after a last restart. Owned
 /// by the campaign.
 public record KillScenario(
     Stage stage,

@@ -8,7 +8,7 @@ import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.util.List;
 
-/// Three nodes in three racks go through each command that moves replicas, with kills in between.
+/// Runs each reassignment command on three nodes in three racks, and kills nodes in between.
 public record Moves(Operator operator) implements OperatedCluster.Procedure {
   @Override
   public void run() throws IOException, InterruptedException {

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Changes a cluster with `barnabas cluster` of today's release. Owned by the story.
+/// Changes a cluster with the current release's `barnabas cluster` command. Owned by the scenario.
 public record Operator(
     Stage stage,
     Cluster cluster,

@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Where replicas and votes are, as the stock administrator sees it. Nodes hear of a change one
-/// after the other, so what is required is waited for.
+/// Reads replica assignments and voters through the Java admin client. Nodes learn of a change at
+/// different times, so each check waits for its condition.
 public record Placement(Stage stage, Admin admin, Health health) {
   /// Of the topics that the players write to.
   Map<TopicPartition, List<Integer>> replicas() throws InterruptedException {

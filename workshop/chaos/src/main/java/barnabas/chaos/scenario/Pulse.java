@@ -15,9 +15,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// The stock Java producer with its defaults, which writes to each partition of the probe's topic
-/// at a steady pace, and notes the longest time in which one of them acknowledged nothing. Shared
-/// by its own thread, the producer's and the story.
+/// A Java producer with default settings that writes steadily to each partition of the probe topic,
+/// and measures the longest gap between a partition's acknowledgements. Shared by its own thread,
+/// the producer's thread and the scenario.
 final class Pulse {
   private static final long INTERVAL_NANOS = 20_000_000;
 

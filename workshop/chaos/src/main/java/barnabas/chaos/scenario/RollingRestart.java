@@ -5,7 +5,7 @@ import barnabas.chaos.process.Machines.Machine;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 
-/// Each node replaces its own process, as `barnabas cluster restart` asks it to.
+/// Runs `barnabas cluster restart`, in which each node replaces its own process.
 public record RollingRestart(Operator operator) implements OperatedCluster.Procedure {
   private static final String STARTED = "listens at";
 

@@ -2,11 +2,11 @@ package barnabas.chaos.scenario;
 
 import java.io.IOException;
 
-/// What a broker and its clients go through.
+/// One chaos test: a workload, the faults injected during it, and the final checks.
 public sealed interface Scenario permits KillScenario, DamageScenario, TransactionScenario {
-  /// @param seconds how long it lasts, without its end
-  /// @param restMs how long the broker is left alone between two things that befall it, on average
-  /// @throws barnabas.sim.check.Violation if a promise was broken that no checker looks at
+  /// @param seconds the duration, without the final checks
+  /// @param restMs the average time between two faults
+  /// @throws barnabas.sim.check.Violation if a check outside the checkers fails
   void play(long seconds, int restMs) throws IOException, InterruptedException;
 
   /// Ends its clients at once, after a violation.

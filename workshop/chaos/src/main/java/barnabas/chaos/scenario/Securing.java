@@ -26,11 +26,12 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 
-/// A plain cluster is secured in three rolling restarts: brokers by SCRAM over TLS, controllers by
-/// their certificates. Then it changes its authority without a restart. Nodes are killed while the
-/// cluster is mixed. Owned by the story.
+/// Secures a plaintext cluster in three rolling restarts: brokers with SCRAM over TLS, controllers
+/// with certificates. Then it changes the certificate authority without a restart. Nodes are killed
+/// while the cluster is mixed. Owned by the scenario.
 ///
-/// The checked clients stay on their plain listener, where the wiretap can read them.
+/// The checked clients stay on the plaintext listener, where the recording proxy can read their
+/// traffic.
 public final class Securing implements OperatedCluster.Procedure {
   private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
   private static final String USER = "pulse";

@@ -22,7 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// What clients find of the folder that the first release wrote, which `workshop/releases` keeps.
+/// The records and committed offsets that clients read from the first release's data folder, which
+/// `workshop/releases` keeps.
 ///
 /// @param values by partition and offset, or by partition and key where that is compacted
 /// @param offsets by group
@@ -44,7 +45,7 @@ public record StoredFolder(
         ClientProcess.PYTHON, "-m", "zipfile", "-e", "" + home.resolve(ARCHIVE), "" + folder);
   }
 
-  /// The checkers don't hear this, because they never saw it written.
+  /// Bypasses the checkers, because they never saw these records written.
   static StoredFolder read(Stage stage) throws InterruptedException {
     var found = new StoredFolder(new TreeMap<>(), new TreeMap<>());
     Map<String, Object> settings = Administrator.settings(stage.bootstrap(), Wiretap.UNHEARD);

@@ -29,9 +29,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/// Writers commit and abort transactions in one topic, a group copies it to another exactly once,
-/// and readers follow both, while broker and clients are killed. Then [TransactionHistory] judges a
-/// final read, and another one after a last kill. Owned by the campaign.
+/// Tests transactions while brokers and clients are killed. Producers commit and abort transactions
+/// in one topic, a group copies that topic to another exactly once, and consumers read both.
+/// [TransactionHistory] then verifies a final read, and another after a last kill. Owned by the
+/// campaign.
 public final class TransactionScenario implements Scenario {
   private static final int PARTITIONS = 3;
   private static final int AIMED_WEIGHT = 100;

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A cluster of an earlier release is upgraded, taken back, upgraded again and finalized. On the
-/// way, each node of the mixed cluster is killed once.
+/// Upgrades a cluster from an earlier release, rolls it back, upgrades it again and finalizes the
+/// upgrade. Each node is killed once while the versions are mixed.
 ///
 /// @param earlier the launcher of that release
 public record Upgrade(Operator operator, String earlier) implements OperatedCluster.Procedure {
