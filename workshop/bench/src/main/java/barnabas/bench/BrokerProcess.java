@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A broker's running process, with what the kernel charges it for.
+/// A running broker process, with its CPU, memory and I/O usage as the kernel reports it.
 final class BrokerProcess implements AutoCloseable {
   private static final int STOP_SECONDS_MAX = 120;
 

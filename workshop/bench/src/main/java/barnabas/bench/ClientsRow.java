@@ -9,12 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Kafka's Java clients with their defaults: one producer at a steady rate, and groups that each
-/// read all of it.
+/// Measures end-to-end latency with Kafka's Java clients at their defaults: one producer at a
+/// steady rate, and several groups that each consume all records.
 record ClientsRow(String name, int recordsPerSecond, int groups) implements Row {
   private static final int PARTITIONS = 6;
 
-  /// The last thousandth is told by many records only.
+  /// The 99.9th percentile needs many records.
   private static final int TIMES_AS_LONG = 3;
 
   @Override

@@ -25,7 +25,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/// Three running nodes of one contender, each a broker and a voter. Their ids begin at 1.
+/// A running three-node cluster of one contender. Each node is a broker and a voter. Node ids start
+/// at 1.
 final class Cluster implements AutoCloseable {
   static final int NODES = 3;
 

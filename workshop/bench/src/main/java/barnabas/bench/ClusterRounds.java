@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
-/// Puts a cluster of each contender through the rows, one cluster after the other: three idle nodes
-/// would take CPU time from those that are measured. Loads come first, after a round that does not
-/// count, because a node that was killed begins cold.
+/// Runs the cluster benchmarks for each contender, one cluster at a time, because three idle nodes
+/// would take CPU time from the measured ones. Load benchmarks come first, after a warm-up round,
+/// because a killed node restarts cold.
 record ClusterRounds(Options options, Path scratch, Results results) {
   private static final int LOG_LINES = 30;
 

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
-/// One load on a cluster, or one fault of it, and the figures that it shows.
+/// One benchmark of a cluster, under a load or a fault. It is a row of the results table.
 sealed interface ClusterRow permits ReplicationRow, MoveRow, FailOverRow, ManyPartitionsRow {
   /// In the table and for `--rows`.
   String name();
 
-  /// Measures it once, on a cluster that is whole.
+  /// Measures it once, on a healthy cluster.
   ///
-  /// @return what is said of it, by the words of the table, unit included
+  /// @return the results by their labels in the table, which include the unit
   Map<String, Double> measure(Cluster cluster, Options options, int round)
       throws IOException, InterruptedException, ExecutionException;
 

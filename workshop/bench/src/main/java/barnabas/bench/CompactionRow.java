@@ -10,11 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Compaction of a log in which most values are old, and what it does to a producer beside it.
+/// Measures the compaction of a log in which most values are obsolete, and its effect on a
+/// concurrent producer.
 ///
-/// The log is written first and then becomes a compacted one. The clock starts when the broker
-/// begins to read it, since brokers look for work now and then only, and stops when most of it is
-/// gone.
+/// The log is written first, and then switched to compaction. Brokers look for work only
+/// periodically, so timing starts when the broker begins to read the log. It stops when most of the
+/// log is gone.
 final class CompactionRow implements Row {
   private static final int REQUESTS = 100;
   private static final int KEYS_EACH = 900;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A broker that can be started: its name in the table and the command that becomes its process.
+/// A broker under comparison: its name in the results table and the command that starts it.
 ///
 /// @param isSynced whether an acknowledged record is on the disk
 /// @param prepare commands to run before a first start in an empty folder

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/// One load at several sizes: shows whether a broker's cost grows faster than its work.
+/// One load at several sizes, to show whether a broker's cost grows faster than its work.
 ///
-/// @param axis what grows
-/// @param unit the figure of the rows that is the cost
+/// @param axis the parameter that varies
+/// @param unit the label of the result that is plotted as the cost
 record Curve(String load, String axis, String unit, List<Point> points) {
 
   record Point(int size, Row row) {}

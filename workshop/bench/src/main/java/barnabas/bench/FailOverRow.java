@@ -11,9 +11,9 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Kills a node under load, and takes the longest gap in the acknowledgements that each client
-/// sees. The node leads a third of the partitions, and coordinates the group and the transaction.
-/// It stays down until all clients have gone on.
+/// Kills a node under load, and measures the longest gap between acknowledgements for each client.
+/// The node leads a third of the partitions, and is the group and transaction coordinator. It stays
+/// down until all clients have resumed.
 ///
 /// @param controller whether the node is the controller too
 record FailOverRow(String name, boolean controller) implements ClusterRow {
@@ -103,7 +103,7 @@ record FailOverRow(String name, boolean controller) implements ClusterRow {
     }
   }
 
-  /// Tries names until the node decides on the errand.
+  /// Tries names until the given node is the request's coordinator.
   private static Repeater at(int node, IntFunction<RepeatedRequest> named)
       throws InterruptedException, ExecutionException {
     for (int name = 0; name < NAMES_MAX; name++) {

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Consumers that read what lies in the page cache, from all over the log.
+/// Measures fetches from the page cache, at offsets spread over the log.
 ///
 /// @param bytes of a fetch, of all its partitions together
 record FetchRow(String name, int connections, int partitions, int bytes) implements Row {

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// A crowd of clients begins full handshakes at the same moment, while one that is connected
-/// fetches at a steady rate. Its latency counts from when a fetch was due.
+/// Measures many simultaneous full TLS handshakes, and their effect on a connected client that
+/// fetches at a steady rate. Its latency is measured from each fetch's scheduled time.
 record HandshakesRow() implements Row {
   static final int CROWD = 1_000;
   private static final long PERIOD_NANOS = 5_000_000;

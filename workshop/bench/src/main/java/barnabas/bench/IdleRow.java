@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What a broker takes while nobody asks for anything, with partitions that were written to.
+/// Measures the CPU and memory usage of an idle broker whose partitions have been written to.
 final class IdleRow implements Row {
   private static final int PARTITIONS = 1_000;
   private static final int TIMES_AS_LONG = 4;

@@ -21,13 +21,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Measures how appends are made durable, with the broker's own logs on a real disk and neither
-/// network nor protocol: each file synced by itself, everything through the journal, or large
-/// batches past it. Prints what [ADR 2](../../../../../../../docs/adr/0002-journal.md) decides on.
+/// Compares three ways to make appends durable: syncing each file, writing everything through the
+/// journal, and bypassing the journal for large batches. It uses the broker's own logs on a real
+/// disk, without network or protocol. [ADR 2](../../../../../../../docs/adr/0002-journal.md) is
+/// based on its output.
 ///
-/// The ring has the size that it grows to under such load. Arguments: a folder on the disk to
-/// measure (made, and deleted at the end), seconds for each measurement, and a number of partitions
-/// if not all shapes are to be measured.
+/// The journal ring has the size that it grows to under such load. Arguments: a folder on the disk
+/// to measure (created, and deleted at the end), the seconds per measurement, and optionally a
+/// partition count that selects the loads.
 public final class JournalBench {
 
   private static final int ROUNDS = 3;

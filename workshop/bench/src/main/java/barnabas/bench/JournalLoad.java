@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a number of appends under way: each time one is synced, the next is made. Owned by its
-/// loop; [#prepare] and [#run] are called elsewhere.
+/// Keeps a fixed number of appends in flight, starting a new one whenever one is synced. Owned by
+/// its loop; [#prepare] and [#run] are called from another thread.
 final class JournalLoad {
   private static final int SAMPLES_MAX = 1 << 20;
 
@@ -145,7 +145,7 @@ final class JournalLoad {
     }
   }
 
-  /// Hears of one log's progress.
+  /// Receives one log's progress.
   private final class Target implements LogListener {
     private final ArrayDeque<Slot> underWay = new ArrayDeque<>();
 

@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A closed loop of prepared requests: each connection sends its next one once an answer has come.
-/// One thread, so that the generator costs little of the machine.
+/// A closed-loop load generator for prebuilt requests: each connection sends its next request when
+/// a response arrives. It uses one thread, to leave the CPU to the broker.
 final class Load implements AutoCloseable {
 
-  /// What the part that counts showed.
+  /// The results of the measured period.
   ///
   /// @param requests answered
   /// @param answeredBytes lengths included

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Starts each contender in turn, several rounds, and prints the tables.
+/// The benchmark's command line. Measures each contender for several rounds, and prints the tables.
 public final class Main {
   private static final int WIPES_MAX = 100;
 

@@ -17,11 +17,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// The life of 10,000 partitions with a replica on every node: creation, rest, fail-overs and
-/// restarts. The topics stay, so this row comes last.
+/// Measures 10,000 partitions with a replica on every node: creation, idle cost, fail-overs and
+/// restarts. The topics are not deleted, so this benchmark runs last.
 ///
-/// A partition counts as served once Kafka's Java producer has a record acknowledged there, and a
-/// node as restarted once it is in every ISR.
+/// A partition counts as served once it has acknowledged a record from Kafka's Java producer. A
+/// node counts as restarted once it is in every ISR.
 final class ManyPartitionsRow implements ClusterRow {
   private static final List<String> TOPICS =
       IntStream.range(0, 100).mapToObj(number -> "many-" + number).toList();

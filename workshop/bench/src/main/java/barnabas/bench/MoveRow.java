@@ -21,8 +21,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// A fourth node takes over one of the three replicas of every partition of a large topic, all at
-/// once, while a producer writes to that topic at a steady rate. The leaders stay.
+/// Measures a reassignment in which a fourth node takes over one of the three replicas of every
+/// partition of a large topic, all at once. A producer writes to the topic at a steady rate
+/// meanwhile. Leaders do not change.
 ///
 /// @param gigabytes of all replicas together, of which a third moves
 /// @param throttleBytesPerSecond of the fourth node; 0 for none

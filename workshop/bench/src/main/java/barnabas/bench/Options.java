@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The command line of `workshop/bench/run`, which gives the first three itself.
+/// The options of `workshop/bench/run`. The script itself supplies the first three.
 ///
 /// @param launcher of Barnabas
 /// @param kafka folder of Apache Kafka's jars

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Kafka's own `kafka-producer-perf-test`, as fast as it gets: a process of its own, whose first
-/// records, while the JVM is cold, don't count.
+/// Runs Kafka's `kafka-producer-perf-test` unthrottled, in a separate process. The records sent
+/// while its JVM warms up are not counted.
 record PerformanceRow(String name, int partitions, String compression) implements Row {
   /// What it reaches on two cores, about: it ends after a number of records, not of seconds.
   private static final int RECORDS_PER_SECOND = 500_000;

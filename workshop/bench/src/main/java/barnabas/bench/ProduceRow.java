@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Producers that wait for their answers.
+/// Measures closed-loop producers, which wait for responses before they send more.
 ///
 /// @param underWay requests of a connection at a time
 /// @param partitions that each request writes a batch to

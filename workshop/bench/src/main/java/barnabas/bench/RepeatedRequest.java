@@ -17,8 +17,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// What one of Kafka's Java clients, with its defaults, asks of a cluster again and again. Owned by
-/// one thread at a time.
+/// An operation that one of Kafka's Java clients, with default settings, repeats against a cluster.
+/// Owned by one thread at a time.
 sealed interface RepeatedRequest extends AutoCloseable {
   /// Each run takes at least so long, and so does each gap.
   double PAUSE_SECONDS = 0.02;

@@ -5,7 +5,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/// A thread that runs an errand again and again, until it fails or is stopped.
+/// A thread that runs a [RepeatedRequest] until it fails or is stopped.
 final class Repeater {
   private final RepeatedRequest errand;
   private final Gap gap = new Gap();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
-/// Producers with acks=all that wait for their answers, spread over the nodes. Bytes count once, as
-/// they were sent; CPU time is that of all nodes.
+/// Measures closed-loop producers with acks=all, spread over the nodes. Throughput counts the
+/// produced bytes once; CPU time is the sum over all nodes.
 ///
 /// @param partitions that each request writes a batch to
 /// @param records in a batch

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// What the rounds have shown so far, and the Markdown tables of it: medians, spread, and the ratio
-/// to Apache Kafka or, without it, to the build before.
+/// Collects the measurements and prints them as Markdown tables: median, range, and the ratio to
+/// Apache Kafka or, without it, to the previous build.
 final class Results {
   private static final String MACHINE = "the machine itself";
 

@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the contenders through the rows. They take turns in each row, so that they meet the same
-/// machine, and their order alternates from round to round.
+/// Runs the single-broker benchmarks for all contenders. The contenders take turns within each
+/// benchmark, so that they see the same machine conditions, and their order alternates between
+/// rounds.
 ///
-/// A row that wants a fresh broker gets one each time. All other rows share one broker for each
-/// contender through all rounds, the first of which does not count: on two cores, the JVM compiles
-/// Apache Kafka for minutes. The rows with TLS share brokers of their own.
+/// A benchmark that needs a fresh broker gets one each time. The others share one broker per
+/// contender for all rounds. The first round is a warm-up: on two cores, the JVM takes minutes to
+/// compile Apache Kafka. The TLS benchmarks share a separate set of brokers.
 final class Rounds {
 
   /// Longer than a broker waits before it deletes a topic's files.

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// One load, or one piece of a broker's life, and the figures that it shows.
+/// One benchmark of a single broker: a load, or a phase such as startup. It is a row of the results
+/// table.
 interface Row {
 
   String CPU_PER_GB = "CPU s/GB";
@@ -20,7 +21,7 @@ interface Row {
   /// Measures it once.
   ///
   /// @param topic a name that no other row has
-  /// @return what is said of it, by the words of the table, unit included
+  /// @return the results by their labels in the table, which include the unit
   Map<String, Double> measure(Stage stage, String topic) throws IOException, InterruptedException;
 
   /// All rows, in the order of the table.

@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A long, steady, mixed load of Kafka's Java clients: producers with keys, groups of consumers,
-/// and retention. Prints a line for each twelfth of the time, in which a drift would show.
+/// A soak test with Kafka's Java clients: keyed producers, consumer groups and retention, at a
+/// steady rate. It prints a line for each twelfth of the duration, to reveal drift.
 record SoakRow(double minutes) implements Row {
 
   private static final int PRODUCERS = 50;

@@ -13,13 +13,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a row measures: a running broker, and how long it may take.
+/// The context of one measurement: the running broker and the durations.
 ///
 /// @param address of its plain listener
 /// @param tls null unless the load is to come over TLS
-/// @param machine what the machine itself could do just before, see `Machine`
-/// @param warmSeconds of load before anything counts
-/// @param seconds of load that counts
+/// @param machine the machine's baseline, measured just before; see `Machine`
+/// @param warmSeconds the duration of the warm-up
+/// @param seconds the duration of the measurement
 record Stage(
     Contender contender,
     BrokerProcess broker,

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// From the process's first moment to its first acknowledged record.
+/// Measures the time from process start to the first acknowledged record.
 final class StartRow implements Row {
   @Override
   public String name() {

@@ -3,7 +3,8 @@ package barnabas.bench;
 import java.io.IOException;
 import java.util.Map;
 
-/// From being asked to stop until the process has ended, with partitions that were written to.
+/// Measures the time from the stop signal to process exit, with partitions that have been written
+/// to.
 final class StopRow implements Row {
   private static final int PARTITIONS = 5_000;
 

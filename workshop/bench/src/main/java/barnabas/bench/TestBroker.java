@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 
-/// A broker in this JVM, as a test would have it. Owned by whoever started it.
+/// A broker embedded in this JVM, as in a unit test. Owned by its creator.
 interface TestBroker extends AutoCloseable {
 
   /// `bootstrap.servers`.

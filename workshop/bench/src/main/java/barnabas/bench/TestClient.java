@@ -11,7 +11,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// What a test writes and reads with.
+/// The producer and consumer that [TestStart] uses, from one client library.
 interface TestClient {
   Map<String, String> READER = Map.of("group.id", "readers", "auto.offset.reset", "earliest");
 
@@ -58,7 +58,7 @@ interface TestClient {
     }
   }
 
-  /// The one of the room `application`.
+  /// The client of the module `application`.
   final class Own implements TestClient {
     @Override
     public long write(String bootstrapServers) {

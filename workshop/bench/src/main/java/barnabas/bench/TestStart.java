@@ -2,10 +2,10 @@ package barnabas.bench;
 
 import java.util.Arrays;
 
-/// How long a test waits for a broker in its own JVM: from the start to the first acknowledged
-/// record (the making of a producer in between), from subscribing to the first record, and to be
-/// wiped. The first round is that of a cold JVM, which has the client's classes to load as well;
-/// the rest are warm.
+/// Measures how long a test waits for an embedded broker: from the start to the first acknowledged
+/// record (including the producer's creation), from subscribing to the first record, and for
+/// clearing the broker. The first round runs in a cold JVM, which also loads the client's classes.
+/// Later rounds are warm.
 public final class TestStart {
   private final String contender;
   private final TestClient client;

@@ -17,8 +17,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
-/// A certificate for the brokers, and a client that trusts it. Versions and cipher suites are left
-/// to the defaults of either end.
+/// A certificate for the brokers, and a client context that trusts it. Both ends use their default
+/// versions and cipher suites.
 record Tls(Path keyStore, SSLContext client) {
   private static final String PASSWORD = "bench-only";
   private static final int TIMEOUT_MS = 60_000;

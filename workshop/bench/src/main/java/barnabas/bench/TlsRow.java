@@ -3,7 +3,7 @@ package barnabas.bench;
 import java.io.IOException;
 import java.util.Map;
 
-/// A row whose load comes over TLS.
+/// Runs another benchmark's load over TLS.
 record TlsRow(Row load) implements Row {
 
   @Override

@@ -17,9 +17,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Kafka's Java producers with their defaults and a transactional id each. They commit one
-/// transaction after the other: ten records of 100 bytes over the same three partitions. A latency
-/// is that from the beginning of a transaction until its commit has returned.
+/// Measures transactional Java producers with default settings. Each commits one transaction after
+/// the other, with ten records of 100 bytes over the same three partitions. Latency runs from the
+/// start of a transaction until its commit returns.
 record TransactionRow(String name, int producers) implements Row {
   private static final int PARTITIONS = 3;
   private static final int RECORDS = 10;

@@ -1,4 +1,5 @@
-/// Barnabas beside Apache Kafka in one run: the same prepared requests over plain sockets to one
-/// and then the other, in alternating rounds, with the CPU that each broker's process was charged.
+/// Benchmarks Barnabas against Apache Kafka in the same run. Both get the same prebuilt requests
+/// over plain sockets, in alternating rounds, and each broker's CPU time is measured.
+/// Start with [Row].
 @org.jspecify.annotations.NullMarked
 package barnabas.bench;

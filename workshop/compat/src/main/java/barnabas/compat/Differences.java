@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Why a scenario doesn't pass at one of the two brokers: `differences.txt`, one reason a line.
+/// Reads `differences.txt`, which explains why a scenario fails on one of the two brokers, one
+/// reason per line.
 final class Differences {
 
   static final Path FILE = BuiltBroker.ROOT.resolve("workshop/compat/differences.txt");

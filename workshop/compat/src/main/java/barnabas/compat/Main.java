@@ -11,10 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Plays the suites against Barnabas and against Apache Kafka, and writes `docs/reference/compatibility.md`. Ends
-/// with 1 if a scenario does not pass somewhere and no reason is given, or if a reason is idle.
+/// Runs the suites against Barnabas and Apache Kafka, and writes `docs/compat.md`. Exits with 1 if
+/// a scenario fails without a listed reason, or if a listed reason is unused.
 ///
-/// Arguments: names of suites; none plays all. What the page tells of the others stays.
+/// Arguments: the names of suites, or none for all. The page keeps its results for the other
+/// suites.
 public final class Main {
 
   static final String BARNABAS = "Barnabas";

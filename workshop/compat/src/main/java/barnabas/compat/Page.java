@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The page that tells what was done with each client, and what came of it.
+/// Generates `docs/compat.md`, which lists each client's scenarios and their results.
 final class Page {
 
   static final Path FILE = BuiltBroker.ROOT.resolve("docs/reference/compatibility.md");
@@ -51,7 +51,7 @@ final class Page {
     this.differences = differences;
   }
 
-  /// The page as it stands, for suites to be told anew.
+  /// Reads the current page, so that the results of some suites can be replaced.
   static Page read(Differences differences) throws IOException {
     var page = new Page(differences);
     String text = Files.readString(FILE);

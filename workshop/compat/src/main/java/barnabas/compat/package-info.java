@@ -1,3 +1,3 @@
-/// Other people's clients against us: the scenarios of the Java client, which run in a JVM with the
-/// client version under test; the tests start the built broker and every client beside it.
+/// Compatibility tests with third-party clients. Each suite runs in its own process, with the
+/// client version under test, against the built broker and against Apache Kafka. Start with [Main].
 package barnabas.compat;

@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A producer's batch, with each codec: it is refused, or else consumers, recompression and
-/// compaction all find the same records in it.
+/// Fuzzes produced record batches, with each codec. A batch must either be rejected, or yield the
+/// same records for consumers, recompression and compaction.
 final class BatchTarget implements Target {
   private static final int BYTES_MAX = 1 << 20;
   private static final BatchRules RULES =

@@ -10,8 +10,8 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.instruction.InvokeInstruction;
 
-/// Loads Barnabas so that every CRC-32C has the same value. A checksum stops a fuzzer at the door,
-/// but nobody who crafts bytes on purpose.
+/// A class loader that makes every CRC-32C in Barnabas return the same value. Checksums would
+/// reject almost all of a fuzzer's inputs, but they do not stop deliberately crafted ones.
 final class ChecksumlessLoader extends ClassLoader {
   private static final String CRC = "java/util/zip/CRC32C";
 

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A text as a properties file, as a key with its value, as a JAAS line and as mapping rules: each
-/// is understood or refused in words. Nothing is called that would open a file or look up a host
-/// that the text names.
+/// Fuzzes the parsers for properties files, single settings, JAAS lines and mapping rules. Each
+/// must accept the text or reject it with a message. The target calls nothing that would open a
+/// file or resolve a host named in the text.
 final class ConfigurationTarget implements Target {
   private final ConfigCatalogue catalogue = ConfigCatalogue.load();
   private final HiddenParser settings =

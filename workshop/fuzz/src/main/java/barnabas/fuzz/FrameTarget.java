@@ -12,8 +12,9 @@ import barnabas.wire.SaslHandshakeRequest;
 import barnabas.wire.Uuid;
 import java.util.List;
 
-/// A stranger's bytes at a listener with logins, in the pieces in which they arrive: they change no
-/// metadata, and the connection is closed in time. A plain listener gets them too.
+/// Fuzzes a SASL listener with fragments of bytes from an unauthenticated client. They must change
+/// no metadata, and the connection must be closed in time. The same bytes also go to a plaintext
+/// listener.
 final class FrameTarget implements Target {
   @Override
   public List<byte[]> seeds() {

@@ -3,7 +3,7 @@ package barnabas.fuzz;
 import java.lang.reflect.Method;
 import java.util.Set;
 
-/// A static method that is not public, and that shall not become so for a fuzzer's sake.
+/// Calls a non-public static parser by reflection, so that it need not be made public for fuzzing.
 final class HiddenParser {
   private final Method method;
 

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Inputs with several parts. A separator stands between them, since a length in front of each
-/// would be broken by nearly every mutation.
+/// Splits and joins inputs that have several parts. The parts are delimited by a separator, because
+/// almost every mutation would break a length prefix.
 final class Inputs {
   private static final String SEPARATOR = "\n--\n";
   private static final int PARTS_MAX = 16;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The methods that Jazzer looks for.
+/// The entry points that Jazzer calls.
 public final class JazzerEntry {
   private static @Nullable Target target;
 

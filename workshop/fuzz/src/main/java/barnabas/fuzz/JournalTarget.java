@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The journal of a killed broker: the directory is recovered or refused. The parts of an input are
-/// the beginnings of the file's blocks, with one part for both copies of the head.
+/// Fuzzes the journal of a killed broker. The directory must be recovered or rejected. Each part of
+/// an input is the start of one block of the file; the first part fills both copies of the header.
 final class JournalTarget implements Target {
   private final StoredFolder stored;
   private final ByteBuffer ring;

@@ -28,9 +28,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The handshake between nodes, at a plain listener and at one with logins: nothing throws, the
-/// latter opens no link, and both close a connection that falls silent. An input is sent as it is,
-/// and again with a length in front of each part.
+/// Fuzzes the handshake between nodes, on a plaintext and a SASL listener. Nothing may throw, the
+/// SASL listener must open no link, and both must close a silent connection. Each input is sent
+/// unchanged, and again with a length prefix before each part.
 final class LinkTarget implements Target {
   private static final Network.Address ADDRESS = new Network.Address("node", 9093);
   private static final short MAGIC = (short) 0xBA4B;
@@ -121,7 +121,7 @@ final class LinkTarget implements Target {
     return Inputs.bytes(out.toBuffer());
   }
 
-  /// Whoever logs in is a node, so that only the login keeps a stranger out.
+  /// Treats every authenticated user as a node, so that only authentication keeps a client out.
   private static final class AllUsers implements Trust {
     @Override
     public ScramUsers users() {

@@ -31,8 +31,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// The tokens of somebody without the password, to both ends of SCRAM, to the server of PLAIN and
-/// to the parser of OAUTHBEARER's message: nothing throws, and nobody is believed.
+/// Fuzzes SASL tokens from a peer without the password: both ends of SCRAM, the PLAIN server, and
+/// the OAUTHBEARER message parser. Nothing may throw, and authentication must never succeed.
 final class LoginTarget implements Target {
   static final String USER = "alice";
   static final String PLAIN = "\0alice\0guess";

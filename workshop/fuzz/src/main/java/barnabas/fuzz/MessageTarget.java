@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The codecs of requests and responses: bytes are refused as malformed, or give a message that is
-/// the same after it is written and read again.
+/// Fuzzes the request and response codecs. Bytes must be rejected as malformed, or decode to a
+/// message that survives a round trip unchanged.
 final class MessageTarget implements Target {
   @Override
   public List<byte[]> seeds() {

@@ -1,6 +1,6 @@
 package barnabas.fuzz;
 
-/// Turns a broken promise into a finding.
+/// Reports a violated property as a fuzzer finding.
 final class Promises {
   private Promises() {}
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated connection that sends any bytes, and keeps the frames that come back.
+/// A simulated client connection that sends arbitrary bytes and collects the response frames.
 final class RawConnection implements ConnectionHandler {
   private static final long PATIENCE_MS = 4_000;
 

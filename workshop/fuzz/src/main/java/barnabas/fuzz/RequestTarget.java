@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Some requests, one after the other, to a new broker: no handler throws, every answer can be
-/// read, and the broker stops cleanly.
+/// Fuzzes a fresh broker with a sequence of requests. No handler may throw, every response must be
+/// decodable, and the broker must stop cleanly.
 final class RequestTarget implements Target {
   @Override
   public List<byte[]> seeds() {

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A segment, the small files beside it, and the checkpoint: `barnabas log` can look at them, and
-/// the directory is recovered or refused, with its checkpoint and without.
+/// Fuzzes a segment, its auxiliary files and the checkpoint. `barnabas log` must be able to inspect
+/// them, and the directory must be recovered or rejected, both with and without its checkpoint.
 final class SegmentTarget implements Target {
   private final StoredFolder stored;
   private final LogId log;

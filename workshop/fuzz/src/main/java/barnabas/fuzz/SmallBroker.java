@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A whole broker in a simulated world of its own, with one topic. What its loops throw comes out
-/// of the call that runs the world.
+/// A complete broker with one topic, in its own simulated world. Exceptions from its loops
+/// propagate to the call that runs the world.
 final class SmallBroker {
   static final JournalSettings JOURNAL = new JournalSettings(64 << 10, 64 << 10, 16 << 10, 8 << 10);
   static final Network.Address PLAIN = new Network.Address("broker", 9092);

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The metadata's snapshot, and the log behind it: they give an image or are refused.
+/// Fuzzes the metadata snapshot and the log after it. They must yield an image or be rejected.
 final class SnapshotTarget implements Target {
   private final StoredFolder stored;
   private final List<String> paths;

@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Requests that mostly succeed: every list has one element, and topic, group and transactional id
-/// have the same name. They follow from the schemas, so a new API is fuzzed without a change here.
+/// Builds sample requests that mostly succeed. Every list has one element, and topic, group and
+/// transactional id share one name. The requests are derived from the schemas, so a new API is
+/// fuzzed without a change here.
 record Specimens(Uuid topicId) {
   static final String NAME = "t";
 

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The log directory that a broker has left, to be read with other bytes in one of its files.
+/// A log directory written by a broker, which can be read with the contents of one file replaced.
 final class StoredFolder {
   private static final int CAPACITY_BYTES = 4 << 20;
 

@@ -3,7 +3,7 @@ package barnabas.fuzz;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// All that is fuzzed.
+/// The list of fuzz targets.
 enum Targets {
   MESSAGES(MessageTarget.class, "wire"),
   FRAMES(FrameTarget.class, "auth broker.session"),

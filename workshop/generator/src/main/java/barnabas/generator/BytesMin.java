@@ -1,7 +1,7 @@
 package barnabas.generator;
 
-/// The fewest bytes that an element of a list can take: what bounds a claimed count by the bytes
-/// that are there, before anything is allocated.
+/// Computes the minimum encoded size of a list element. Generated readers use it to check a claimed
+/// count against the remaining bytes before they allocate.
 final class BytesMin {
   private final Schema.Message message;
 

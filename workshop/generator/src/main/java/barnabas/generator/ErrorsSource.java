@@ -4,8 +4,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Writes the `errors` method of responses, which tells each error code that they carry other than
-/// 0, wherever in them it stands.
+/// Generates the `errors` method of responses, which reports every non-zero error code at any
+/// depth.
 final class ErrorsSource {
   private static final Set<String> NAMES = Set.of("errorCode", "partitionErrorCode");
 

@@ -3,9 +3,9 @@ package barnabas.generator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Writes the sealed interface of stored records that share one log.
+/// Generates the sealed interface for stored records that share one log.
 ///
-/// On disk each is its id and its version as unsigned varints, then its body.
+/// On disk, each record is its id and version as unsigned varints, followed by its body.
 final class FamilySource {
   private FamilySource() {}
 

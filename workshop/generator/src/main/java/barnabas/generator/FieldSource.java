@@ -2,7 +2,7 @@ package barnabas.generator;
 
 import java.util.List;
 
-/// How one field looks in Java.
+/// The Java source fragments for one field: its type, default value and version conditions.
 record FieldSource(Schema.Message message, Schema.Field field) {
 
   static List<FieldSource> of(Schema.Message message, Schema.Struct struct) {

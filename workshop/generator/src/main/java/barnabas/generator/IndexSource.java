@@ -4,7 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Writes what lists all APIs: `ApiKey` and the sealed supertypes of requests and responses.
+/// Generates the types that list all APIs: `ApiKey` and the sealed supertypes of requests and
+/// responses.
 final class IndexSource {
   private static final String MEMBERS =
       """

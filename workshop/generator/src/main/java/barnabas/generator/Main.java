@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The generator's entry: schema folder, output folder, package.
+/// The generator's entry point. Arguments: schema folder, output folder, package.
 public final class Main {
   private Main() {}
 

@@ -2,7 +2,7 @@ package barnabas.generator;
 
 import java.util.List;
 
-/// Writes a record's `read` method and what it calls.
+/// Generates a record's `read` method and its helper methods.
 final class ReadSource {
   private final Schema.Message message;
   private final List<FieldSource> fields;

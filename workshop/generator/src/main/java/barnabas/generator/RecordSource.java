@@ -3,7 +3,7 @@ package barnabas.generator;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes the Java file of a message: a record with its nested records.
+/// Generates the Java file of a message: a record with its nested records.
 final class RecordSource {
   static final String HEAD = "// Generated from the schema. Edit the schema instead.";
 

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import javax.lang.model.SourceVersion;
 
-/// What must hold of a message beyond its grammar.
+/// Validates a parsed message against the rules that the grammar does not cover.
 final class Rules {
   private static final Set<String> RESERVED =
       Set.of(

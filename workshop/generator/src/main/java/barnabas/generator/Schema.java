@@ -2,7 +2,7 @@ package barnabas.generator;
 
 import java.util.List;
 
-/// What one schema file says.
+/// The parsed contents of one schema file.
 sealed interface Schema {
 
   /// A pair of protocol messages: one `.api` file.

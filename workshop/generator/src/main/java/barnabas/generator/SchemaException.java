@@ -1,6 +1,6 @@
 package barnabas.generator;
 
-/// A mistake in a schema file, in words for whoever edits it.
+/// An error in a schema file, with a message for its author.
 final class SchemaException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

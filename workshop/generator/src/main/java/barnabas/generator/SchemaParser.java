@@ -3,7 +3,7 @@ package barnabas.generator;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Turns the text of one schema file into a [Schema], refusing what makes no sense.
+/// Parses the text of one schema file into a [Schema], and rejects invalid input.
 final class SchemaParser {
   private final String file;
   private final Tokens tokens;

@@ -2,7 +2,7 @@ package barnabas.generator;
 
 import java.util.List;
 
-/// Java text as it grows. Owned by whoever writes one file.
+/// A builder for indented Java source text. Owned by the generator of one file.
 final class Source {
   private final StringBuilder text = new StringBuilder();
   private int depth;

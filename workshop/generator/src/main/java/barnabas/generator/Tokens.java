@@ -3,9 +3,10 @@ package barnabas.generator;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The words of a schema file, one after another. Owned by its [SchemaParser].
+/// The tokenizer for a schema file. Owned by its [SchemaParser].
 ///
-/// Comments (`#` to the end of the line) are gathered and handed to whatever follows them.
+/// Comments (`#` to the end of the line) are collected and attached to the element that follows
+/// them.
 final class Tokens {
   private static final String PUNCTUATION = ":?={}[]";
 

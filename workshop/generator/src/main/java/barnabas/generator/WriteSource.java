@@ -3,7 +3,7 @@ package barnabas.generator;
 import java.util.Comparator;
 import java.util.List;
 
-/// Writes a record's `write` method.
+/// Generates a record's `write` method.
 final class WriteSource {
   private final Schema.Message message;
   private final List<FieldSource> fields;

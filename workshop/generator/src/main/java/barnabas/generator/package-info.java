@@ -1,11 +1,12 @@
-/// Reads schema files and writes Java records that read and write every version of a message.
+/// Generates, from schema files, Java records that read and write every version of a message.
+/// Start with [Main].
 ///
-/// The language is drawn in `docs/format/schema-language.md`. `.api` files describe a protocol
+/// The language is defined in `docs/format/schema-language.md`. `.api` files describe a protocol
 /// message pair (request and response), `.data` files describe stored records. [Main] runs in each
-/// build that has a `src/main/schema` folder, in front of the compiler; it rewrites only files
+/// build that has a `src/main/schema` folder, before the compiler; it rewrites only files
 /// whose content changed, so that an unchanged schema recompiles nothing.
 ///
-/// A room that stores records uses it so, in its pom:
+/// A module that stores records has this in its pom:
 ///
 /// ```xml
 /// <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
@@ -18,7 +19,7 @@
 /// </plugins></build>
 /// ```
 ///
-/// and puts its files under `src/main/schema/NAME.data`. The generated source lies in
+/// and puts its files under `src/main/schema/NAME.data`. The generated source is in
 /// `target/generated-sources/schema`. The generator has no dependencies, and nothing of it is
-/// needed at run time: generated code stands on `barnabas.wire`'s Reader and Writer alone.
+/// needed at run time: generated code depends on `barnabas.wire`'s Reader and Writer alone.
 package barnabas.generator;

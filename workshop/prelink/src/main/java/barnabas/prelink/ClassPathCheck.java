@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Finds what our classes use of the JDK that an earlier release has not, before they are in a jar:
-/// for the tests of the rooms that become one.
+/// Finds uses of JDK APIs that an earlier Java release lacks, in classes that are not in a jar yet.
+/// Used by the tests of the modules that are published as jars.
 public final class ClassPathCheck {
 
   /// The process of its own, its log and its page of metrics are in no jar for others.

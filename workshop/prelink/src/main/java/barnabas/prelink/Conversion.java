@@ -24,8 +24,8 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.Map;
 
-/// What Java does to a value where another type is wanted (JLS 5.3): widening, boxing, unboxing and
-/// casts. Of the value on top of the stack.
+/// Emits the bytecode that converts the value on top of the stack to another type (JLS 5.3):
+/// widening, boxing, unboxing and casts.
 final class Conversion {
   private static final Map<ClassDesc, ClassDesc> BOXES =
       Map.of(

@@ -25,11 +25,11 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/// Makes classes run with an earlier Java than the one that they were compiled for.
+/// Makes classes run on an earlier Java release than the one they were compiled for.
 ///
-/// What the language has gained since is gone when it is compiled, so two things are left: the
-/// version that a class file tells, and methods and classes of the JDK that came later. These are
-/// looked up in the signatures that the compiler has for `--release`.
+/// Newer language features leave no trace after compilation. That leaves the class file version,
+/// and uses of newer JDK classes and methods. Those are looked up in the compiler's signatures for
+/// `--release`.
 final class EarlierRelease {
   /// The major version of a class file is that of its Java and this.
   private static final int VERSION_OF_RELEASE_0 = 44;

@@ -18,8 +18,8 @@ import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.List;
 
-/// The class of one lambda or method reference: what it captured in fields, and one method, which
-/// passes all of it to the method that javac has made of the lambda's body.
+/// Generates the class for one lambda or method reference. It has a field for each captured value,
+/// and one method that calls the method that javac generated for the lambda's body.
 final class LambdaClass {
   /// The static method that takes what is captured and gives the lambda.
   static final String FACTORY = "of";

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Replaces each `invokedynamic` that makes a lambda, or is the whole of a record's method, by a
-/// call of a static method of the same type: the factory of a class of the lambda's own, or a
-/// method beside the record's. Switches over types take any object then; other call sites stay.
+/// Replaces each `invokedynamic` that creates a lambda or implements a record method with a static
+/// call of the same type: to the factory of a generated lambda class, or to a generated method in
+/// the record. Type switches are widened to accept any object. Other call sites stay unchanged.
 final class Prelinker {
   private final ClassFile classFile;
   private final Map<String, byte[]> made = new TreeMap<>();

@@ -20,8 +20,8 @@ import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 
-/// `equals`, `hashCode` or `toString` of a record, as [java.lang.runtime.ObjectMethods] has them:
-/// written as a static method beside the record's own.
+/// Generates a record's `equals`, `hashCode` or `toString` as a static method of the record, with
+/// the behaviour of [java.lang.runtime.ObjectMethods].
 final class RecordMethod {
   private static final ClassDesc BOOTSTRAP = ClassDesc.of("java.lang.runtime.ObjectMethods");
   private static final ClassDesc OBJECTS = ClassDesc.of("java.util.Objects");

@@ -7,8 +7,8 @@ import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.constant.ConstantDesc;
 import java.lang.constant.DynamicCallSiteDesc;
 
-/// The call site that finds the case of a switch over types. javac gives it a value of the type
-/// that the switch is over, and before Java 23 it is linked for an `Object` only, so it gets one.
+/// Widens the call site of a type switch to take an `Object`. javac passes the selector's own type,
+/// which Java releases before 23 cannot link.
 final class TypeSwitch {
   private TypeSwitch() {}
 

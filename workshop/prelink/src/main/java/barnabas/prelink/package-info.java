@@ -1,5 +1,6 @@
-/// Does at build time what javac leaves to the JVM's first use of it (docs/adr/0009): classes for
-/// lambdas, and the methods of records. Makes the classes run with an earlier Java, too.
+/// Generates at build time what the JVM would otherwise link on first use (docs/adr/0009): lambda
+/// classes and the methods of records. Also makes the classes run on an earlier Java release.
+/// Start with [Prelinker].
 @NullMarked
 package barnabas.prelink;
 

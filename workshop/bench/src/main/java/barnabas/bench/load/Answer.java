@@ -3,11 +3,11 @@ package barnabas.bench.load;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// What every good answer to a prepared request looks like: so long, and no error where the
-/// protocol has one. Costs the load generator nothing that could be seen.
+/// The expected shape of a successful response: its size range and the positions of its error
+/// codes. Checking it costs the load generator almost nothing.
 ///
-/// @param bytesMin without the length in front
-/// @param bytesMax likewise
+/// @param bytesMin the smallest size, without the length prefix
+/// @param bytesMax the largest size
 /// @param errorsAt positions of error codes, ascending
 public record Answer(int bytesMin, int bytesMax, int... errorsAt) {
 

@@ -12,7 +12,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Reads first answers as a whole, and tells what those after them look like.
+/// Fully decodes and checks setup responses, and builds the [Answer] patterns for responses under
+/// load.
 public final class Answers {
   /// Correlation id and tagged fields.
   private static final int HEADER_BYTES = 5;

@@ -7,8 +7,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/// The CPU time of another process, user and system, ended threads included. `/proc/PID/stat` has
-/// it in hundredths of a second, which is more than an idle broker takes in 20 s.
+/// Reads another process's CPU time, user and system, including ended threads. The 10 ms resolution
+/// of `/proc/PID/stat` is too coarse: an idle broker uses less than that in 20 s.
 public final class CpuClock {
   private static final Linker LINKER = Linker.nativeLinker();
   private static final MethodHandle CLOCK_OF_PROCESS =

@@ -1,7 +1,7 @@
 package barnabas.bench.load;
 
-/// The longest time between two acknowledgements, from a kill on. Shared by a client's thread and
-/// the row's.
+/// Tracks the longest time between two acknowledgements after a kill. Shared by a client's thread
+/// and the benchmark's thread.
 public final class Gap {
   private boolean any;
   private long lastNanos;

@@ -2,7 +2,7 @@ package barnabas.bench.load;
 
 import java.util.Arrays;
 
-/// How long each of many things took. Owned by the thread that adds to it.
+/// Collects latency samples and computes percentiles. Owned by the thread that adds to it.
 public final class Latencies {
   private long[] nanos = new long[1 << 10];
   private int count;

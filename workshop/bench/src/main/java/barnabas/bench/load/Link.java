@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.util.List;
 
-/// One connection that goes round its prepared requests, so many of them under way at a time. Owned
+/// One connection that cycles through its prebuilt requests, with a fixed number in flight. Owned
 /// by the load's thread.
 public final class Link {
   private static final int READ_BYTES = 256 << 10;

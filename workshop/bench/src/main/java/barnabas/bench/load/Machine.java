@@ -14,8 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What the machine itself can do, with no broker in the way: synced writes as the journal has them
-/// (past the page cache, into a file that has its full length), the loopback device, and sendfile.
+/// Measures the machine's baseline without a broker: synced writes like the journal's (direct I/O
+/// into a preallocated file), the loopback device, and sendfile.
 public final class Machine {
   /// The figure that a single record's latency is compared with.
   public static final String SYNCED_4_KIB = "synced write of 4 KiB, p50 µs";

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the broker's threads do while a row is measured, by the JDK's flight recorder.
+/// Records a broker's threads with JDK Flight Recorder during a measurement.
 ///
-/// @param jdk whose `jcmd` and `jfr` are used
-/// @param file that keeps the recording
+/// @param jdk the JDK whose `jcmd` and `jfr` are used
+/// @param file the file for the recording
 public record Profile(Path jdk, Path file) {
   private static final List<String> VIEWS =
       List.of("cpu-time-hot-methods", "allocation-by-class", "allocation-by-site");

@@ -10,8 +10,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// Kafka's Java consumer with its defaults, on a thread of its own, that reads what a
-/// [SteadyProducer] writes. Owned by whoever made it.
+/// Kafka's Java consumer with default settings, which reads a [SteadyProducer]'s records on its own
+/// thread and measures their latency. Owned by its creator.
 public final class Reader implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final double WAIT_SECONDS_MAX = 60;

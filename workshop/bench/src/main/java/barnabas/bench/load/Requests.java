@@ -21,7 +21,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Requests as bytes, length in front, ready to be sent any number of times.
+/// Builds serialized requests with their length prefix, which can be sent any number of times.
 public final class Requests {
 
   static final short PRODUCE_VERSION = 9;

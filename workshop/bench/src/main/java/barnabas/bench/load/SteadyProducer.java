@@ -10,9 +10,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Kafka's Java producer with its defaults, given records at a steady rate whatever becomes of them
-/// (an open loop). Each record begins with the time at which it was due: a latency counts from
-/// there, so that a record that could not be sent in time is late, too.
+/// An open-loop load: Kafka's Java producer with default settings, fed at a fixed rate regardless
+/// of responses. Each record starts with its scheduled send time. Latency is measured from that
+/// time, so it includes any delay in sending.
 public final class SteadyProducer implements AutoCloseable {
   private static final int RECORD_BYTES = 1 << 10;
 

@@ -9,8 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Lets one measurement run at a time. A shared machine changes its speed from one second to the
-/// next, and loads that alternate faster than that meet the same machine.
+/// Interleaves measurements so that one runs at a time. A shared machine's speed changes from
+/// second to second, so loads that alternate faster than that see the same conditions.
 public final class Turns {
 
   /// Each measurement ends before the next begins.

@@ -7,8 +7,8 @@ import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
 import java.util.Map;
 
-/// A source of Kafka Connect that writes its records and its position in one transaction (KIP-618):
-/// one story, whose chapters are the scenarios.
+/// Tests a Kafka Connect source that writes its records and its offsets in one transaction
+/// (KIP-618). Each scenario continues from the previous one.
 public final class ConnectExactlyOnceScenarios {
 
   private final ClusterView cluster;

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A file that is carried through a topic into another file, by Kafka's file connectors.
+/// A source file and a sink file, which Kafka's file connectors link through a topic.
 final class ConnectFiles {
 
   private final String topic;

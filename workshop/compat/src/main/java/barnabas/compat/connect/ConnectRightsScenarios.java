@@ -6,8 +6,8 @@ import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.SecuredBroker;
 import java.util.Map;
 
-/// Kafka Connect over SASL_SSL. The worker, its exactly-once source (KIP-618) and its sink are
-/// three users, none with a right to the cluster. Arguments are not used.
+/// Tests Kafka Connect over SASL_SSL. The worker, its exactly-once source (KIP-618) and its sink
+/// are three users, none with cluster permissions. Arguments are not used.
 public final class ConnectRightsScenarios {
   private static final String WORKER =
       """

@@ -19,8 +19,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
-/// Workers of Kafka Connect that form a group and share connectors: one story, whose chapters are
-/// the scenarios.
+/// Tests distributed Kafka Connect workers that form a group and share connectors. Each scenario
+/// continues from the previous one.
 public final class ConnectScenarios {
 
   private final ClusterView cluster;

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What somebody does with Kafka Connect on the first day: a worker that needs no others.
+/// Tests basic use of a standalone Kafka Connect worker.
 public final class ConnectStandaloneScenarios {
 
   private final ClusterView cluster;

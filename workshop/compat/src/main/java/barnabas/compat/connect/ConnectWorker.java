@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A worker of Kafka Connect in a process of its own, and its REST interface.
+/// A Kafka Connect worker in a separate process, with a client for its REST API.
 final class ConnectWorker implements AutoCloseable {
 
   private static final long DEADLINE_S = 60;

@@ -11,7 +11,8 @@ import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/// Records with all that a record can have, and all that there is to tell of one.
+/// Produces records that use every record field, and formats records for comparison between
+/// clusters.
 final class MirrorRecords {
 
   static final int PARTITIONS = 3;

@@ -24,8 +24,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// MirrorMaker 2 between an Apache Kafka that is started here, the far cluster, and the broker
-/// under test, the near one: one story, whose chapters are the scenarios.
+/// Tests MirrorMaker 2 between the broker under test (the near cluster) and an Apache Kafka that
+/// this class starts (the far cluster). Each scenario continues from the previous one.
 public final class MirrorScenarios {
 
   private static final int PARTITIONS = MirrorRecords.PARTITIONS;

@@ -20,8 +20,8 @@ import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
-/// A sink that commits a transaction with each checkpoint. When one fails, the restarted job has to
-/// find the transactions that were open, and abort them.
+/// Tests a sink that commits a transaction with each checkpoint. After a failed checkpoint, the
+/// restarted job must find the open transactions and abort them.
 final class FlinkExactlyOnce {
 
   private static final int PARTITIONS = 3;

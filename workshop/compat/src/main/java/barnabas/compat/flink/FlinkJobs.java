@@ -21,7 +21,8 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 
-/// What Flink's jobs are made of, and the records that they are about: texts, each one of a kind.
+/// Builds the environments, sources and sinks of the Flink jobs, and their test records, which are
+/// unique strings.
 final class FlinkJobs {
 
   private static final int PARALLELISM = 2;

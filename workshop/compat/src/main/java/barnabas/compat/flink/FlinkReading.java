@@ -27,7 +27,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/// Where jobs begin and end to read, and what they make of it.
+/// Tests Flink's Kafka source: start and stop offsets, discovery, and event-time windows.
 final class FlinkReading {
 
   private static final long MORNING = 1_750_000_000_000L / 86_400_000 * 86_400_000;

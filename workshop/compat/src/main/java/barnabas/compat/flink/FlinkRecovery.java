@@ -19,7 +19,7 @@ import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
-/// Jobs that copy a topic, with checkpoints, and what becomes of them when they fail or stop.
+/// Tests how checkpointed jobs that copy a topic recover after a failure or a stop.
 final class FlinkRecovery {
 
   private static final int PARTITIONS = 3;

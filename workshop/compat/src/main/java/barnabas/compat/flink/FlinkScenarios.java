@@ -3,11 +3,10 @@ package barnabas.compat.flink;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
 
-/// Runs jobs of Apache Flink, each in a small Flink cluster of its own inside this process, as
-/// `createLocalEnvironment` makes it.
+/// Runs Apache Flink jobs, each in its own in-process Flink cluster from `createLocalEnvironment`.
 ///
-/// Arguments: the bootstrap address, a prefix for the names of topics and groups, and at will words
-/// of the scenarios to play.
+/// Arguments: the bootstrap address, a prefix for topic and group names, and optionally a filter
+/// for scenario names.
 public final class FlinkScenarios {
   public static void main(String[] args) {
     var cluster = new ClusterView(args[0], args[1]);

@@ -12,7 +12,7 @@ import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsIni
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
-/// What a sink writes without transactions.
+/// Tests Flink's Kafka sink without transactions.
 final class FlinkWriting {
 
   private static final long NOON = 1_750_000_000_000L / 86_400_000 * 86_400_000 + 43_200_000;

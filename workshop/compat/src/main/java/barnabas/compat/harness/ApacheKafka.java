@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// An Apache Kafka in a process of its own, with its own defaults, to compare with.
+/// An Apache Kafka broker in a separate process, with default settings, as the reference for
+/// comparison.
 public final class ApacheKafka implements Broker {
   public static final String NAME = "Apache Kafka";
 

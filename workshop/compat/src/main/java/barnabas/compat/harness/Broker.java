@@ -2,7 +2,7 @@ package barnabas.compat.harness;
 
 import java.io.IOException;
 
-/// One of the two brokers, in a process of its own.
+/// A Barnabas or Apache Kafka broker in a separate process.
 public sealed interface Broker extends AutoCloseable permits ApacheKafka, BuiltBroker {
 
   /// The variable that tells a suite's program which of the two it is played against.

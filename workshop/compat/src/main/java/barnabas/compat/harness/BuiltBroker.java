@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The built broker in a process of its own, started as a user starts it.
+/// The built Barnabas broker in a separate process, started with the launcher as a user would.
 public final class BuiltBroker implements Broker {
 
   public static final Path ROOT = Path.of(System.getProperty("compat.root", "../.."));

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A certificate authority, made with OpenSSL. All have one name, so only their keys tell them
-/// apart.
+/// A certificate authority, created with OpenSSL. All instances have the same name and differ only
+/// in their keys.
 public final class Certificates {
   public static final String STORE_PASSWORD = "store-secret";
 

@@ -17,7 +17,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// A cluster, as someone sees it who watches over what others do there.
+/// Reads a cluster's offsets, records and configs, so that a scenario can verify what an
+/// application did.
 public final class ClusterView {
 
   private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");

@@ -19,7 +19,8 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Makes clients of the broker under test, and does with them what several scenarios need.
+/// Creates Java clients for the broker under test, and provides the operations that several
+/// scenarios share.
 public final class JavaCluster {
 
   public static final Duration DEADLINE = Duration.ofSeconds(30);

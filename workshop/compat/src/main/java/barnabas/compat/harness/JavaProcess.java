@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Another JVM with the class path of this one, gone when this one is.
+/// Starts a child JVM with this JVM's class path. The child ends when this JVM does.
 public final class JavaProcess {
 
   /// Starts a class.

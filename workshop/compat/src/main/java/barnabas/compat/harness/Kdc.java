@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// MIT's Kerberos KDC with a realm of its own. Nothing of the machine's Kerberos is read or
-/// changed.
+/// An MIT Kerberos KDC with its own realm. It neither reads nor changes the machine's Kerberos
+/// configuration.
 public final class Kdc {
   static final String REALM = "COMPAT.TEST";
 

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Where and how a client says who it is.
+/// The listener and credentials with which a client authenticates.
 ///
-/// @param mechanism of SASL; empty for a client certificate
+/// @param mechanism the SASL mechanism; empty for a client certificate
 /// @param secret a password, or a file: with key and certificate, with a token, or a keytab
 /// @param authority the certificate that the client trusts
 public record Login(

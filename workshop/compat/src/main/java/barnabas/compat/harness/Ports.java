@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Ports on 127.0.0.1 for the servers that are started here.
+/// Allocates ports on 127.0.0.1 for the servers that the tests start.
 public final class Ports {
   private static final InetAddress HOST = InetAddress.ofLiteral("127.0.0.1");
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs somebody else's program as a process.
+/// Runs an external program as a process.
 public final class Program {
 
   private static final long TIMEOUT_S = 600;

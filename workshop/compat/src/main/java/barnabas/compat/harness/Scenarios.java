@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// The scenarios of one program, in order, by what they are called.
+/// The named scenarios of one suite, in order, with the assertions that they use.
 public final class Scenarios {
 
   public static final long DEADLINE_S = 30;
@@ -83,7 +83,7 @@ public final class Scenarios {
     check(Objects.deepEquals(actual, expected), "was " + actual + ", expected " + expected);
   }
 
-  /// Checks that a deed throws this, or something that this has caused.
+  /// Checks that an action throws this exception, directly or as a cause.
   public static void failsWith(Class<? extends Exception> expected, Scenario deed) {
     try {
       deed.run();

@@ -19,9 +19,9 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/// A broker with ACLs, of the kind that this program is played against; both kinds get the same
-/// settings. It has a listener for each security protocol, named as that. Scenarios prepare and
-/// watch through the plain one, whose anonymous user is the only super user.
+/// A broker with ACLs, Barnabas or Apache Kafka depending on the run; both get the same settings.
+/// It has a listener for each security protocol, named after the protocol. Scenarios use the
+/// plaintext listener for setup and verification. Its anonymous user is the only super user.
 public final class SecuredBroker {
   public static final List<String> SASL_LISTENERS = List.of("SASL_SSL", "SASL_PLAINTEXT");
 

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// What a broker of either kind gets beyond its defaults and its plain listener.
+/// The listeners, settings and JVM options that a broker of either kind gets in addition to its
+/// defaults and its plaintext listener.
 ///
 /// @param listeners ports on 127.0.0.1, by the listeners' names
 /// @param settings lines of `server.properties`

@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// One client of other people's, and the program that has it do what its users do.
+/// A third-party client, and the program that runs typical use cases with it.
 ///
-/// The program takes the broker's address and a prefix for the names of topics and groups, and
-/// prints a line `PASS what was done` or `FAIL what was done: why` for each of its scenarios. It
-/// may print a line `VERSION …` before them, if the version isn't fixed by what the suite fetches.
+/// The program takes the broker's address and a prefix for topic and group names. For each scenario
+/// it prints `PASS name` or `FAIL name: why`. If the suite does not fix the client's version, the
+/// program may first print `VERSION …`.
 ///
-/// @param name of the suite: one word
-/// @param client what its users call it
-/// @param version of the client; empty if the program tells it
+/// @param name the suite's name, one word
+/// @param client the client's usual name
+/// @param version the client's version; empty if the program prints it
 /// @param folder where the program runs
 /// @param preparation what has to be fetched or compiled first
-/// @param command to which address and prefix are added
+/// @param command the command, to which address and prefix are appended
 public record Suite(
     String name,
     String client,

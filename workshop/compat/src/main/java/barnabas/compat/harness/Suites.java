@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// All clients that we are tried with.
+/// The list of all client suites.
 public final class Suites {
   /// Add-ons are compiled with the headers that came with Node.js; npm would fetch others from a
   /// site of its own.

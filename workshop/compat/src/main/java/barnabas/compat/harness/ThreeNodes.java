@@ -21,8 +21,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/// A cluster of three processes, each a broker and a voter, of the kind that this program is played
-/// against. Both kinds get the same files of settings.
+/// A cluster of three processes, each a broker and a voter, Barnabas or Apache Kafka depending on
+/// the run. Both get the same configuration files.
 public final class ThreeNodes implements AutoCloseable {
   public static final List<Integer> IDS = List.of(1, 2, 3);
 

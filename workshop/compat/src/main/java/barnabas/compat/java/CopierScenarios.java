@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/// The load of Kafka's own `TransactionalMessageCopier`: one process for each partition copies it
-/// in small transactions, with its offsets, and aborts some of them at random.
+/// Runs Kafka's `TransactionalMessageCopier`. One process per partition copies it in small
+/// transactions, together with its offsets, and aborts some of them at random.
 public final class CopierScenarios {
 
   private static final int PARTITIONS = 2;

@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Kills each of three nodes in turn, and so every leader and coordinator, while a client in
-/// another process writes and reads. Arguments: as `KafkaToolScenarios`; the address is not used.
+/// Kills each of three nodes in turn, and thus every leader and coordinator, while a client in
+/// another process produces and consumes. Arguments: as for `KafkaToolScenarios`; the address is
+/// not used.
 ///
-/// The client's program gets the brokers and a topic. It prints `ROUND` whenever it has written to
-/// each partition, read that in a group and committed. At the end of its input it checks what it
-/// has read, and ends with 0 if that is right.
+/// The client program gets the brokers and a topic. It prints `ROUND` each time it has written to
+/// every partition, read the records in a group and committed. At the end of its input it verifies
+/// what it has read, and exits with 0 if that is correct.
 public final class FailOverScenarios {
   private static final int PARTITIONS = 6;
   private static final int ROUNDS = 3;

@@ -25,7 +25,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/// What administrators do.
+/// Tests the Java admin client: topics, configs, groups and log directories.
 final class JavaAdminScenarios {
 
   private final JavaCluster cluster;

@@ -25,7 +25,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/// Consumer groups, of the classic protocol or of the consumer protocol (KIP-848).
+/// Tests consumer groups with the classic protocol or the consumer protocol (KIP-848).
 final class JavaGroupScenarios {
 
   private static final int RECORDS = 400;

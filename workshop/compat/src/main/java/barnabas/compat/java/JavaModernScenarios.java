@@ -22,7 +22,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/// What only clients from 4.0 on can do with groups (KIP-848).
+/// Tests the group features that need a client of version 4.0 or later (KIP-848).
 final class JavaModernScenarios {
   private static final Map<String, Object> CONSUMER = Map.of("group.protocol", "consumer");
 

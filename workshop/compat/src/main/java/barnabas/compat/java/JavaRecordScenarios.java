@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 
-/// Writing and reading records.
+/// Tests producing and consuming records with the Java client.
 final class JavaRecordScenarios {
 
   /// Old enough to differ from the time of writing, too young for any retention.

@@ -3,8 +3,8 @@ package barnabas.compat.java;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
 
-/// Drives a broker with the Java client that is on the class path: any from 2.8 on. Prints a line
-/// `PASS name` or `FAIL name: why` for each scenario; ends with 1 if one failed.
+/// Tests a broker with the Java client on the class path, version 2.8 or later. Prints `PASS name`
+/// or `FAIL name: why` for each scenario, and exits with 1 if any failed.
 public final class JavaScenarios {
 
   /// Arguments: the bootstrap address, a prefix for the names of topics and groups, and, if only

@@ -25,7 +25,8 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/// Transactions. From 4.0 on the client speaks the protocol of KIP-890, before that the older one.
+/// Tests transactions with the Java client. It uses the protocol of KIP-890 from version 4.0 on,
+/// and the older protocol before that.
 final class JavaTransactionScenarios {
 
   private static final int TIMEOUT_MS = 60_000;

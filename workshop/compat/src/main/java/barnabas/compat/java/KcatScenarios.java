@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Drives a broker with kcat, as its manual page has it. Arguments: the bootstrap address, and a
-/// prefix for the names of topics and groups.
+/// Tests a broker with kcat, following its manual page. Arguments: the bootstrap address, and a
+/// prefix for topic and group names.
 public final class KcatScenarios {
 
   private final String bootstrap;

@@ -20,7 +20,7 @@ import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/// The [Visit] of kafka-clients, in this process.
+/// Runs a [Visit] with kafka-clients, in this process.
 final class JavaVisit {
 
   /// Tells the outcome as the other clients' programs do.

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/// Each [Visitor] with each security protocol and each mechanism that it has, always as `alice`.
-/// Arguments: as `KafkaToolScenarios`; address and prefix are not used.
+/// Tests each [Visitor] with every security protocol and SASL mechanism that it supports, always as
+/// `alice`. Arguments: as for `KafkaToolScenarios`; address and prefix are not used.
 public final class LoginScenarios {
   /// SASLprep would change the ligature; Kafka's clients don't apply it.
   private static final String SCRAM_PASSWORD = "pä ß=,ﬁ";

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The OpenID provider `oidc-provider` in a process of its own. Its one client is `alice`.
+/// The OpenID provider `oidc-provider` in a separate process. Its only client is `alice`.
 final class OidcProvider {
   static final String AUDIENCE = "urn:kafka";
   static final String CLIENT_SECRET = "client-secret";

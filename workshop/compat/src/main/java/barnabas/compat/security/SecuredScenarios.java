@@ -25,8 +25,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/// An operator gives `alice` a password and rights with Kafka's tools, and takes them back: one
-/// story, whose chapters are the scenarios. Arguments are not used.
+/// Uses Kafka's tools to give `alice` a password and ACLs, and to revoke them. Each scenario
+/// continues from the previous one. Arguments are not used.
 public final class SecuredScenarios {
   private static final String USER = "kafka-configs --entity-type users --entity-name alice ";
   private static final String BROKER = "kafka-configs --entity-type brokers --entity-name 1 ";

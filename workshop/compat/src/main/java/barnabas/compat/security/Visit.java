@@ -2,11 +2,11 @@ package barnabas.compat.security;
 
 import barnabas.compat.harness.Login;
 
-/// What each client does to show that the broker knows who it is. It writes the numbers below
-/// [#RECORDS] to a topic, reads them in a group of the topic's name, and is refused the topic
-/// `forbidden`. A client that knows KIP-368 also checks that it has reauthenticated, if it paused.
+/// The authentication check that each client performs. It writes the numbers below [#RECORDS] to a
+/// topic, reads them in a group named after the topic, and must be denied the topic `forbidden`. If
+/// it paused, a client that supports KIP-368 also checks that it has reauthenticated.
 ///
-/// @param pauseMs after each record that is written
+/// @param pauseMs the pause after each written record
 record Visit(Login login, String topic, int pauseMs) {
   static final int RECORDS = 10;
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The clients that make a [Visit].
+/// The client libraries that run a [Visit].
 enum Visitor {
   JAVA("kafka-clients", "S(asl|sl)AuthenticationException"),
   LIBRDKAFKA("librdkafka", "_AUTHENTICATION"),

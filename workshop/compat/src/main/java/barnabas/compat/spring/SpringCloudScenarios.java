@@ -25,11 +25,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/// Binds functions to topics with Spring Cloud Stream, whose binder makes the topics, and makes
-/// them as they are to be: one Spring Boot application for each scenario.
+/// Tests Spring Cloud Stream, whose binder creates and reconfigures the topics that functions are
+/// bound to. Each scenario is one Spring Boot application.
 ///
-/// Arguments: the bootstrap address, a prefix for the names of topics and groups, and at will words
-/// of the scenarios to play.
+/// Arguments: the bootstrap address, a prefix for topic and group names, and optionally a filter
+/// for scenario names.
 public final class SpringCloudScenarios {
 
   private final ClusterView cluster;

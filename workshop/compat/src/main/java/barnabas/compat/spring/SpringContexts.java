@@ -26,7 +26,7 @@ import org.springframework.kafka.core.KafkaAdmin;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
 
-/// Opens Spring's contexts, and names what they share.
+/// Creates Spring application contexts, and the topic and group names that they share.
 final class SpringContexts {
   private static final long DEADLINE_S = 30;
 

@@ -24,7 +24,7 @@ import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
 
-/// Topics as beans, templates, requests with replies.
+/// Tests topics declared as beans, templates, and request-reply messaging.
 final class SpringExchanges {
   private static final long DEADLINE_S = 30;
 

@@ -33,7 +33,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.backoff.FixedBackOff;
 
-/// Listeners that fail: what is tried again, and where it goes in the end.
+/// Tests failing listeners, with retries and dead-letter topics.
 final class SpringFailures {
   private final SpringContexts spring;
 

@@ -33,7 +33,7 @@ import org.springframework.kafka.listener.ContainerProperties.AckMode;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.Acknowledgment;
 
-/// Listeners: of batches, by hand, with several threads, paused, rewound.
+/// Tests listeners with batches, manual acknowledgement, several threads, pausing and seeking.
 final class SpringListeners {
   private final SpringContexts spring;
 

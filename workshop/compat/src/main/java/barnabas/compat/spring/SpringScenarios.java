@@ -3,10 +3,10 @@ package barnabas.compat.spring;
 import barnabas.compat.harness.ClusterView;
 import barnabas.compat.harness.Scenarios;
 
-/// Drives a broker with Spring for Apache Kafka, in plain Spring contexts: one for each scenario.
+/// Tests a broker with Spring for Apache Kafka, in one plain Spring context per scenario.
 ///
-/// Arguments: the bootstrap address, a prefix for the names of topics and groups, and at will words
-/// of the scenarios to play.
+/// Arguments: the bootstrap address, a prefix for topic and group names, and optionally a filter
+/// for scenario names.
 public final class SpringScenarios {
   public static void main(String[] args) {
     var spring = new SpringContexts(args[0], args[1]);

@@ -20,7 +20,7 @@ import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
-/// Methods and listeners with `@Transactional`.
+/// Tests methods and listeners with `@Transactional`.
 final class SpringTransactions {
 
   private final SpringContexts spring;

@@ -28,8 +28,8 @@ import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.WindowStore;
 
-/// A Kafka Streams application as a process of its own, so that it can be killed. Says on its
-/// standard output what becomes of it; ends when its standard input does.
+/// A Kafka Streams application that runs as a separate process, so that it can be killed. It
+/// reports its state on standard output, and exits when its standard input is closed.
 public final class StreamsApplication {
 
   static final Duration WINDOW = Duration.ofMinutes(5);

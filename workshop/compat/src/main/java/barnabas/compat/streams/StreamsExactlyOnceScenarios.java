@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/// An application of Kafka Streams with `exactly_once_v2` counts words, through a repartition topic
-/// and a store with a changelog. Whoever is killed in a transaction, the results for each word are
-/// 1, 2, 3 and so on up to its sum. One story, at a broker of its own.
+/// Tests a Kafka Streams word count with `exactly_once_v2`, a repartition topic and a store with a
+/// changelog. Whether the application, the broker or both are killed during a transaction, each
+/// word's results must be 1, 2, 3 and so on up to its total. The scenarios run in sequence, on
+/// their own broker.
 public final class StreamsExactlyOnceScenarios {
 
   private final Broker broker;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
-/// Applications of Kafka Streams that are killed, and their state that outlives them.
+/// Tests that the state of a Kafka Streams application survives when the application is killed.
 public final class StreamsKillScenarios {
 
   private static final int ORDERS = 6_000;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/// Orders of some users, one every two seconds of theirs; and what is to be said of them, computed
-/// plainly. Some come late, and a few too late for their window.
+/// Generates test orders for several users, two seconds apart in event time, and computes the
+/// expected results without Kafka Streams. Some orders arrive late, and a few miss their window.
 final class StreamsOrders {
 
   private static final long WINDOW_MS = StreamsApplication.WINDOW.toMillis();

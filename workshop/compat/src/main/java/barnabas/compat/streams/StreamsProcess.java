@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A running [StreamsApplication], and what it has said.
+/// A running [StreamsApplication] and its output.
 final class StreamsProcess implements AutoCloseable {
 
   private static final long DEADLINE_S = 60;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/// Kafka Streams over SASL_SSL, with rights to its input, its output and the names that begin with
-/// its application id, and none to the cluster. Arguments are not used.
+/// Tests Kafka Streams over SASL_SSL, with ACLs for its input, its output and the names prefixed
+/// with its application id, but none for the cluster. Arguments are not used.
 public final class StreamsRightsScenarios {
   private static final String RIGHTS =
       """

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.LongDeserializer;
 
-/// What somebody does with Kafka Streams on the first day.
+/// Tests basic use of Kafka Streams.
 public final class StreamsScenarios {
 
   private static final String[] WORDS = "the quick brown fox jumps over one lazy dog".split(" ");

@@ -6,9 +6,9 @@ import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.ThreeNodes;
 import java.io.IOException;
 
-/// Drives three nodes with Kafka's command-line tools, while one of them is killed and comes back.
-/// Each scenario goes on where the one before has ended. Arguments: as [KafkaToolScenarios], of
-/// which only the prefix is used.
+/// Tests Kafka's command-line tools on three nodes, one of which is killed and restarted. Each
+/// scenario continues from the previous one. Arguments: as for [KafkaToolScenarios]; only the
+/// prefix is used.
 public final class ClusterToolScenarios {
   private static final String STATUS = "kafka-metadata-quorum describe --status";
   private static final String ENDPOINTS = "kafka-cluster list-endpoints --include-fenced-brokers";

@@ -3,8 +3,8 @@ package barnabas.compat.tools;
 import barnabas.compat.harness.JavaCluster;
 import barnabas.compat.harness.Scenarios;
 
-/// Drives a broker with Kafka's command-line tools. Arguments: the bootstrap address, a prefix for
-/// the names of topics and groups, and, if only some are to be played, words in their names.
+/// Tests a broker with Kafka's command-line tools. Arguments: the bootstrap address, a prefix for
+/// topic and group names, and optionally a filter for scenario names.
 public final class KafkaToolScenarios {
 
   public static void main(String[] args) {

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Runs Kafka's command-line tools, all in this process, since each would take a second or two to
-/// start. What they print is caught, and so is that they want to end the process.
+/// Runs Kafka's command-line tools inside this process, because each would take a second or two to
+/// start. It captures their output and intercepts their exit calls.
 public final class KafkaTools {
 
   private static final Map<String, String> MAIN_CLASSES =

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What the tools tell of the cluster and its brokers.
+/// Tests the tools that describe the cluster and its brokers.
 final class ToolClusterScenarios {
 
   private final KafkaTools tools;

@@ -5,7 +5,7 @@ import static barnabas.compat.harness.Scenarios.await;
 import barnabas.compat.harness.Scenarios;
 import java.util.List;
 
-/// What kafka-configs sets and shows.
+/// Tests kafka-configs.
 final class ToolConfigScenarios {
 
   private final KafkaTools tools;

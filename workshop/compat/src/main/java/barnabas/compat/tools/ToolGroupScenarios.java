@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 
-/// What kafka-consumer-groups and its like tell of groups and do with their offsets.
+/// Tests kafka-consumer-groups and related tools, which describe groups and change their offsets.
 final class ToolGroupScenarios {
 
   private static final int RECORDS = 5;

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Moves one partition between three nodes and their log directories. Each scenario goes on where
-/// the one before has ended.
+/// Tests moving one partition between three nodes and their log directories. Each scenario
+/// continues from the previous one.
 final class ToolMoveScenarios {
   private static final String TOOL = "kafka-reassign-partitions ";
 

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What the tools do that write, read and measure records.
+/// Tests the tools that produce and consume records and measure performance.
 final class ToolRecordScenarios {
 
   private final KafkaTools tools;

@@ -6,7 +6,7 @@ import static barnabas.compat.harness.Scenarios.equal;
 import barnabas.compat.harness.Scenarios;
 import java.util.stream.IntStream;
 
-/// What kafka-topics does and prints.
+/// Tests kafka-topics.
 final class ToolTopicScenarios {
 
   private final KafkaTools tools;

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/// What the tools tell of transactions, and how they end them.
+/// Tests the tools that describe and abort transactions.
 final class ToolTransactionScenarios {
 
   private final KafkaTools tools;
