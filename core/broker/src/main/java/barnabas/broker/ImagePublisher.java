@@ -6,6 +6,7 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.ClusterListener;
+import barnabas.quorum.NodeFailure;
 import java.util.function.Consumer;
 
 /// Hands each change of the cluster's metadata to every loop. Owned by the quorum's loop.
@@ -53,7 +54,7 @@ final class ImagePublisher implements ClusterListener {
   }
 
   @Override
-  public void failed(String reason) {
+  public void failed(NodeFailure reason) {
     node.failed(reason);
   }
 }

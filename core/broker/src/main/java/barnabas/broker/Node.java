@@ -35,6 +35,7 @@ import barnabas.metadata.command.Command;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.quorum.Identity;
+import barnabas.quorum.NodeFailure;
 import barnabas.quorum.Quorum;
 import barnabas.quorum.QuorumStatus;
 import barnabas.replica.Partitions;
@@ -42,7 +43,6 @@ import barnabas.replica.Placement;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,17 +84,17 @@ public final class Node {
   private final Control control;
   private final Interception interception;
   private SecurityUpdates securityUpdates = new SecurityUpdates.None();
-  private final Consumer<String> failed;
+  private final Consumer<NodeFailure> failed;
 
   /// @param failed hears, on the quorum's loop, why the node can't go on
-  public Node(Ports world, NodeSettings settings, Consumer<String> failed) {
+  public Node(Ports world, NodeSettings settings, Consumer<NodeFailure> failed) {
     this(world, settings, Interception.NONE, failed);
   }
 
   /// @param interception sees each request before it is handled
   /// @param failed hears, on the quorum's loop, why the node can't go on
   public Node(
-      Ports world, NodeSettings settings, Interception interception, Consumer<String> failed) {
+      Ports world, NodeSettings settings, Interception interception, Consumer<NodeFailure> failed) {
     this.world = world;
     this.settings = settings;
     this.interception = interception;
@@ -428,15 +428,15 @@ public final class Node {
     }
   }
 
-  void failed(String reason) {
+  void failed(NodeFailure reason) {
     if (start.isUnderWay()) {
-      start.fail(new IOException(reason));
+      start.fail(reason);
       return;
     }
-    if (reason.endsWith(Metadata.UNREGISTERED)) {
-      LOG.info("node {} ends: {}", id, reason);
+    if (reason.kind() == NodeFailure.Kind.UNREGISTERED) {
+      LOG.info("node {} ends: {}", id, reason.getMessage());
     } else {
-      LOG.error("node {} can't go on: {}", id, reason);
+      LOG.error("node {} can't go on: {}", id, reason.getMessage());
     }
     failed.accept(reason);
   }

@@ -6,6 +6,7 @@ import barnabas.log.file.LogId;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
+import barnabas.quorum.NodeFailure;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -143,7 +144,7 @@ final class NodeLogs {
 
   private void directoryOffline() {
     if (++offlineDirectories == places.size()) {
-      node.failed("no log directory is left");
+      node.failed(NodeFailure.fault("no log directory is left"));
     }
   }
 }

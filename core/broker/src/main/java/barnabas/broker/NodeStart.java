@@ -6,7 +6,7 @@ import barnabas.metadata.command.AlterConfigs;
 import barnabas.metadata.command.InternalTopics;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
-import barnabas.quorum.Discovery;
+import barnabas.quorum.NodeFailure;
 import barnabas.world.Countdown;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -137,8 +137,9 @@ final class NodeStart {
       serve();
     } else {
       fail(
-          new IOException(
-              Discovery.ROLE_MISSING + "broker, but this node holds " + replicas.inWords()));
+          new NodeFailure(
+              NodeFailure.Kind.ROLE_MISSING,
+              "process.roles lacks broker, but this node holds " + replicas.inWords()));
     }
   }
 

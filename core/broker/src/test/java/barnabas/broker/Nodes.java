@@ -130,7 +130,9 @@ public final class Nodes {
             machine.work(),
             machine.randomness(),
             machine.meter());
-    Node node = new Node(ports, settings(id), interception, reason -> failures.put(id, reason));
+    Node node =
+        new Node(
+            ports, settings(id), interception, reason -> failures.put(id, reason.getMessage()));
     running.put(id, node);
     machine.onDeath(
         () -> {

@@ -150,7 +150,7 @@ public final class OneNode {
             LogDirectorySettings.DEFAULT,
             QuorumSettings.DEFAULT);
     up = false;
-    node = new Node(ports, settings, interception, reason -> failure = reason);
+    node = new Node(ports, settings, interception, reason -> failure = reason.getMessage());
     node.start(Outcome.of(_ -> up = true, cause -> failure = cause.getMessage()));
     if (!world.runUntil(() -> up || failure != null, 60_000) || failure != null) {
       throw new AssertionError("not up: " + failure + "\n" + world.lastEvents());

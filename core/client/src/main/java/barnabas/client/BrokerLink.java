@@ -13,6 +13,7 @@ import barnabas.wire.ResponseMessage;
 import barnabas.wire.Writer;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
@@ -39,6 +40,7 @@ final class BrokerLink {
   private State state = State.IDLE;
   private @Nullable Line line;
   private final Reach reach;
+  private Disconnect.Kind lastFailure = Disconnect.Kind.OTHER;
   private int lastCorrelationId;
   private boolean muted;
 
@@ -84,6 +86,11 @@ final class BrokerLink {
   /// Why the broker can't be reached, or null if it can or nobody asks it for anything.
   @Nullable String trouble() {
     return reach.trouble(loop.nanos(), !queued.isEmpty());
+  }
+
+  /// The kind of the latest failure; `OTHER` if there was none.
+  Disconnect.Kind lastFailure() {
+    return lastFailure;
   }
 
   /// Sends a request as soon as there is a connection.
@@ -132,8 +139,13 @@ final class BrokerLink {
     line = made;
     made.timer =
         loop.after(settings.connectTimeoutMs(), () -> made.abandon("no connection in time"));
-    made.silence = loop.after(settings.silenceMs(), () -> reach.troubled("no answer"));
+    made.silence = loop.after(settings.silenceMs(), this::silent);
     connector.network().connect(loop, address, made);
+  }
+
+  private void silent() {
+    lastFailure = Disconnect.Kind.NO_ANSWER;
+    reach.troubled("no answer");
   }
 
   private void sendQueued() {
@@ -179,12 +191,13 @@ final class BrokerLink {
     if (queued.contains(pending)) {
       String known = reach.trouble(loop.nanos(), true);
       String why = known == null ? words : known;
+      lastFailure = known == null ? Disconnect.Kind.NO_ANSWER : lastFailure;
       withThoseBehind(pending).forEach(late -> late.reply.failed(REQUEST_TIMED_OUT, why));
       return;
     }
     Line current = line;
     if (inFlight.remove(pending) && current != null) {
-      current.abandon(words);
+      current.abandon(ErrorCode.NETWORK_EXCEPTION, Disconnect.Kind.NO_ANSWER, words);
       pending.reply.failed(REQUEST_TIMED_OUT, words);
     }
   }
@@ -297,7 +310,10 @@ final class BrokerLink {
     state = State.LOGGING_IN;
     long timeoutMs = settings.requestTimeoutMs();
     current.timer = loop.after(timeoutMs, () -> current.abandon("no login in time"));
-    Reply<Long> outcome = Reply.of(lifetimeMs -> loggedIn(current, lifetimeMs), current::abandon);
+    Reply<Long> outcome =
+        Reply.of(
+            lifetimeMs -> loggedIn(current, lifetimeMs),
+            (code, reason) -> current.abandon(code, Disconnect.Kind.AUTHENTICATION_FAILED, reason));
     logins.begin(new Login(current, timeoutMs, outcome), address.host());
   }
 
@@ -415,7 +431,10 @@ final class BrokerLink {
         }
       } catch (MalformedMessageException e) {
         if (state == State.NEGOTIATING && frames.isTls()) {
-          abandon(Denial.MISMATCH, "speaks TLS, but security.protocol is " + connector.protocol());
+          abandon(
+              Denial.MISMATCH,
+              Disconnect.Kind.TLS_FAILED,
+              "speaks TLS, but security.protocol is " + connector.protocol());
         } else if (state == State.NEGOTIATING && frames.isHttp()) {
           abandon("is an HTTP server, no broker");
         } else {
@@ -429,27 +448,42 @@ final class BrokerLink {
 
     @Override
     public void closed(String reason) {
+      closed(Disconnect.other(reason));
+    }
+
+    @Override
+    public void closed(Disconnect reason) {
       boolean silent = connection != null && !answers && !ended;
       connection = null;
-      if (!answers && reason.startsWith(TLS_FAILED)) {
+      if (!answers && reason.kind() == Disconnect.Kind.TLS_FAILED) {
         abandon(Denial.MISMATCH, reason);
       } else if (silent && state == State.READY && !connector.protocol().hasSasl()) {
         logins.cut();
-        abandon(reason + " at the first request; a listener that wants a login (SASL) does so");
+        doubt(reason, " at the first request; a listener that wants a login (SASL) does so");
       } else if (silent && state == State.NEGOTIATING && !connector.protocol().hasTls()) {
-        abandon(reason + " before any answer; a listener with TLS does so");
+        doubt(reason, " before any answer; a listener with TLS does so");
       } else {
-        abandon(reason);
+        abandon(ErrorCode.NETWORK_EXCEPTION, reason);
       }
     }
 
-    void abandon(String reason) {
-      abandon(ErrorCode.NETWORK_EXCEPTION, reason);
+    private void doubt(Disconnect reason, String hint) {
+      abandon(
+          ErrorCode.NETWORK_EXCEPTION, Disconnect.Kind.PROTOCOL_IN_DOUBT, reason.message() + hint);
     }
 
-    /// Ends this connection for a reason, and tells the link if it is its current one.
-    void abandon(ErrorCode code, String reason) {
+    void abandon(String reason) {
+      abandon(ErrorCode.NETWORK_EXCEPTION, Disconnect.Kind.OTHER, reason);
+    }
+
+    void abandon(ErrorCode code, Disconnect reason) {
+      abandon(code, reason.kind(), reason.message());
+    }
+
+    /// Ends this connection, and notifies the link if it is the current one.
+    void abandon(ErrorCode code, Disconnect.Kind kind, String reason) {
       if (!ended) {
+        lastFailure = kind;
         end(reason);
         lost(code, reason);
       }

@@ -6,6 +6,7 @@ import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.Uuid;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.ArrayList;
@@ -100,6 +101,11 @@ public final class Cluster {
   /// one answered at another. Waiting seldom helps then.
   public boolean misled() {
     return !links.isEmpty() && links.values().stream().allMatch(BrokerLink::neverReached);
+  }
+
+  /// The kind of the latest failure at the first bootstrap address; `OTHER` if there was none.
+  public Disconnect.Kind bootstrapFailure() {
+    return bootstrap.getFirst().lastFailure();
   }
 
   /// Calls `listener` after each answer about the topology.

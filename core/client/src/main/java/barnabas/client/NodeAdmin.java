@@ -6,6 +6,7 @@ import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.ResponseMessage;
 import barnabas.wire.RestartNodeRequest;
 import barnabas.wire.RestartNodeResponse;
+import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.util.List;
 
@@ -23,11 +24,17 @@ public final class NodeAdmin {
   private final Admin admin;
   private final int nodeId;
   private final Network.Address address;
+  private Disconnect.Kind lastFailure = Disconnect.Kind.OTHER;
 
   public NodeAdmin(Admin admin, int nodeId, Network.Address address) {
     this.admin = admin;
     this.nodeId = nodeId;
     this.address = address;
+  }
+
+  /// The kind of the latest connection failure; `OTHER` if there was none.
+  public Disconnect.Kind lastFailure() {
+    return lastFailure;
   }
 
   /// Its APIs and features.
@@ -85,6 +92,7 @@ public final class NodeAdmin {
               whole.judge(response, outcome, outcome::failed);
             },
             (code, words) -> {
+              lastFailure = link.lastFailure();
               link.close(words);
               outcome.failed(code, words);
             }));

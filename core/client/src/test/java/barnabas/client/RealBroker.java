@@ -87,7 +87,7 @@ final class RealBroker {
             LogDirectorySettings.DEFAULT,
             QuorumSettings.DEFAULT);
     up = false;
-    Node node = new Node(ports, settings, reason -> failure = reason);
+    Node node = new Node(ports, settings, reason -> failure = reason.getMessage());
     node.start(Outcome.of(_ -> up = true, cause -> failure = cause.getMessage()));
     if (!world.runUntil(() -> up || failure != null, 60_000) || failure != null) {
       throw new IllegalStateException("the broker does not start: " + failure);

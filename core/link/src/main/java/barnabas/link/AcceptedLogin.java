@@ -10,6 +10,7 @@ import barnabas.auth.ServerExchange;
 import barnabas.auth.ServerLogin;
 import barnabas.world.Certificate;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -74,7 +75,7 @@ final class AcceptedLogin extends LoginPhase {
   }
 
   @Override
-  void ended(String reason) {
+  void ended(Disconnect reason) {
     gate.leave(this);
     if (login != null) {
       login.close();

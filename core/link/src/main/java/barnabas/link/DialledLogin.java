@@ -5,6 +5,7 @@ import barnabas.auth.ClientExchange;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.ListenerSecurity;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// The mechanism says when it is over, never the peer, which may have to prove itself too.
 final class DialledLogin extends LoginPhase {
   static final ListenerSecurity.Limits LIMITS = ListenerSecurity.Limits.DEFAULT;
-
-  private static final String REFUSED = "not let in: ";
-  private static final String FAILED = "the login has failed: ";
 
   private final String mechanism;
   private final @Nullable ClientExchange exchange;
@@ -29,11 +27,6 @@ final class DialledLogin extends LoginPhase {
     this.mechanism = login == null ? "" : login.name();
     this.exchange = login == null ? null : login.begin(context);
     this.link = link;
-  }
-
-  /// Whether a connection was closed because one end did not accept the other's login.
-  static boolean isFailure(String reason) {
-    return reason.startsWith(REFUSED) || reason.startsWith(FAILED);
   }
 
   @Override
@@ -49,7 +42,7 @@ final class DialledLogin extends LoginPhase {
   void take(Handshake step) {
     switch (step) {
       case Challenge challenge -> answer(challenge);
-      case Unwelcome unwelcome -> close(REFUSED + Links.legible(unwelcome.reason()));
+      case Unwelcome unwelcome -> fail("not let in: " + Links.legible(unwelcome.reason()));
       case Hello _, Welcome _, Login _ -> throw Frames.noHandshake();
     }
   }
@@ -60,7 +53,7 @@ final class DialledLogin extends LoginPhase {
   }
 
   @Override
-  void ended(String reason) {
+  void ended(Disconnect reason) {
     link.closed(reason);
   }
 
@@ -79,8 +72,13 @@ final class DialledLogin extends LoginPhase {
     switch (step) {
       case ClientExchange.Send next -> send(next.token());
       case ClientExchange.Done _ -> handOver(link);
-      case ClientExchange.Failed failed -> close(FAILED + Links.legible(failed.reason()));
+      case ClientExchange.Failed failed ->
+          fail("the login has failed: " + Links.legible(failed.reason()));
     }
+  }
+
+  private void fail(String message) {
+    close(new Disconnect(Disconnect.Kind.AUTHENTICATION_FAILED, message));
   }
 
   private void send(byte[] token) {

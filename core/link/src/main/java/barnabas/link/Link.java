@@ -5,6 +5,7 @@ import barnabas.wire.Payload;
 import barnabas.wire.Writer;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.nio.ByteBuffer;
@@ -255,12 +256,17 @@ public final class Link {
 
     @Override
     public void closed(String reason) {
-      refused = connection == null && reason.equals(ConnectionHandler.REFUSED);
+      closed(Disconnect.other(reason));
+    }
+
+    @Override
+    public void closed(Disconnect reason) {
+      refused = connection == null && reason.kind() == Disconnect.Kind.REFUSED;
       rejected |=
           state == State.HANDSHAKE
-              && (reason.startsWith(ConnectionHandler.TLS_FAILED)
-                  || DialledLogin.isFailure(reason));
-      close(reason);
+              && (reason.kind() == Disconnect.Kind.TLS_FAILED
+                  || reason.kind() == Disconnect.Kind.AUTHENTICATION_FAILED);
+      close(reason.message());
     }
   }
 }

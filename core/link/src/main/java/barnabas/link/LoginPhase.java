@@ -4,6 +4,7 @@ import barnabas.auth.ListenerSecurity;
 import barnabas.wire.MalformedMessageException;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -19,6 +20,10 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
   private final Loop.Timer deadline;
   private @Nullable Connection connection;
   private @Nullable ConnectionHandler link;
+
+  /// Why this end closes. The connection reports only the message back.
+  private @Nullable Disconnect ownReason;
+
   private boolean peersTurn;
   private boolean closed;
 
@@ -38,7 +43,7 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
   abstract void abort(String reason);
 
   /// The connection is gone. Called once, also after a hand-over.
-  abstract void ended(String reason);
+  abstract void ended(Disconnect reason);
 
   final Connection connection() {
     return Objects.requireNonNull(connection);
@@ -60,8 +65,13 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
   }
 
   final void close(String reason) {
+    close(Disconnect.other(reason));
+  }
+
+  final void close(Disconnect reason) {
     if (connection != null && !closed) {
-      connection.close(reason);
+      ownReason = reason;
+      connection.close(reason.message());
     }
     closed(reason);
   }
@@ -109,10 +119,15 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
 
   @Override
   public final void closed(String reason) {
+    closed(Disconnect.other(reason));
+  }
+
+  @Override
+  public final void closed(Disconnect reason) {
     if (!closed) {
       closed = true;
       deadline.cancel();
-      ended(reason);
+      ended(Objects.requireNonNullElse(ownReason, reason));
     }
   }
 }

@@ -19,6 +19,7 @@ import barnabas.metadata.image.ImageFollower;
 import barnabas.metadata.image.Offload;
 import barnabas.quorum.Consensus;
 import barnabas.quorum.Consensus.Leadership;
+import barnabas.quorum.NodeFailure;
 import barnabas.quorum.QuorumStatus;
 import barnabas.wire.Refusal;
 import barnabas.wire.Uuid;
@@ -38,9 +39,6 @@ import org.slf4j.LoggerFactory;
 /// controller, which may be this node. Owned by the quorum's loop; every method is called there and
 /// every answer is given there, possibly before the call returns.
 public final class Metadata {
-  /// Ends the reason of a node that fails because it was removed from the cluster.
-  public static final String UNREGISTERED = " was unregistered";
-
   private static final Logger LOG = LoggerFactory.getLogger(Metadata.class);
   private static final int READ_TIMEOUT_MS = 60_000;
   private static final long READ_PAUSE_MS = 100;
@@ -78,7 +76,9 @@ public final class Metadata {
     this.listener = listener;
     this.leaders = leaders;
     Offload offload = new Offload(links.loop(), work, this::hasPeers);
-    follower = new ImageFollower(configs.catalogue(), offload, this::changed, this::fail);
+    follower =
+        new ImageFollower(
+            configs.catalogue(), offload, this::changed, why -> fail(NodeFailure.fault(why)));
     Controller controller =
         new Controller(consensus, follower, configs, randomness, offload, listener);
     role = new ControllerRole(links, consensus, follower, controller, configs, leaders);
@@ -248,7 +248,7 @@ public final class Metadata {
   /// No node takes part in a cluster whose level it does not know, neither this one nor a peer.
   private void requireLevel(short level) {
     if (level > Features.highestLevel(role.self().features())) {
-      fail(Features.tooOld("this release", level));
+      fail(NodeFailure.fault(Features.tooOld("this release", level)));
     }
     links.requireLevel(level);
   }
@@ -261,8 +261,9 @@ public final class Metadata {
     if (!image().isRegistered(id, registration.brokerEpoch())) {
       fail(
           image().brokers().containsKey(id)
-              ? "another process has registered as broker " + id
-              : "broker " + id + UNREGISTERED);
+              ? NodeFailure.fault("another process has registered as broker " + id)
+              : new NodeFailure(
+                  NodeFailure.Kind.UNREGISTERED, "broker " + id + " was unregistered"));
     } else if (role.isAlone()) {
       stopHeartbeats();
     } else if (heartbeats == null) {
@@ -308,7 +309,7 @@ public final class Metadata {
   }
 
   /// The listener hears the cause before the refusals that follow from it.
-  private void fail(String reason) {
+  private void fail(NodeFailure reason) {
     if (!stopped) {
       stopped = true;
       listener.failed(reason);
@@ -344,7 +345,7 @@ public final class Metadata {
     }
 
     @Override
-    public void failed(String reason) {
+    public void failed(NodeFailure reason) {
       fail(reason);
     }
   }

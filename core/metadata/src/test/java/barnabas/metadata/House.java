@@ -16,6 +16,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.quorum.Consensus;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.Identity;
+import barnabas.quorum.NodeFailure;
 import barnabas.quorum.Quorum;
 import barnabas.quorum.QuorumSettings;
 import barnabas.sim.ports.SimLoop;
@@ -170,7 +171,7 @@ public final class House implements ClusterListener, LocalLeaders {
   }
 
   @Override
-  public void failed(String reason) {
-    failures.add(reason);
+  public void failed(NodeFailure reason) {
+    failures.add(reason.getMessage());
   }
 }

@@ -162,6 +162,6 @@ public interface Consensus {
     /// This node can no longer take part: its store failed or can't be trusted. It must stop and be
     /// started anew, for what was written last is unknown (a failed sync is never believed again).
     /// Called once at most; all proposals have been refused.
-    void failed(String reason);
+    void failed(NodeFailure reason);
   }
 }

@@ -24,9 +24,6 @@ public record Discovery(
   /// A node that knows of no others is the only voter of its own cluster.
   public static final Discovery ALONE = new Discovery(List.of(), List.of(), true);
 
-  /// Is in the refusal of a node whose data needs a role that it lacks. Trying again does not help.
-  public static final String ROLE_MISSING = "process.roles lacks ";
-
   public Discovery {
     voters = List.copyOf(voters);
     bootstrap = List.copyOf(bootstrap);

@@ -273,10 +273,11 @@ public final class Quorum implements Consensus {
     boolean onlyVoter = raft.voters().isOnly(self.key());
     if (onlyVoter && !raft.ballot().outdated() && !discovery.isAlone(self)) {
       if (!discovery.mayVote()) {
-        fail(
-            ownCluster(
-                Discovery.ROLE_MISSING
-                    + "controller. To serve this data, remove process.roles, controller.quorum.voters and controller.quorum.bootstrap.servers"));
+        halt(
+            new NodeFailure(
+                NodeFailure.Kind.ROLE_MISSING,
+                ownCluster(
+                    "process.roles lacks controller. To serve this data, remove process.roles, controller.quorum.voters and controller.quorum.bootstrap.servers")));
         return;
       }
       if (!discovery.isOnlyFirstVoter(self) && !discovery.joinsOnly()) {
@@ -382,12 +383,16 @@ public final class Quorum implements Consensus {
   }
 
   private void fail(String reason) {
+    halt(NodeFailure.fault(reason));
+  }
+
+  private void halt(NodeFailure reason) {
     boolean wasRunning = phase == Phase.RUNNING;
     end();
     if (wasRunning) {
       Objects.requireNonNull(listener).failed(reason);
     } else {
-      LOG.error("{}", reason);
+      LOG.error("{}", reason.getMessage());
       closed();
     }
   }

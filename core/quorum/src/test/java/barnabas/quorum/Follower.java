@@ -68,7 +68,7 @@ final class Follower implements Consensus.Listener {
             address,
             List.of(loop),
             _ -> links.accept(),
-            Outcome.of(_ -> start(), cause -> failed(cause.toString())));
+            Outcome.of(_ -> start(), cause -> failures.add(cause.toString())));
   }
 
   private void start() {
@@ -164,7 +164,7 @@ final class Follower implements Consensus.Listener {
   }
 
   @Override
-  public void failed(String reason) {
-    failures.add(reason);
+  public void failed(NodeFailure reason) {
+    failures.add(reason.getMessage());
   }
 }

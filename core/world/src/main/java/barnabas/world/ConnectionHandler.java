@@ -33,4 +33,10 @@ public interface ConnectionHandler {
   /// @param reason in words, for the log: `end of stream`, `reset by peer`, or what `close` was
   ///   given
   void closed(String reason);
+
+  /// Called instead of [#closed(String)] by a network that can classify the reason. A handler that
+  /// wraps another one must forward both methods.
+  default void closed(Disconnect reason) {
+    closed(reason.message());
+  }
 }

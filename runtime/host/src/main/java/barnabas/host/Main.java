@@ -12,8 +12,8 @@ import barnabas.host.config.StartRefused;
 import barnabas.host.logging.LogLayout;
 import barnabas.host.logging.Loggers;
 import barnabas.host.os.ProcessAge;
-import barnabas.metadata.Metadata;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.quorum.NodeFailure;
 import barnabas.world.LogLevels;
 import barnabas.world.Network;
 import java.io.IOException;
@@ -74,7 +74,7 @@ public final class Main {
     } catch (RuntimeException | Error bug) {
       // Loops that were started would keep a process alive that serves nobody.
       LoggerFactory.getLogger(Main.class).error("a bug during the start", bug);
-      failed("a bug during the start: " + bug);
+      failed(NodeFailure.fault("a bug during the start: " + bug));
     }
   }
 
@@ -156,11 +156,11 @@ public final class Main {
   /// A node that can't go on ends at once: its files say more than its memory does now. One that
   /// was removed has not failed: a service manager would start it again, and it would register
   /// anew.
-  private static void failed(String reason) {
+  private static void failed(NodeFailure reason) {
     try {
-      complain(reason, FATAL_DRAIN_MS_MAX);
+      complain(reason.getMessage(), FATAL_DRAIN_MS_MAX);
     } finally {
-      Runtime.getRuntime().halt(reason.endsWith(Metadata.UNREGISTERED) ? 0 : BUG_EXIT_CODE);
+      Runtime.getRuntime().halt(reason.kind() == NodeFailure.Kind.UNREGISTERED ? 0 : BUG_EXIT_CODE);
     }
   }
 

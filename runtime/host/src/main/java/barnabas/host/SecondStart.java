@@ -23,10 +23,10 @@ final class SecondStart {
     }
     ServerSettings settings = ServerSettings.checked(given, catalogue);
     boolean portTaken =
-        settings.listeners().stream()
-            .map(ListenerSetting::bind)
-            .anyMatch(
-                bind -> refusal.getMessage().contains(bind + ":") && StartCheck.isListenedAt(bind));
+        refusal.isBindFailure()
+            && settings.listeners().stream()
+                .map(ListenerSetting::bind)
+                .anyMatch(StartCheck::isListenedAt);
     String holder = holder(settings);
     String key = CommandLine.listenersKey(given);
     String port = key == null ? "--port PORT" : "--override " + key + "=NAME://HOST:PORT";

@@ -19,7 +19,7 @@ import barnabas.host.logging.Loggers;
 import barnabas.host.metrics.MetricsEndpoint;
 import barnabas.host.os.HostMeter;
 import barnabas.metadata.config.ConfigCatalogue;
-import barnabas.quorum.Discovery;
+import barnabas.quorum.NodeFailure;
 import barnabas.security.tls.TlsContext;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.HostNetwork;
@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,7 @@ public final class Server {
   /// One thread decides a command while the other applies an entry.
   private final HostWork metadataWork = new HostWork(2);
 
-  private final Consumer<String> failed;
+  private final Consumer<NodeFailure> failed;
   private final ServerSettings settings;
   private final Node node;
   private final HostLoop quorumLoop;
@@ -74,7 +75,7 @@ public final class Server {
   private final SqlSwitch sql;
 
   /// Why the node did not start; empty if it serves, or was stopped before.
-  private final CompletableFuture<String> refusal = new CompletableFuture<>();
+  private final CompletableFuture<Optional<IOException>> refusal = new CompletableFuture<>();
 
   private volatile @Nullable MetricsEndpoint metrics;
   private volatile boolean stopping;
@@ -84,7 +85,7 @@ public final class Server {
       GivenSettings given,
       ConfigCatalogue catalogue,
       NodeProcess process,
-      Consumer<String> failed)
+      Consumer<NodeFailure> failed)
       throws StartRefused {
     this.settings = settings;
     this.failed = failed;
@@ -126,7 +127,12 @@ public final class Server {
   /// @throws StartRefused with one line for the user; nothing is left running then
   public static Server start(SortedMap<String, String> given, Consumer<String> failed)
       throws StartRefused {
-    Server server = begin(GivenSettings.of(given), ConfigCatalogue.load(), embedded(), failed);
+    Server server =
+        begin(
+            GivenSettings.of(given),
+            ConfigCatalogue.load(),
+            embedded(),
+            cause -> failed.accept(cause.getMessage()));
     server.awaitService();
     return server;
   }
@@ -144,7 +150,12 @@ public final class Server {
       for (int id = 1; id <= nodes.count(); id++) {
         SortedMap<String, String> keys = nodes.keys(id, folder);
         keys.putAll(shared);
-        servers.add(begin(GivenSettings.of(keys), ConfigCatalogue.load(), embedded(), failed));
+        servers.add(
+            begin(
+                GivenSettings.of(keys),
+                ConfigCatalogue.load(),
+                embedded(),
+                cause -> failed.accept(cause.getMessage())));
       }
       for (Server server : servers) {
         server.awaitService();
@@ -159,7 +170,10 @@ public final class Server {
   /// Starts a node, which may have to wait for its quorum for any time. It can be stopped
   /// meanwhile, and tells its metrics.
   static Server begin(
-      GivenSettings given, ConfigCatalogue catalogue, NodeProcess process, Consumer<String> failed)
+      GivenSettings given,
+      ConfigCatalogue catalogue,
+      NodeProcess process,
+      Consumer<NodeFailure> failed)
       throws StartRefused {
     ServerSettings settings = ServerSettings.checked(given, catalogue);
     settings.warnings().forEach(LOG::warn);
@@ -167,8 +181,8 @@ public final class Server {
       var server = new Server(withFreePorts(settings), given, catalogue, process, failed);
       server.node.start(
           Outcome.of(
-              _ -> server.refusal.complete(""),
-              cause -> server.refusal.complete(String.valueOf(cause.getMessage()))));
+              _ -> server.refusal.complete(Optional.empty()),
+              cause -> server.refusal.complete(Optional.of(cause))));
       server.tellMetrics();
       return server;
     } catch (StartRefused e) {
@@ -186,15 +200,17 @@ public final class Server {
   /// @return false if it is being stopped instead
   /// @throws StartRefused with one line for the user; nothing is left running then
   boolean awaitService() throws StartRefused {
-    String reason = refusal.join();
+    IOException cause = refusal.join().orElse(null);
     if (stopping) {
       return false;
     }
-    if (!reason.isEmpty()) {
+    if (cause != null) {
       closeMetrics();
       close();
-      StartRefused refused = new StartRefused(reason);
-      throw reason.contains(Discovery.ROLE_MISSING) ? refused : refused.forNow();
+      StartRefused refused = StartRefused.of("", cause);
+      boolean permanent =
+          cause instanceof NodeFailure failure && failure.kind() == NodeFailure.Kind.ROLE_MISSING;
+      throw permanent ? refused : refused.forNow();
     }
     connect.begin(node, this::listeners);
     sql.begin(node, this::listeners);
@@ -264,7 +280,7 @@ public final class Server {
     try {
       HostNetwork.checkFree(address);
     } catch (IOException e) {
-      throw StartRefused.of("listeners", String.valueOf(e.getMessage()));
+      throw StartRefused.of("listeners", e);
     }
   }
 
@@ -302,7 +318,7 @@ public final class Server {
 
   private boolean stop(Consumer<Runnable> how) {
     stopping = true;
-    refusal.complete("");
+    refusal.complete(Optional.empty());
     // The children commit their work as they stop, for which they need their broker.
     sql.stop();
     connect.stop();
@@ -387,7 +403,7 @@ public final class Server {
 
   private void escaped(Loop loop, Throwable cause) {
     LOG.error("a bug on {}", loop.name(), cause);
-    failed.accept("a bug on " + loop.name() + ": " + cause);
+    failed.accept(NodeFailure.fault("a bug on " + loop.name() + ": " + cause));
   }
 
   /// A loop for each core but one, which is left to the journal, the directories' threads and the

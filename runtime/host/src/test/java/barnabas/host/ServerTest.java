@@ -106,7 +106,10 @@ class ServerTest {
 
     Server server =
         Server.begin(
-            GivenSettings.of(keys), ConfigCatalogue.load(), Server.embedded(), failures::add);
+            GivenSettings.of(keys),
+            ConfigCatalogue.load(),
+            Server.embedded(),
+            cause -> failures.add(cause.getMessage()));
 
     try (var page = URI.create(server.metricsPage()).toURL().openStream()) {
       assertThat(page).asString(StandardCharsets.UTF_8).contains("barnabas_");
@@ -149,7 +152,10 @@ class ServerTest {
     keys.putAll(Map.of("log.dirs", folder.toString(), "metrics.listener", "0"));
     Server server =
         Server.begin(
-            GivenSettings.of(keys), ConfigCatalogue.load(), Server.embedded(), failures::add);
+            GivenSettings.of(keys),
+            ConfigCatalogue.load(),
+            Server.embedded(),
+            cause -> failures.add(cause.getMessage()));
     try {
       assertThat(status(server, "/health")).isEqualTo(200);
       assertThat(status(server, "/ready")).isEqualTo(503);

@@ -1,6 +1,6 @@
 package barnabas.sockets;
 
-import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.io.IOException;
@@ -27,14 +27,16 @@ final class Connecting {
   static final long TIMEOUT_MS = 10_000;
 
   private static final long HEAD_START_MS = 250;
+  private static final Disconnect NO_ANSWER =
+      new Disconnect(Disconnect.Kind.NO_ANSWER, "no answer in time");
 
   private final HostLoop loop;
   private final Iterator<InetAddress> untried;
   private final int port;
   private final Consumer<NewSocket> connected;
-  private final Consumer<String> failed;
+  private final Consumer<Disconnect> failed;
   private final List<SocketChannel> pending = new ArrayList<>();
-  private final List<String> failures = new ArrayList<>();
+  private final List<Disconnect> failures = new ArrayList<>();
   private Loop.@Nullable Timer timer;
 
   private Connecting(
@@ -42,7 +44,7 @@ final class Connecting {
       List<InetAddress> hosts,
       int port,
       Consumer<NewSocket> connected,
-      Consumer<String> failed) {
+      Consumer<Disconnect> failed) {
     this.loop = loop;
     this.untried = hosts.iterator();
     this.port = port;
@@ -58,7 +60,7 @@ final class Connecting {
       List<InetAddress> hosts,
       int port,
       Consumer<NewSocket> connected,
-      Consumer<String> failed) {
+      Consumer<Disconnect> failed) {
     loop.post(new Connecting(loop, hosts, port, connected, failed)::tryNext);
   }
 
@@ -68,11 +70,11 @@ final class Connecting {
     timer =
         untried.hasNext()
             ? loop.after(HEAD_START_MS, this::tryNext)
-            : loop.after(TIMEOUT_MS, () -> giveUp("no answer in time"));
+            : loop.after(TIMEOUT_MS, () -> giveUp(NO_ANSWER));
     try {
       connect(SocketChannel.open(), address);
     } catch (IOException e) {
-      failed(words(e));
+      failed(classify(e));
     }
   }
 
@@ -86,9 +88,9 @@ final class Connecting {
         loop.register(channel, SelectionKey.OP_CONNECT, _ -> finish(channel, address));
       }
     } catch (IOException e) {
-      drop(channel, words(e));
+      drop(channel, classify(e));
     } catch (UnsupportedAddressTypeException _) {
-      drop(channel, "IPv6 is turned off");
+      drop(channel, Disconnect.other("IPv6 is turned off"));
     }
   }
 
@@ -100,7 +102,7 @@ final class Connecting {
       }
       refuseItself(channel);
     } catch (IOException e) {
-      drop(channel, words(e));
+      drop(channel, classify(e));
       return;
     }
     pending.remove(channel);
@@ -119,13 +121,13 @@ final class Connecting {
     }
   }
 
-  private void drop(SocketChannel channel, String reason) {
+  private void drop(SocketChannel channel, Disconnect reason) {
     pending.remove(channel);
     HostConnection.release(channel);
     failed(reason);
   }
 
-  private void failed(String reason) {
+  private void failed(Disconnect reason) {
     failures.add(reason);
     if (untried.hasNext()) {
       tryNext();
@@ -134,7 +136,7 @@ final class Connecting {
     }
   }
 
-  private void giveUp(String reason) {
+  private void giveUp(Disconnect reason) {
     end();
     failed.accept(reason);
   }
@@ -153,7 +155,7 @@ final class Connecting {
 
   /// A refusal is known by its type, since its text depends on the locale and on
   /// `jdk.includeInExceptions`. The system's timeout has that type too, but ours comes first.
-  static String words(IOException e) {
-    return e instanceof ConnectException ? ConnectionHandler.REFUSED : HostConnection.words(e);
+  static Disconnect classify(IOException e) {
+    return e instanceof ConnectException ? Disconnect.REFUSED : HostConnection.classify(e);
   }
 }

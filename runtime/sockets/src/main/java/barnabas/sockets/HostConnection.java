@@ -4,6 +4,7 @@ import barnabas.wire.Payload;
 import barnabas.world.Certificate;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,7 +68,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       handler.opened(this);
       readUnreadSoon();
     } catch (IOException e) {
-      close(words(e));
+      close(classify(e));
     }
   }
 
@@ -123,6 +124,10 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
 
   @Override
   public void close(String reason) {
+    close(Disconnect.other(reason));
+  }
+
+  private void close(Disconnect reason) {
     if (closed) {
       return;
     }
@@ -172,7 +177,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     try {
       read();
     } catch (IOException e) {
-      close(words(e));
+      close(classify(e));
     }
     readUnreadSoon();
     if (transport.unsentBytes() > 0) {
@@ -253,7 +258,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
             case SOCKET_FULL, READING -> true;
           };
     } catch (IOException e) {
-      close(words(e));
+      close(classify(e));
       return;
     }
     watch();
@@ -283,8 +288,11 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     }
   }
 
-  /// A reason for the log.
-  static String words(IOException e) {
+  static Disconnect classify(IOException e) {
+    return e instanceof DisconnectException known ? known.reason() : Disconnect.other(words(e));
+  }
+
+  private static String words(IOException e) {
     String message = e.getMessage();
     if (message == null) {
       return e.getClass().getSimpleName();

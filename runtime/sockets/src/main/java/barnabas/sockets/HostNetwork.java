@@ -1,6 +1,7 @@
 package barnabas.sockets;
 
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Network;
@@ -138,7 +139,7 @@ public final class HostNetwork implements Network {
 
   /// Connects a socket. Either `connected` gets it or `failed` the reason, on `loop`.
   public void connect(
-      Loop loop, Address address, Consumer<NewSocket> connected, Consumer<String> failed) {
+      Loop loop, Address address, Consumer<NewSocket> connected, Consumer<Disconnect> failed) {
     var hostLoop = (HostLoop) loop;
     InetAddress literal = literal(address.host());
     if (literal != null) {
@@ -154,7 +155,7 @@ public final class HostNetwork implements Network {
               try {
                 found = InetAddress.getAllByName(address.host());
               } catch (UnknownHostException _) {
-                loop.post(() -> failed.accept("unknown host " + address.host()));
+                loop.post(() -> failed.accept(Disconnect.other("unknown host " + address.host())));
                 return;
               }
               Connecting.begin(hostLoop, List.of(found), address.port(), connected, failed);

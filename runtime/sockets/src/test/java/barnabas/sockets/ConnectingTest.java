@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Meter;
 import barnabas.world.Network;
 import java.io.Closeable;
@@ -88,9 +89,10 @@ class ConnectingTest {
   @Test
   void aRefusalIsKnownWhateverItsText() {
     assertThat(Stream.of("Verbindungsaufbau abgelehnt", "Connection refused: /127.0.0.1:9092"))
-        .map(text -> Connecting.words(new ConnectException(text)))
-        .containsOnly(ConnectionHandler.REFUSED);
-    assertThat(Connecting.words(new NoRouteToHostException("No route"))).isEqualTo("No route");
+        .map(text -> Connecting.classify(new ConnectException(text)))
+        .containsOnly(Disconnect.REFUSED);
+    assertThat(Connecting.classify(new NoRouteToHostException("No route")))
+        .isEqualTo(Disconnect.other("No route"));
   }
 
   @Test

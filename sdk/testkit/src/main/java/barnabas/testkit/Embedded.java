@@ -111,7 +111,7 @@ final class Embedded {
             work,
             new HostRandomness(),
             meter);
-    this.node = new Node(world, wanted, interception, this::failed);
+    this.node = new Node(world, wanted, interception, cause -> failed(cause.getMessage()));
     LiveSettings.follow(node, quorumLoop, network, settings, CATALOGUE);
   }
 

@@ -131,7 +131,7 @@ class UpgradeSceneTest {
 
   private void start() {
     serves = false;
-    new Node(outfit.ports(), outfit.settings(), UpgradeSceneTest::fail)
+    new Node(outfit.ports(), outfit.settings(), cause -> fail(cause.getMessage()))
         .start(Outcome.of(_ -> serves = true, cause -> fail(cause.getMessage())));
   }
 

@@ -1,5 +1,7 @@
 package barnabas.metadata.image;
 
+import barnabas.quorum.NodeFailure;
+
 /// Who follows the cluster's metadata. Called on the quorum's loop.
 public interface ClusterListener {
   /// The image changed. The first call gives all of it; it may be an old one, see
@@ -11,5 +13,5 @@ public interface ClusterListener {
 
   /// This node can't go on and has to stop: its metadata can't be stored or read, or it is no
   /// longer the registered broker of its id. Called once at most.
-  void failed(String reason);
+  void failed(NodeFailure reason);
 }

@@ -1,6 +1,9 @@
 package barnabas.host.config;
 
+import java.io.IOException;
+import java.net.BindException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Why the broker does not start, in one line for the user.
 public final class StartRefused extends Exception {
@@ -24,28 +27,38 @@ public final class StartRefused extends Exception {
   }
 
   public StartRefused(String line, int exitCode) {
-    this(line, exitCode, "");
+    this(line, exitCode, "", null);
   }
 
-  private StartRefused(String line, int exitCode, String key) {
-    super(line);
+  private StartRefused(String line, int exitCode, String key, @Nullable Throwable cause) {
+    super(line, cause);
     this.exitCode = exitCode;
     this.key = key;
   }
 
   /// A refusal for the value of a setting.
   public static StartRefused of(String key, String line) {
-    return new StartRefused(line, EXIT_CODE, key);
+    return new StartRefused(line, EXIT_CODE, key, null);
+  }
+
+  /// A refusal because something that a setting names is not usable.
+  public static StartRefused of(String key, IOException cause) {
+    return new StartRefused(String.valueOf(cause.getMessage()), EXIT_CODE, key, cause);
+  }
+
+  /// Whether a listener could not bind its address.
+  public boolean isBindFailure() {
+    return getCause() != null && getCause().getCause() instanceof BindException;
   }
 
   /// The same with the place in front where the wrong setting was given.
   public StartRefused located(GivenSettings given) {
-    return new StartRefused(given.about(key, getMessage()), exitCode, "");
+    return new StartRefused(given.about(key, getMessage()), exitCode, "", getCause());
   }
 
   /// The same for what may be there later.
   public StartRefused forNow() {
-    return new StartRefused(getMessage(), UNAVAILABLE_EXIT_CODE, key);
+    return new StartRefused(getMessage(), UNAVAILABLE_EXIT_CODE, key, getCause());
   }
 
   @Override

@@ -90,11 +90,13 @@ final class Handshake implements Places.Applicant {
         linger(refused.reason());
         end.refused(refused.reason());
       }
-      case Step.HungUp hungUp ->
-          abort(
-              hungUp.heard()
-                  ? "the peer hung up during the TLS handshake"
-                  : ConnectionHandler.TLS_UNANSWERED);
+      case Step.HungUp hungUp when hungUp.heard() ->
+          abort("the peer hung up during the TLS handshake");
+      case Step.HungUp _ -> {
+        finish();
+        socket.close(ConnectionHandler.TLS_UNANSWERED);
+        end.unanswered();
+      }
     }
   }
 
@@ -159,5 +161,8 @@ final class Handshake implements Places.Applicant {
 
     /// The peer or the time has gone. Another try may succeed.
     void aborted(String reason);
+
+    /// The peer hung up without sending a byte.
+    void unanswered();
   }
 }

@@ -95,10 +95,11 @@ final class TlsListener implements Opening {
 
     @Override
     public void aborted(String reason) {
-      // Whoever leaves without a byte has only checked that the port is open.
-      if (!reason.equals(ConnectionHandler.TLS_UNANSWERED)) {
-        refused(reason);
-      }
+      refused(reason);
     }
+
+    /// A peer that leaves without sending a byte has only checked that the port is open.
+    @Override
+    public void unanswered() {}
   }
 }

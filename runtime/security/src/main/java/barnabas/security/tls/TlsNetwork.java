@@ -2,6 +2,7 @@ package barnabas.security.tls;
 
 import barnabas.sockets.HostNetwork;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Network;
@@ -64,12 +65,17 @@ public final class TlsNetwork implements Network {
 
     @Override
     public void refused(String reason) {
-      handler.closed(ConnectionHandler.TLS_FAILED + reason);
+      handler.closed(Disconnect.tlsFailed(reason));
     }
 
     @Override
     public void aborted(String reason) {
-      handler.closed(reason);
+      handler.closed(new Disconnect(Disconnect.Kind.PROTOCOL_IN_DOUBT, reason));
+    }
+
+    @Override
+    public void unanswered() {
+      aborted(ConnectionHandler.TLS_UNANSWERED);
     }
   }
 }

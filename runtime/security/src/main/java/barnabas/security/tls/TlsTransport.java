@@ -1,9 +1,11 @@
 package barnabas.security.tls;
 
+import barnabas.sockets.DisconnectException;
 import barnabas.sockets.NewSocket;
 import barnabas.sockets.Transport;
 import barnabas.world.Certificate;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -47,8 +49,11 @@ final class TlsTransport implements Transport, Leftovers.Holder {
       return count;
     } catch (SSLException e) {
       // Before any data, this is the server's verdict on the handshake of TLS 1.3.
-      throw new IOException(
-          (dataHeard ? "TLS: " : ConnectionHandler.TLS_FAILED) + Reasons.of(e), e);
+      throw new DisconnectException(
+          dataHeard
+              ? Disconnect.other("TLS: " + Reasons.of(e))
+              : Disconnect.tlsFailed(Reasons.of(e)),
+          e);
     }
   }
 

@@ -197,7 +197,9 @@ public final class BrokerMachine {
     meter = machine.meter();
     Node made =
         new Node(
-            build.ports().apply(outfit.ports()), outfit.settings(), reason -> failed(life, reason));
+            build.ports().apply(outfit.ports()),
+            outfit.settings(),
+            reason -> failed(life, reason.getMessage()));
     node = made;
     made.interceptTransactions(transactions::around);
     onStart.accept(made);

@@ -19,6 +19,7 @@ import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
 import barnabas.world.Connection;
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -174,8 +175,14 @@ public final class Tap implements Network {
 
     @Override
     public void closed(String reason) {
+      closed(Disconnect.other(reason));
+    }
+
+    @Override
+    public void closed(Disconnect reason) {
       lines.open.remove(this);
-      lines.chronicle.say(() -> "%s: connection %d: %s".formatted(client, number, reason));
+      lines.chronicle.say(
+          () -> "%s: connection %d: %s".formatted(client, number, reason.message()));
       handler.closed(reason);
     }
 

@@ -1,6 +1,7 @@
 package barnabas.sim.ports;
 
 import barnabas.world.ConnectionHandler;
+import barnabas.world.Disconnect;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Outcome;
@@ -59,8 +60,7 @@ public final class SimNetwork implements Network {
           world.nanos() + (SECOND_NANOS << number),
           () -> attempt(own, address, handler, number + 1));
     } else if (listener == null) {
-      back.carry(
-          address.port(), at -> own.deliver(at, () -> handler.closed(ConnectionHandler.REFUSED)));
+      back.carry(address.port(), at -> own.deliver(at, () -> handler.closed(Disconnect.REFUSED)));
     } else {
       establish(own, address, handler, listener);
     }
