@@ -99,6 +99,7 @@ public record Compiler(
     Definition definition = Functions.find(call.function());
     if (definition == null) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.FUNCTION,
           "Can't find any functions with the name '"
               + call.function()
               + "'. SHOW FUNCTIONS lists them; user-defined functions are not supported.");
@@ -217,6 +218,7 @@ public record Compiler(
             .orElseThrow(
                 () ->
                     SqlRefusal.unknown(
+                        SqlRefusal.Missing.COLUMN,
                         "Could not find field '" + name + "' in " + struct.type() + "."));
     return struct.then(fields.get(index).type(), value -> ((List<?>) value).get(index));
   }

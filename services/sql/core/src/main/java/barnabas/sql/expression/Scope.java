@@ -132,6 +132,7 @@ public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
             .limit(30)
             .toList();
     return SqlRefusal.unknown(
+        SqlRefusal.Missing.COLUMN,
         "Column '"
             + shown
             + "' cannot be resolved."

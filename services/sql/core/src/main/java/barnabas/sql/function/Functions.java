@@ -50,6 +50,7 @@ public final class Functions {
     Entry entry = search(name);
     if (entry == null) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.FUNCTION,
           "Can't find any functions with the name '" + name + "'. SHOW FUNCTIONS lists them.");
     }
     return entry;

@@ -164,6 +164,7 @@ public final class Inserts {
             .orElseThrow(
                 () ->
                     SqlRefusal.unknown(
+                        SqlRefusal.Missing.COLUMN,
                         "Column name "
                             + Field.quoted(name)
                             + " does not exist in "

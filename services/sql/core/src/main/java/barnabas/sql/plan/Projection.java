@@ -151,6 +151,7 @@ final class Projection {
             .toList();
     if (slots.isEmpty()) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.OTHER,
           source.isEmpty()
               ? "SELECT * needs FROM."
               : "'" + source + "' is not a source of this query.");

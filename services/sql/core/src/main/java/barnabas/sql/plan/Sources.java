@@ -364,7 +364,10 @@ public final class Sources {
     int index =
         Field.indexOf(name, columns, Column::name)
             .orElseThrow(
-                () -> SqlRefusal.unknown("The TIMESTAMP column " + given + " does not exist."));
+                () ->
+                    SqlRefusal.unknown(
+                        SqlRefusal.Missing.COLUMN,
+                        "The TIMESTAMP column " + given + " does not exist."));
     Column column = columns.get(index);
     String format = properties.get("TIMESTAMP_FORMAT");
     if (format == null

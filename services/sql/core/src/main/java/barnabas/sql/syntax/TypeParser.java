@@ -62,7 +62,7 @@ record TypeParser(Tokens tokens, Map<String, SqlType> named) {
     if (type == null) {
       throw name.equals("DECIMAL")
           ? SqlRefusal.invalid("DECIMAL needs a precision and a scale, as in DECIMAL(10, 2).")
-          : SqlRefusal.unknown("Cannot resolve unknown type: " + name);
+          : SqlRefusal.unknown(SqlRefusal.Missing.OTHER, "Cannot resolve unknown type: " + name);
     } else if (named.containsKey(name)) {
       tokens.expand(Types.requireBounded(type));
     }

@@ -140,7 +140,8 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
     for (Topics.Topic before : known.values()) {
       Topics.Topic topic = now.get(before.name());
       if (topic == null || !topic.id().equals(before.id())) {
-        throw SqlRefusal.unknown("The topic '" + before.name() + "' was deleted.");
+        throw SqlRefusal.unknown(
+            SqlRefusal.Missing.RELATION, "The topic '" + before.name() + "' was deleted.");
       }
     }
   }

@@ -152,7 +152,8 @@ public final class Topics implements AutoCloseable {
   }
 
   public static SqlRefusal missing(String name) {
-    return SqlRefusal.unknown("The topic '" + name + "' does not exist.");
+    return SqlRefusal.unknown(
+        SqlRefusal.Missing.RELATION, "The topic '" + name + "' does not exist.");
   }
 
   public String clusterId() {

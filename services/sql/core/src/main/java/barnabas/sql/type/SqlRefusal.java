@@ -18,19 +18,35 @@ public final class SqlRefusal extends RuntimeException {
     UNAVAILABLE
   }
 
+  /// The sort of object that does not exist, for [Kind#UNKNOWN].
+  public enum Missing {
+    /// A column, or a field of a struct.
+    COLUMN,
+    FUNCTION,
+    /// A stream, a table or a topic.
+    RELATION,
+    OTHER
+  }
+
   private final Kind kind;
+  private final Missing missing;
 
   public SqlRefusal(Kind kind, String message) {
+    this(kind, Missing.OTHER, message);
+  }
+
+  private SqlRefusal(Kind kind, Missing missing, String message) {
     super(message, null, false, false);
     this.kind = kind;
+    this.missing = missing;
   }
 
   public static SqlRefusal invalid(String message) {
     return new SqlRefusal(Kind.INVALID, message);
   }
 
-  public static SqlRefusal unknown(String message) {
-    return new SqlRefusal(Kind.UNKNOWN, message);
+  public static SqlRefusal unknown(Missing missing, String message) {
+    return new SqlRefusal(Kind.UNKNOWN, missing, message);
   }
 
   public static SqlRefusal limit(String message) {
@@ -44,6 +60,10 @@ public final class SqlRefusal extends RuntimeException {
 
   public Kind kind() {
     return kind;
+  }
+
+  public Missing missing() {
+    return missing;
   }
 
   @Override

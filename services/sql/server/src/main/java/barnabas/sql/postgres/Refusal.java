@@ -2,9 +2,6 @@ package barnabas.sql.postgres;
 
 import barnabas.sql.type.SqlRefusal;
 import java.nio.BufferUnderflowException;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// An ErrorResponse, with a SQLSTATE from appendix A of PostgreSQL's manual.
 final class Refusal extends RuntimeException {
@@ -14,22 +11,23 @@ final class Refusal extends RuntimeException {
   static final String SYNTAX = "42601";
   static final String LIMIT = "54000";
 
-  private static final String NOT_IN_CATALOGUE = "This server's catalogue does not support ";
-
-  private static final Pattern THINGS =
-      Pattern.compile("\\b(column|field|function|stream|table|topic|query|type)s?\\b");
-
   private final String state;
   private final String hint;
+  private final String subject;
 
   Refusal(String state, String message) {
     this(state, message, "");
   }
 
   Refusal(String state, String message, String hint) {
+    this(state, message, hint, message);
+  }
+
+  private Refusal(String state, String message, String hint, String subject) {
     super(message, null, false, false);
     this.state = state;
     this.hint = hint;
+    this.subject = subject;
   }
 
   static Refusal of(RuntimeException e) {
@@ -52,17 +50,18 @@ final class Refusal extends RuntimeException {
   static Refusal notInCatalogue(String what) {
     return new Refusal(
         UNSUPPORTED,
-        NOT_IN_CATALOGUE + what + ".",
-        "SHOW STREAMS, SHOW TABLES, SHOW TOPICS and DESCRIBE tell what there is.");
+        "This server's catalogue does not support " + what + ".",
+        "SHOW STREAMS, SHOW TABLES, SHOW TOPICS and DESCRIBE tell what there is.",
+        what);
   }
 
   String state() {
     return state;
   }
 
-  /// What [#notInCatalogue] was given.
+  /// The argument of [#notInCatalogue]; for other refusals, the message.
   String subject() {
-    return getMessage().substring(NOT_IN_CATALOGUE.length(), getMessage().length() - 1);
+    return subject;
   }
 
   /// Empty if there is none.
@@ -78,7 +77,7 @@ final class Refusal extends RuntimeException {
   private static String state(SqlRefusal refusal) {
     return switch (refusal.kind()) {
       case SYNTAX -> SYNTAX;
-      case UNKNOWN -> undefined(refusal.getMessage().toLowerCase(Locale.ROOT));
+      case UNKNOWN -> undefined(refusal.missing());
       case UNSUPPORTED -> UNSUPPORTED;
       case INVALID -> "22023";
       case FORBIDDEN -> "42501";
@@ -88,14 +87,13 @@ final class Refusal extends RuntimeException {
     };
   }
 
-  /// PostgreSQL has a code for each kind of thing. The first that the message names is missing.
-  private static String undefined(String message) {
-    Matcher thing = THINGS.matcher(message);
-    return switch (thing.find() ? thing.group(1) : "") {
-      case "column", "field" -> "42703";
-      case "function" -> "42883";
-      case "stream", "table", "topic" -> "42P01";
-      default -> "42704";
+  /// PostgreSQL has a code for each sort of missing object.
+  private static String undefined(SqlRefusal.Missing missing) {
+    return switch (missing) {
+      case COLUMN -> "42703";
+      case FUNCTION -> "42883";
+      case RELATION -> "42P01";
+      case OTHER -> "42704";
     };
   }
 }

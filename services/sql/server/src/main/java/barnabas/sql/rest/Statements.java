@@ -46,7 +46,7 @@ final class Statements {
         entities.add(Entities.session(session));
       } else if (!(answer instanceof Answer.Done done)) {
         entities.add(Entities.of(answer, text));
-      } else if (foundExisting(done)) {
+      } else if (done.existed()) {
         entities.add(shell ? Entities.of(answer, text) : Entities.warning(done.message(), text));
       } else if (!done.commandId().isEmpty()) {
         remember(session.caller(), done);
@@ -120,11 +120,6 @@ final class Statements {
       }
     }
     return effects;
-  }
-
-  /// Whether IF NOT EXISTS has turned a refusal into an answer.
-  private static boolean foundExisting(Answer.Done done) {
-    return done.commandId().endsWith("/create") && done.message().startsWith("Cannot ");
   }
 
   private void remember(Caller caller, Answer.Done done) {

@@ -18,19 +18,26 @@ public sealed interface Answer {
   /// @param queryId of the persistent query that was started, if one was
   /// @param sequence rises with each change of the catalogue
   /// @param warnings about a statement that was carried out
+  /// @param existed whether IF NOT EXISTS found the object, so that nothing changed
   record Done(
       String commandId,
       String message,
       @Nullable String queryId,
       long sequence,
-      List<String> warnings)
+      List<String> warnings,
+      boolean existed)
       implements Answer {
     public Done(String commandId, String message, @Nullable String queryId, long sequence) {
-      this(commandId, message, queryId, sequence, List.of());
+      this(commandId, message, queryId, sequence, List.of(), false);
+    }
+
+    /// The answer to IF NOT EXISTS when the object exists.
+    static Done existing(String commandId, String message, long sequence) {
+      return new Done(commandId, message, null, sequence, List.of(), true);
     }
 
     public Done with(List<String> otherWarnings) {
-      return new Done(commandId, message, queryId, sequence, otherWarnings);
+      return new Done(commandId, message, queryId, sequence, otherWarnings, existed);
     }
   }
 

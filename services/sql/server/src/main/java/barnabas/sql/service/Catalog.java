@@ -172,6 +172,7 @@ final class Catalog implements AutoCloseable {
     SourceEntry entry = sourceLike(name);
     if (entry == null) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.RELATION,
           Field.shown(name)
               + " does not exist as a stream or table. SHOW STREAMS and SHOW TABLES list those. A topic needs CREATE STREAM for this.");
     }

@@ -53,7 +53,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
             session.caller(),
             before,
             create.properties().getOrDefault("KAFKA_TOPIC", create.name()));
-        return new Answer.Done(command, message, null, catalog.sequence());
+        return Answer.Done.existing(command, message, catalog.sequence());
       }
       throw SqlRefusal.invalid(message);
     } else if (before != null) {
@@ -212,7 +212,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
     if (!create.ifNotExists()) {
       throw SqlRefusal.invalid(message);
     }
-    return new Answer.Done(command, message, null, catalog.sequence());
+    return Answer.Done.existing(command, message, catalog.sequence());
   }
 
   Answer.Done dropType(Statement.DropType drop) {
@@ -224,7 +224,8 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
       }
       return store(command, "Dropped type '" + drop.name() + "'", null, List.of(), List.of(type));
     } else if (!drop.ifExists()) {
-      throw SqlRefusal.unknown("Type " + drop.name() + " does not exist.");
+      throw SqlRefusal.unknown(
+          SqlRefusal.Missing.OTHER, "Type " + drop.name() + " does not exist.");
     }
     return new Answer.Done(
         command, "Type '" + drop.name() + "' does not exist", null, catalog.sequence());
@@ -235,7 +236,8 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
     List<QueryEntry> queries =
         id == null ? catalog.all(QueryEntry.class) : Stream.ofNullable(catalog.query(id)).toList();
     if (id != null && queries.isEmpty()) {
-      throw SqlRefusal.unknown("Unknown queryId: " + id + ". SHOW QUERIES lists them.");
+      throw SqlRefusal.unknown(
+          SqlRefusal.Missing.OTHER, "Unknown queryId: " + id + ". SHOW QUERIES lists them.");
     }
     for (QueryEntry each : queries) {
       if (id == null

@@ -119,6 +119,7 @@ final class ClientQueries {
     Topics.Topic topic = topic(print.topic(), caller);
     if (topic == null) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.RELATION,
           Topics.missing(print.topic()).getMessage()
               + (named == null || !Access.sees(caller, named.source())
                   ? ""
@@ -259,6 +260,7 @@ final class ClientQueries {
     Topics.Topic topic = topic(from.topic(), caller);
     if (topic == null) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.RELATION,
           Field.shown(from.name()) + " does not exist, as a stream, a table or a topic.");
     }
     return GuessedSource.of(topics, topic, select);

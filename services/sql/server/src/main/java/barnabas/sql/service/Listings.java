@@ -63,7 +63,8 @@ record Listings(
     if (definition != null) {
       return new Answer.FunctionDescribed(definition);
     }
-    throw SqlRefusal.unknown("Can't find any functions with the name '" + name + "'.");
+    throw SqlRefusal.unknown(
+        SqlRefusal.Missing.FUNCTION, "Can't find any functions with the name '" + name + "'.");
   }
 
   Answer explain(String id) {
@@ -74,6 +75,7 @@ record Listings(
         .orElseThrow(
             () ->
                 SqlRefusal.unknown(
+                    SqlRefusal.Missing.OTHER,
                     "Query with id:" + id + " does not exist. SHOW QUERIES lists them."));
   }
 

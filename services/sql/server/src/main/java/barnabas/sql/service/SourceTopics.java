@@ -38,6 +38,7 @@ record SourceTopics(Topics topics, Caller caller) {
     Topics.Topic topic = topics.find(source.topic());
     if (topic == null && partitions < 0 && like == null) {
       throw SqlRefusal.unknown(
+          SqlRefusal.Missing.RELATION,
           "The topic '"
               + source.topic()
               + "' does not exist. To create it, add PARTITIONS=1 or more to the WITH clause."
