@@ -57,7 +57,7 @@ final class NodeAccess implements AutoCloseable {
     } catch (ToolFailure e) {
       String reason = "node " + id + " can't be asked: " + e.getMessage();
       // No properties help while nobody listens, as in each restart.
-      throw new ToolFailure(reason.contains("connection refused") ? reason : reason + advice);
+      throw new ToolFailure(e.isConnectionRefused() ? reason : reason + advice);
     }
   }
 

@@ -6,9 +6,12 @@ import barnabas.auth.ScramClient;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.Connector;
+import barnabas.client.NodeAdmin;
 import barnabas.client.Reply;
 import barnabas.tools.output.ToolFailure;
 import barnabas.wire.ErrorCode;
+import barnabas.world.Disconnect;
+import barnabas.world.Network;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +106,18 @@ public final class Administering implements AutoCloseable {
     return loop.await(promise -> question.accept(admin, keeping(promise, "")));
   }
 
+  /// The same for one node. The failure says whether it [ToolFailure#isConnectionRefused].
+  public <R> R probe(int id, Network.Address address, BiConsumer<NodeAdmin, Reply<R>> question) {
+    var node = new NodeAdmin(admin, id, address);
+    try {
+      return probe((_, reply) -> question.accept(node, reply));
+    } catch (ToolFailure e) {
+      throw node.lastFailure() == Disconnect.Kind.REFUSED
+          ? ToolFailure.connectionRefused(String.valueOf(e.getMessage()))
+          : e;
+    }
+  }
+
   /// @param doubt what is left open if no answer comes
   private <R> R await(BiConsumer<Admin, Reply<R>> question, String doubt) {
     return loop.await(
@@ -145,8 +160,8 @@ public final class Administering implements AutoCloseable {
   }
 
   /// The same question, to which a refusal with one of these codes is `instead`.
-  public static <R> BiConsumer<Admin, Reply<R>> unless(
-      List<ErrorCode> codes, R instead, BiConsumer<Admin, Reply<R>> question) {
+  public static <A, R> BiConsumer<A, Reply<R>> unless(
+      List<ErrorCode> codes, R instead, BiConsumer<A, Reply<R>> question) {
     return (one, reply) ->
         question.accept(
             one,

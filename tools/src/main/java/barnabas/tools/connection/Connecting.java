@@ -6,6 +6,7 @@ import barnabas.client.Denial;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.tools.output.ToolFailure;
+import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -191,32 +192,38 @@ public final class Connecting {
             settings.put(SERVERS, address.toString());
             admins.add(new Admin(loop.loop(), loop.connector(), ClientSettings.of(settings)));
           }
-          Reply<Topology> first =
-              Reply.of(
-                  answer -> {
-                    promise.complete(answer);
-                    admins.forEach(Admin::close);
-                  },
-                  (code, words) -> {
-                    // That one broker denies access says more than that another is down.
-                    if (Denial.is(code) || concernsSecurity(words)) {
-                      failures.addFirst(denied(words));
-                    } else {
-                      failures.addLast(unreachable(words));
-                    }
-                    if (failures.size() == admins.size()) {
+          for (Admin admin : admins) {
+            admin.describe(
+                topics,
+                Reply.of(
+                    answer -> {
+                      promise.complete(answer);
                       admins.forEach(Admin::close);
-                      promise.completeExceptionally(new ToolFailure(failures.getFirst()));
-                    }
-                  });
-          admins.forEach(admin -> admin.describe(topics, first));
+                    },
+                    (code, words) -> {
+                      Disconnect.Kind kind = admin.cluster().bootstrapFailure();
+                      // That one broker denies access says more than that another is down.
+                      if (Denial.is(code) || concernsSecurity(kind)) {
+                        failures.addFirst(denied(words));
+                      } else {
+                        failures.addLast(unreachable(kind, words));
+                      }
+                      if (failures.size() == admins.size()) {
+                        admins.forEach(Admin::close);
+                        promise.completeExceptionally(new ToolFailure(failures.getFirst()));
+                      }
+                    }));
+          }
         });
   }
 
-  /// A listener with another protocol may just hang up. The client then names its suspicion. And a
-  /// login fails, although the broker answers, while the identity provider is down.
-  private static boolean concernsSecurity(String words) {
-    return words.contains(" TLS") || words.contains("(SASL)") || words.contains("the login failed");
+  /// A listener with another protocol may just hang up. And authentication fails, although the
+  /// broker answers, while the identity provider is down.
+  private static boolean concernsSecurity(Disconnect.Kind kind) {
+    return switch (kind) {
+      case TLS_FAILED, AUTHENTICATION_FAILED, PROTOCOL_IN_DOUBT -> true;
+      case REFUSED, NO_ANSWER, OTHER -> false;
+    };
   }
 
   private String denied(String words) {
@@ -226,12 +233,12 @@ public final class Connecting {
             : "; the settings are in " + config);
   }
 
-  private String unreachable(String words) {
+  private String unreachable(Disconnect.Kind kind, String words) {
     return "no broker answers at "
         + servers()
         + " ("
         + words.replace(servers() + ": ", "")
-        + (words.contains("no answer")
+        + (kind == Disconnect.Kind.NO_ANSWER
             ? "); if it runs, see its log: a node serves no clients until it has found its quorum"
             : "); start one with './barnabas start', or name another with -b HOST:PORT; a node of a cluster keeps its port closed until it has its quorum");
   }

@@ -29,14 +29,15 @@ public record NodeFacts(
   /// @throws ToolFailure if it does not answer
   public static NodeFacts of(Administering admin, ClusterFacts cluster, int id) {
     Network.Address address = address(cluster, id);
-    ApiVersionsResponse served =
-        admin.probe((one, reply) -> new NodeAdmin(one, id, address).apis(reply));
+    ApiVersionsResponse served = admin.probe(id, address, NodeAdmin::apis);
     DescribeNodeResponse process =
         admin.probe(
+            id,
+            address,
             Administering.unless(
                 List.of(ErrorCode.UNSUPPORTED_VERSION),
                 DescribeNodeResponse.DEFAULT,
-                (one, reply) -> new NodeAdmin(one, id, address).describe(reply)));
+                NodeAdmin::describe));
     return new NodeFacts(
         id,
         address,

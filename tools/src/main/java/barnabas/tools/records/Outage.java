@@ -73,9 +73,7 @@ final class Outage {
     lasted = nanos.getAsLong() - sinceNanos;
     if (!told && lasted >= TOLD_NANOS) {
       told = true;
-      boolean named = now.contains("broker ");
-      String what = named ? now : "no broker answers (" + now + ")";
-      screen.println(command + ": " + what + "; still trying");
+      screen.println(command + ": a broker does not answer (" + now + "); still trying");
     }
     return lasted;
   }

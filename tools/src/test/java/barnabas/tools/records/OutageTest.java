@@ -26,7 +26,7 @@ class OutageTest {
     assertThat(outage.look(null)).isZero();
     assertThat(screen)
         .hasToString(
-            "consume: no broker answers (refused); still trying\n"
+            "consume: a broker does not answer (refused); still trying\n"
                 + "consume: a broker answers again\n");
   }
 
