@@ -2,9 +2,9 @@ package barnabas.wire;
 
 /// The error codes of the protocol, as Kafka 4.4 numbers them.
 public enum ErrorCode {
-  /// Something went wrong that the broker has no code for.
+  /// An unexpected error on the broker.
   UNKNOWN_SERVER_ERROR(-1),
-  /// All is well.
+  /// No error.
   NONE(0),
   /// The offset lies outside of what the partition holds.
   OFFSET_OUT_OF_RANGE(1),
@@ -48,7 +48,7 @@ public enum ErrorCode {
   NOT_ENOUGH_REPLICAS_AFTER_APPEND(20, Retry.HELPS),
   /// The number of acknowledgements is none of −1, 0 and 1.
   INVALID_REQUIRED_ACKS(21),
-  /// The member speaks for a generation of the group that has passed.
+  /// The member's generation is not the group's current one.
   ILLEGAL_GENERATION(22),
   /// The member shares no protocol with the group's other members.
   INCONSISTENT_GROUP_PROTOCOL(23),
@@ -122,7 +122,7 @@ public enum ErrorCode {
   LOG_DIR_NOT_FOUND(57),
   /// The credentials were not accepted.
   SASL_AUTHENTICATION_FAILED(58),
-  /// The partition remembers nothing of that producer.
+  /// The partition has no state for that producer.
   UNKNOWN_PRODUCER_ID(59),
   /// The partition is being moved already.
   REASSIGNMENT_IN_PROGRESS(60),
@@ -130,13 +130,13 @@ public enum ErrorCode {
   DELEGATION_TOKEN_AUTH_DISABLED(61),
   /// There is no such delegation token.
   DELEGATION_TOKEN_NOT_FOUND(62),
-  /// The delegation token belongs to somebody else.
+  /// The delegation token has a different owner.
   DELEGATION_TOKEN_OWNER_MISMATCH(63),
   /// Delegation tokens can't be asked for over this connection.
   DELEGATION_TOKEN_REQUEST_NOT_ALLOWED(64),
   /// The client may not do this with the delegation token.
   DELEGATION_TOKEN_AUTHORIZATION_FAILED(65),
-  /// The delegation token's time is over.
+  /// The delegation token has expired.
   DELEGATION_TOKEN_EXPIRED(66),
   /// That kind of principal is not known.
   INVALID_PRINCIPAL_TYPE(67),
@@ -170,7 +170,7 @@ public enum ErrorCode {
   GROUP_MAX_SIZE_REACHED(81),
   /// Another member has taken over that static instance id.
   FENCED_INSTANCE_ID(82),
-  /// No replica is fit to lead.
+  /// No replica is eligible to lead.
   ELIGIBLE_LEADERS_NOT_AVAILABLE(83, Retry.HELPS),
   /// The partition has the leader that was asked for.
   ELECTION_NOT_NEEDED(84, Retry.HELPS),
@@ -230,7 +230,7 @@ public enum ErrorCode {
   UNRELEASED_INSTANCE_ID(111),
   /// The group does not know that assignor.
   UNSUPPORTED_ASSIGNOR(112),
-  /// The member must hear its newest epoch first.
+  /// The member's epoch is stale; it must get the new one by a heartbeat first.
   STALE_MEMBER_EPOCH(113),
   /// The request came to a broker but was meant for a controller, or the reverse.
   MISMATCHED_ENDPOINT_TYPE(114),
@@ -240,7 +240,7 @@ public enum ErrorCode {
   UNKNOWN_CONTROLLER_ID(116),
   /// The telemetry subscription is not the current one.
   UNKNOWN_SUBSCRIPTION_ID(117),
-  /// The telemetry is larger than the broker takes.
+  /// The telemetry exceeds the broker's size limit.
   TELEMETRY_TOO_LARGE(118),
   /// The controller refuses the broker's registration.
   INVALID_REGISTRATION(119),
@@ -303,7 +303,7 @@ public enum ErrorCode {
     return code;
   }
 
-  /// Whether clients may send the same again after such an answer.
+  /// Whether clients may retry a request that failed with this error.
   public boolean retriable() {
     return retry == Retry.HELPS;
   }

@@ -1,8 +1,8 @@
 package barnabas.wire;
 
-/// Hears of the errors that a response carries.
+/// Receives the error codes of a response.
 @FunctionalInterface
 public interface ErrorSink {
-  /// There is an error of that code, which is not 0.
+  /// Called for each error code other than 0.
   void met(short code);
 }

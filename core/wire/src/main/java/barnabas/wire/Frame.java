@@ -2,10 +2,10 @@ package barnabas.wire;
 
 import java.util.List;
 
-/// Whole frames as they travel: four bytes of length, header, body.
+/// Encodes complete request and response frames: a four-byte length, the header and the body.
 public final class Frame {
 
-  /// The bytes of the length in front of a frame, which does not count itself.
+  /// The size of a frame's length prefix, which does not count itself.
   public static final int LENGTH_BYTES = 4;
 
   private Frame() {}

@@ -1,12 +1,11 @@
 package barnabas.wire;
 
-/// Bytes that are not the message that they should be: the only exception of a [Reader]. Whoever
-/// sent them broke the protocol. It carries no stack trace, since where the reader stood says
-/// nothing.
+/// Thrown when bytes cannot be parsed as the expected message; the only exception that a [Reader]
+/// throws. It means that the sender violated the protocol, so it has no stack trace.
 public final class MalformedMessageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// With what is wrong, in words for a log line.
+  /// @param message describes the violation, for the log
   public MalformedMessageException(String message) {
     super(message, null, false, false);
   }

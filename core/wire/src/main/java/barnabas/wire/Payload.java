@@ -3,25 +3,25 @@ package barnabas.wire;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes that travel inside a message without being copied into it: memory, or a piece of a file.
+/// Bytes that are part of a message but are not copied into it: a buffer or a region of a file.
 ///
-/// The codec only asks for the size. Whoever sends a message decides how the bytes get to the
-/// socket, so that a fetched file slice can leave by `sendfile`.
+/// The codec needs only the size. The sender decides how the bytes reach the socket, so that a
+/// fetched file slice can be sent with `sendfile`.
 public interface Payload {
 
   /// Number of bytes, never negative.
   int size();
 
-  /// Tells the owner that these bytes are no longer needed. Called exactly once by whoever sent or
-  /// dropped the payload, on the loop that it was handed to.
+  /// Notifies the owner that these bytes are no longer needed. Called exactly once by the code that
+  /// sent or dropped the payload, on the loop that it was handed to.
   default void release() {}
 
-  /// A payload in memory that nobody waits for.
+  /// An in-memory payload without a release callback.
   static Payload of(ByteBuffer bytes) {
     return new Memory(bytes, null);
   }
 
-  /// A payload in memory whose owner wants to know when it is free again.
+  /// An in-memory payload with a release callback.
   static Payload of(ByteBuffer bytes, Runnable whenReleased) {
     return new Memory(bytes, whenReleased);
   }

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the protocol's values from bytes. Owned by whoever reads one message.
+/// Decodes the protocol's primitive types from one message. Not thread-safe.
 ///
-/// Bytes and records come as slices of the buffer, without a copy. Counts and lengths are checked
-/// against the bytes that are left before anything is allocated. The only exception it throws is
-/// [MalformedMessageException].
+/// Bytes and records are returned as slices of the buffer, without a copy. Counts and lengths are
+/// checked against the remaining bytes before anything is allocated. The only exception it throws
+/// is [MalformedMessageException].
 ///
-/// `flexible` says how lengths are written: as unsigned varints of length + 1 (KIP-482), or as
-/// fixed integers. In both forms a value of its own stands for null.
+/// `flexible` selects the length encoding: unsigned varints of length + 1 (KIP-482), or fixed-size
+/// integers. Both have a special value for null.
 public final class Reader {
 
   /// No bytes: the default of fields of that type.
@@ -35,8 +35,8 @@ public final class Reader {
     this(bytes, Integer.MAX_VALUE);
   }
 
-  /// The same, refusing a message whose lists have more than `elementsMax` elements in all: what is
-  /// made of an element takes many times its bytes.
+  /// Also rejects a message with more than `elementsMax` list elements in total, since a decoded
+  /// element takes many times its encoded size.
   public Reader(ByteBuffer bytes, int elementsMax) {
     this.elementsLeft = elementsMax;
     this.bytes = bytes.duplicate().order(ByteOrder.BIG_ENDIAN);
@@ -47,10 +47,10 @@ public final class Reader {
     return bytes.remaining();
   }
 
-  /// Refuses bytes behind the message.
+  /// Throws if bytes remain after the message.
   public void end() {
     if (bytes.hasRemaining()) {
-      throw new MalformedMessageException(bytes.remaining() + " bytes follow the message");
+      throw new MalformedMessageException(bytes.remaining() + " trailing bytes after the message");
     }
   }
 
@@ -155,7 +155,7 @@ public final class Reader {
   public int count(boolean flexible, int bytesMin) {
     int count = nullableCount(flexible, bytesMin);
     if (count < 0) {
-      throw new MalformedMessageException("a list is null that must not be");
+      throw new MalformedMessageException("a non-nullable list is null");
     }
     return count;
   }
@@ -165,10 +165,10 @@ public final class Reader {
     int count = flexible ? unsignedVarint() - 1 : int32();
     if (count < -1 || count > ELEMENTS_MAX || (long) count * bytesMin > remaining()) {
       throw new MalformedMessageException(
-          "a list of " + count + " elements can't be in " + remaining() + " bytes");
+          "a list of " + count + " elements is invalid or does not fit in " + remaining() + " bytes");
     }
     if (count > elementsLeft) {
-      throw new MalformedMessageException("its lists have too many elements");
+      throw new MalformedMessageException("the message has too many list elements");
     }
     elementsLeft -= Math.max(0, count);
     return count;
@@ -178,7 +178,7 @@ public final class Reader {
   public void checkVersion(int version, int lowest, int highest) {
     if (version < lowest || version > highest) {
       throw new MalformedMessageException(
-          "version " + version + " of a record whose versions are " + lowest + " to " + highest);
+          "unsupported record version " + version + "; supported versions are " + lowest + " to " + highest);
     }
   }
 
@@ -187,7 +187,7 @@ public final class Reader {
     int count = unsignedVarint();
     if (count > TAGS_MAX || count * 2 > remaining()) {
       throw new MalformedMessageException(
-          count + " tagged fields can't be in " + remaining() + " bytes");
+          count + " tagged fields are too many or do not fit in " + remaining() + " bytes");
     }
     return count;
   }
@@ -196,7 +196,7 @@ public final class Reader {
   public int tag(int last) {
     int tag = unsignedVarint();
     if (tag <= last) {
-      throw new MalformedMessageException("the tag " + tag + " follows the tag " + last);
+      throw new MalformedMessageException("tagged fields are out of order: tag " + tag + " follows tag " + last);
     }
     return tag;
   }
@@ -219,14 +219,15 @@ public final class Reader {
     bytes.limit(outer);
   }
 
-  /// Takes the value of the entered tag, gives the list with it; the list is changed if it can be.
+  /// Reads the value of the current tag and returns the list with it added, modifying the list if
+  /// possible.
   public List<UnknownTag> unknownTag(int tag, List<UnknownTag> known) {
     List<UnknownTag> tags = known.isEmpty() ? new ArrayList<>(1) : known;
     tags.add(new UnknownTag(tag, slice(remaining())));
     return tags;
   }
 
-  /// All tagged fields of a struct that knows none.
+  /// Reads the tagged fields of a struct that defines none.
   public List<UnknownTag> unknownTags() {
     int count = tagCount();
     List<UnknownTag> tags = List.of();
@@ -242,7 +243,7 @@ public final class Reader {
   private int length(boolean flexible, int bytesOfLength, String what) {
     int length = nullableLength(flexible, bytesOfLength, what);
     if (length < 0) {
-      throw new MalformedMessageException("a " + what + " is null that must not be");
+      throw new MalformedMessageException("a " + what + " is null, but the field is not nullable");
     }
     return length;
   }
@@ -253,7 +254,7 @@ public final class Reader {
         || length > bytes.remaining()
         || (bytesOfLength == 2 && length > Short.MAX_VALUE)) {
       throw new MalformedMessageException(
-          "a " + what + " of " + length + " bytes can't be in " + remaining() + " bytes");
+          "a " + what + " of " + length + " bytes is invalid or does not fit in " + remaining() + " bytes");
     }
     return length;
   }
@@ -261,7 +262,7 @@ public final class Reader {
   private void need(int count) {
     if (bytes.remaining() < count) {
       throw new MalformedMessageException(
-          "the message ends where " + count + " bytes more are needed, of " + remaining());
+          "the message is truncated: expected " + count + " more bytes, found " + remaining());
     }
   }
 

@@ -3,18 +3,18 @@ package barnabas.wire;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// The tagged field in which our tools ask for a group's last rebalances and are told them. Kafka's
-/// protocol has none; those who don't know a tag pass over it (KIP-482, docs/adr/0008).
+/// The tagged field with which Barnabas's tools request and receive a group's recent rebalances. It
+/// extends Kafka's protocol; other implementations ignore unknown tags (KIP-482, docs/adr/0008).
 public final class RebalanceTag {
 
-  /// Far above the numbers that Kafka gives, which begin at 0 in each structure.
+  /// Far above Kafka's tags, which start at 0 in each struct.
   static final int TAG = 16_961;
 
   private static final UnknownTag ASKS = new UnknownTag(TAG, ByteBuffer.allocate(0));
 
   private RebalanceTag() {}
 
-  /// The request has them wanted.
+  /// Adds the tag that requests the rebalances.
   public static DescribeGroupsRequest asking(DescribeGroupsRequest request) {
     return new DescribeGroupsRequest(
         request.groups(), request.includeAuthorizedOperations(), List.of(ASKS));
@@ -26,12 +26,12 @@ public final class RebalanceTag {
         request.groupIds(), request.includeAuthorizedOperations(), List.of(ASKS));
   }
 
-  /// Whether a request has them wanted.
+  /// Whether a request has the tag.
   public static boolean asks(List<UnknownTag> tags) {
     return tags.stream().anyMatch(tag -> tag.tag() == TAG);
   }
 
-  /// The group of an answer tells them.
+  /// Adds the rebalances to a group in a response.
   public static DescribeGroupsResponse.DescribedGroup telling(
       DescribeGroupsResponse.DescribedGroup group, List<GroupRebalances.Rebalance> rebalances) {
     return new DescribeGroupsResponse.DescribedGroup(
@@ -71,9 +71,9 @@ public final class RebalanceTag {
     return List.of(new UnknownTag(TAG, out.toBuffer()));
   }
 
-  /// What a group of an answer tells; nothing from a broker that does not know of it.
+  /// The rebalances of a group in a response; empty if the broker does not support the tag.
   ///
-  /// @throws MalformedMessageException if it is something else
+  /// @throws MalformedMessageException if the tag cannot be parsed
   public static List<GroupRebalances.Rebalance> told(List<UnknownTag> tags) {
     for (UnknownTag tag : tags) {
       if (tag.tag() == TAG && tag.bytes().hasRemaining()) {

@@ -1,7 +1,7 @@
 package barnabas.wire;
 
-/// Why something was not done.
+/// The rejection of an operation: an error code and a message.
 ///
-/// @param code what the client is told
-/// @param reason in words, for logs and for the error messages of the newer APIs
+/// @param code the error code for the client
+/// @param reason the message, for logs and for APIs that have an error message field
 public record Refusal(ErrorCode code, String reason) {}

@@ -3,7 +3,7 @@ package barnabas.wire;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What stands in front of each request.
+/// The header of a request.
 ///
 /// ```text
 /// version 0: apiKey int16, apiVersion int16, correlationId int32
@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// version 2: … tagged fields
 /// ```
 ///
-/// @param apiKey the number of the API, perhaps of one that we don't know
-/// @param apiVersion the version of the request that follows, perhaps one that we don't serve
-/// @param correlationId chosen by the client, comes back in the response's header
-/// @param clientId the name that the client goes by
+/// @param apiKey the API key, possibly an unknown one
+/// @param apiVersion the version of the request, possibly an unsupported one
+/// @param correlationId chosen by the client, and echoed in the response header
+/// @param clientId the client's `client.id`
 /// @param unknownTags tagged fields, none of which is known
 public record RequestHeader(
     short apiKey,
@@ -29,8 +29,8 @@ public record RequestHeader(
     this(apiKey, apiVersion, correlationId, clientId, List.of());
   }
 
-  /// Reads a header, finding its version from the API. Of a request to an unknown API nothing
-  /// behind the correlation id is read, since nothing says what is there.
+  /// Reads a header, deriving its version from the API. For an unknown API it stops after the
+  /// correlation id, since the rest of the layout is unknown.
   public static RequestHeader read(Reader in) {
     short apiKey = in.int16();
     short apiVersion = in.int16();

@@ -2,8 +2,7 @@ package barnabas.wire;
 
 import java.util.List;
 
-/// What stands in front of each response: version 0 is the correlation id alone, version 1 adds
-/// tagged fields.
+/// The header of a response: version 0 is the correlation id alone, version 1 adds tagged fields.
 ///
 /// @param correlationId that of the request
 /// @param unknownTags tagged fields, none of which is known

@@ -1,6 +1,6 @@
 package barnabas.wire;
 
-/// A record that we store, described by a `.data` schema.
+/// A persisted record, defined by a `.data` schema.
 public interface StoredRecord {
 
   /// The lowest version that can be read.

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// A 128-bit identity, written as 22 characters of URL-safe base64 as Kafka does.
+/// A 128-bit id, written as 22 characters of URL-safe base64 as Kafka does.
 ///
 /// @param high the first eight bytes on the wire
 /// @param low the last eight bytes on the wire
@@ -13,9 +13,8 @@ public record Uuid(long high, long low) implements Comparable<Uuid> {
   /// Stands for 'none' in the protocol.
   public static final Uuid ZERO = new Uuid(0, 0);
 
-  /// The id of a fresh topic drawn from 128 random bits: a version 4 UUID (RFC 9562) that is
-  /// neither reserved by Kafka nor begins with a dash when written. Empty-handed draws are the
-  /// caller's to repeat: see [#isUsable].
+  /// Makes a topic id from 128 random bits: a version 4 UUID (RFC 9562). The caller must try again
+  /// if the result is reserved by Kafka or its text begins with a dash: see [#isUsable].
   public static Uuid random(long high, long low) {
     return new Uuid(
         (high & 0xffff_ffff_ffff_0fffL) | 0x4000L,
@@ -42,14 +41,14 @@ public record Uuid(long high, long low) implements Comparable<Uuid> {
     return high == 0 && low == 0;
   }
 
-  /// Whether it may be given to something new: Kafka reserves the values 0 and 1 and (in its own
-  /// generator) whatever is written with a leading dash, which command lines take for an option.
+  /// Whether it may be used as a new id. Kafka reserves 0 and 1, and its generator avoids ids whose
+  /// text begins with a dash, which command lines mistake for an option.
   public boolean isUsable() {
     return !(high == 0 && (low == 0 || low == 1)) && high >>> 58 != 62;
   }
 
-  /// Spelled out, as is [#hashCode], since ids are keys of maps from the first request on, and what
-  /// the JVM makes for records costs it some 20 ms at its first use.
+  /// Written by hand, like [#hashCode]: ids are map keys from the first request on, and the JVM
+  /// needs about 20 ms to link a record's generated methods on first use.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Uuid(long otherHigh, long otherLow)

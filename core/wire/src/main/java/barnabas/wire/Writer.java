@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the protocol's values into memory that grows. Owned by whoever writes one message.
+/// Encodes the protocol's primitive types for one message into a growing buffer. Not thread-safe.
 ///
-/// Payloads are not copied: [#payloads] gives what was written and the payloads between it as one
-/// sequence. `flexible` is as in [Reader].
+/// Payloads are not copied: [#payloads] returns the written bytes interleaved with them. `flexible`
+/// is as in [Reader].
 public final class Writer {
   private ByteBuffer memory;
   private final Growth growth;
@@ -33,20 +33,20 @@ public final class Writer {
     this.owner = null;
   }
 
-  /// Writes into lent memory from its position on.
+  /// Writes into a borrowed buffer from its position on.
   ///
-  /// @param growth gives more when that is full
-  /// @param owner gets the memory that it ended in back when the last piece of it was released
+  /// @param growth supplies a larger buffer when it is full
+  /// @param owner gets the final buffer back when its last slice is released
   public Writer(ByteBuffer memory, Growth growth, Consumer<ByteBuffer> owner) {
     this.memory = memory;
     this.growth = growth;
     this.owner = owner;
   }
 
-  /// Where larger memory comes from.
+  /// Allocates a larger buffer when the current one is full.
   public interface Growth {
-    /// Memory of at least `bytesMin` bytes that begins with all that was written into `full`, which
-    /// is used no more.
+    /// Returns a buffer of at least `bytesMin` bytes that starts with the contents of `full`, which
+    /// is no longer used.
     ByteBuffer larger(ByteBuffer full, int bytesMin);
   }
 
@@ -243,7 +243,7 @@ public final class Writer {
     }
   }
 
-  /// The whole section of tagged fields of a struct that knows none.
+  /// Writes the tagged fields of a struct that defines none.
   public void unknownTags(List<UnknownTag> tags) {
     unsignedVarint(tags.size());
     unknownTagsFrom(tags, 0);
@@ -329,7 +329,8 @@ public final class Writer {
     return larger.put(full.flip());
   }
 
-  /// The memory of a message that was written, held by its pieces until the last was released.
+  /// Counts the references to a written message's buffer, and returns the buffer to its owner when
+  /// the last slice is released.
   private static final class Lease {
     private final ByteBuffer memory;
     private final @Nullable Consumer<ByteBuffer> owner;
