@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one batch, in memory that grows with its records. Owned by whoever made it.
+/// Builds one record batch in a growing buffer. Not thread-safe.
 ///
-/// What goes into the header (producer, base offset, codec) may be set at any time before [#build];
-/// records are compressed there, all at once.
+/// Header fields (producer, base offset, codec) may be set at any time before [#build], which
+/// compresses all records at once.
 public final class BatchBuilder {
 
   private static final int FIRST_CAPACITY = 512;
@@ -32,31 +32,31 @@ public final class BatchBuilder {
     this(FIRST_CAPACITY);
   }
 
-  /// @param capacity bytes to begin with, header included
+  /// @param capacity the initial size in bytes, header included
   public BatchBuilder(int capacity) {
     output = new RecordOutput(Math.max(capacity, RecordBatch.HEADER_BYTES));
     output.room(RecordBatch.HEADER_BYTES);
   }
 
-  /// The codec and its level; without it the records stay as they are.
+  /// Sets the codec and level. The default is no compression.
   public BatchBuilder compression(CompressionChoice choice) {
     compression = choice;
     return this;
   }
 
-  /// The offset of the first record, 0 without it: a producer leaves it to the broker.
+  /// Sets the offset of the first record. The default is 0: a producer leaves it to the broker.
   public BatchBuilder baseOffset(long offset) {
     baseOffset = offset;
     return this;
   }
 
-  /// The leader's epoch, -1 without it.
+  /// Sets the leader epoch. The default is -1.
   public BatchBuilder leaderEpoch(int epoch) {
     leaderEpoch = epoch;
     return this;
   }
 
-  /// The producer and the sequence number of the first record; -1 each without it.
+  /// Sets the producer and the sequence number of the first record. Each defaults to -1.
   public BatchBuilder producer(long id, short epoch, int firstSequence) {
     producerId = id;
     producerEpoch = epoch;
@@ -83,7 +83,7 @@ public final class BatchBuilder {
     return this;
   }
 
-  /// Adds a record behind the last one.
+  /// Adds a record after the last one.
   ///
   /// @param timestampMs milliseconds since the epoch, -1 for none
   public BatchBuilder append(
@@ -91,7 +91,7 @@ public final class BatchBuilder {
     return append(lastOffsetDelta + 1, timestampMs, key, value, List.of());
   }
 
-  /// Adds a record behind the last one.
+  /// Adds a record after the last one.
   ///
   /// @param timestampMs milliseconds since the epoch, -1 for none
   public BatchBuilder append(
@@ -102,7 +102,7 @@ public final class BatchBuilder {
     return append(lastOffsetDelta + 1, timestampMs, key, value, headers);
   }
 
-  /// Adds a record at its own distance from the base offset, larger than the last one's.
+  /// Adds a record with an explicit offset delta, which must exceed the previous one.
   public BatchBuilder append(
       int offsetDelta,
       long timestampMs,
@@ -111,7 +111,7 @@ public final class BatchBuilder {
       List<Header> headers) {
     if (offsetDelta <= lastOffsetDelta || built) {
       throw new IllegalStateException(
-          "record %d behind %d".formatted(offsetDelta, lastOffsetDelta));
+          "offset delta %d does not follow %d, or the batch is already built".formatted(offsetDelta, lastOffsetDelta));
     }
     if (count == 0) {
       baseTimestampMs = timestampMs;
@@ -153,11 +153,11 @@ public final class BatchBuilder {
     return RecordOutput.varintBytes(body) + body;
   }
 
-  /// The finished batch, in memory of its own. Called once; without records it gives a batch of
-  /// none whose last offset is its base offset less one, which no broker takes.
+  /// Returns the batch in its own buffer. Call it once. Without records the batch is empty and its
+  /// last offset is its base offset minus one, which no broker accepts.
   public RecordBatch build() {
     if (built) {
-      throw new IllegalStateException("built already");
+      throw new IllegalStateException("the batch is already built");
     }
     built = true;
     ByteBuffer plain = output.written();
@@ -169,7 +169,7 @@ public final class BatchBuilder {
     return stamped(compression.compress(records, RecordBatch.HEADER_BYTES));
   }
 
-  /// Writes the header into the room at the front of `batch`.
+  /// Writes the header into the space reserved at the start of `batch`.
   private RecordBatch stamped(ByteBuffer batch) {
     batch.putInt(RecordBatch.LENGTH, batch.limit() - RecordBatch.PREFIX_BYTES);
     batch.put(RecordBatch.MAGIC, RecordBatch.CURRENT_MAGIC);

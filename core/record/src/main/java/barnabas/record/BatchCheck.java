@@ -11,20 +11,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a broker checks of a batch that a client sends, before anything is appended. Reads and
-/// never writes, so that it may run anywhere while nobody else writes the buffer.
+/// Validates a produced batch before it is appended. It never modifies the buffer, so it may run on
+/// any thread while nothing else writes to the buffer.
 ///
-/// Codes are those of Apache Kafka 4.4.0, which was asked with the same bytes, but for these: where
-/// it says UNKNOWN_SERVER_ERROR (unknown or damaged compression) the answer here is INVALID_RECORD
-/// or UNSUPPORTED_COMPRESSION_TYPE, and some things that it takes are refused: offsets within an
-/// uncompressed batch that don't count up by one, lengths below -1, bytes behind the batch, a
-/// producer id without an epoch, records of more than 4 GiB in one batch (MESSAGE_TOO_LARGE).
+/// The error codes match those that Apache Kafka 4.4.0 returns for the same bytes, with two
+/// exceptions. Where Kafka returns UNKNOWN_SERVER_ERROR (unknown or corrupt compression), this
+/// returns INVALID_RECORD or UNSUPPORTED_COMPRESSION_TYPE. And some input that Kafka accepts is
+/// rejected: non-consecutive offsets in an uncompressed batch, lengths below -1, trailing bytes
+/// after the batch, a producer id without an epoch, and more than 4 GiB of records in one batch
+/// (MESSAGE_TOO_LARGE).
 public final class BatchCheck {
 
   private BatchCheck() {}
 
-  /// Judges the records of one partition of a produce request of version 3 or later, which must be
-  /// exactly one batch.
+  /// Validates the records of one partition of a produce request of version 3 or later, which must
+  /// be exactly one batch.
   ///
   /// @param records from position to limit; the accepted batch is a view of them
   public static BatchVerdict check(ByteBuffer records, BatchRules rules) {
@@ -34,7 +35,7 @@ public final class BatchCheck {
     }
     RecordBatch batch = RecordBatch.at(records);
     if (!batch.crcIsValid()) {
-      return Refused.ofBytes(ErrorCode.CORRUPT_MESSAGE, "the batch fails its CRC");
+      return Refused.ofBytes(ErrorCode.CORRUPT_MESSAGE, "the batch has an invalid CRC");
     }
     Refused header = refusedHeader(batch);
     return header != null ? header : checkRecords(batch, rules);
@@ -44,36 +45,36 @@ public final class BatchCheck {
     int available = records.remaining();
     int start = records.position();
     if (available <= RecordBatch.MAGIC) {
-      return Refused.ofBytes(ErrorCode.INVALID_RECORD, "no batch in " + available + " bytes");
+      return Refused.ofBytes(ErrorCode.INVALID_RECORD, "too short for a record batch: " + available + " bytes");
     }
     byte magic = records.get(start + RecordBatch.MAGIC);
     if (magic == 0 || magic == 1) {
       return Refused.ofBytes(
-          ErrorCode.INVALID_RECORD, "message format " + magic + " is no longer taken");
+          ErrorCode.INVALID_RECORD, "message format " + magic + " is no longer supported");
     }
     if (magic != CURRENT_MAGIC) {
       return Refused.ofBytes(ErrorCode.CORRUPT_MESSAGE, "message format " + magic + " is unknown");
     }
     int size = RecordBatches.declaredSize(records, start);
     if (size < 0) {
-      return Refused.ofBytes(ErrorCode.CORRUPT_MESSAGE, "the batch declares a size that none has");
+      return Refused.ofBytes(ErrorCode.CORRUPT_MESSAGE, "the batch has an invalid length field");
     }
     if (size > rules.batchBytesMax()) {
       return Refused.ofBytes(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "the batch has %d bytes, the topic takes %d".formatted(size, rules.batchBytesMax()));
+          "the batch has %d bytes, but the topic's limit is %d".formatted(size, rules.batchBytesMax()));
     }
     return size == available
         ? null
         : Refused.ofBytes(
             ErrorCode.INVALID_RECORD,
-            "one batch is asked for, not %d bytes in %d".formatted(size, available));
+            "expected exactly one batch, but the first has %d bytes of %d in total".formatted(size, available));
   }
 
   private static @Nullable Refused refusedHeader(RecordBatch batch) {
     int count = batch.recordCount();
     if (count <= 0 || batch.lastOffsetDelta() != count - 1) {
-      return invalid("%d records up to offset %d".formatted(count, batch.lastOffsetDelta()));
+      return invalid("invalid record count %d for last offset delta %d".formatted(count, batch.lastOffsetDelta()));
     }
     if (batch.baseOffset() != 0) {
       return invalid("the base offset is " + batch.baseOffset() + ", not 0");
@@ -83,7 +84,7 @@ public final class BatchCheck {
     }
     if (batch.compressionId() >= Compression.values().length) {
       return Refused.ofContents(
-          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "compression " + batch.compressionId());
+          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, "unknown compression type " + batch.compressionId());
     }
     return refusedProducer(batch);
   }
@@ -91,13 +92,13 @@ public final class BatchCheck {
   /// Without a producer id, epoch and sequence may be anything: kafkajs writes zeros.
   private static @Nullable Refused refusedProducer(RecordBatch batch) {
     if (batch.producerId() < NONE) {
-      return invalid("producer id " + batch.producerId());
+      return invalid("invalid producer id " + batch.producerId());
     }
     if (batch.producerId() == NONE) {
-      return batch.isTransactional() ? invalid("a transaction without a producer id") : null;
+      return batch.isTransactional() ? invalid("a transactional batch must have a producer id") : null;
     }
     return batch.producerEpoch() < 0 || batch.baseSequence() < 0
-        ? invalid("a producer id without an epoch and a sequence number")
+        ? invalid("a batch with a producer id must have an epoch and a sequence number")
         : null;
   }
 

@@ -8,16 +8,15 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// A batch with some of its records taken out, as compaction does it. Offsets, sequence numbers,
-/// timestamps, the largest timestamp and the codec stay what they were, so that a producer's last
-/// sequence and the log's end can be told from the batch even when no record is left in it. Owned
-/// by whoever made it.
+/// Rewrites a batch without some of its records, for compaction. Offsets, sequence numbers,
+/// timestamps, the maximum timestamp and the codec are preserved, so a producer's last sequence and
+/// the log end offset can be read from the batch even when it becomes empty. Not thread-safe.
 ///
-/// The records are read twice, once to choose and once to write those that stay. They are kept in
-/// memory meanwhile only if they are compressed and few, so that they are decompressed once.
+/// The records are read twice: once to select, once to write. Only small compressed batches are
+/// cached in between, to avoid decompressing them twice.
 public final class BatchFilter {
 
-  /// As many decompressed bytes as are kept.
+  /// The limit on cached decompressed bytes.
   private static final int KEPT_BYTES_MAX = 1 << 20;
 
   private final BatchHeader batch;
@@ -35,15 +34,15 @@ public final class BatchFilter {
     this.plain = decompressed(batch.compression(), bytes);
   }
 
-  /// Says which records stay.
+  /// Selects the records to retain.
   public interface Choice {
-    /// @param record whose key may be read, and nothing behind it
+    /// @param record may be read up to and including its key
     boolean keeps(RecordReader record);
   }
 
-  /// Shows each record of a batch to `choice`.
+  /// Passes each record of a batch to `choice`.
   ///
-  /// @param bytes those of the batch, which must be there until the filter is done with
+  /// @param bytes the batch's records, which must stay available while the filter is in use
   /// @throws MalformedBatchException if the batch is damaged
   public static BatchFilter of(BatchHeader batch, RecordSource bytes, Choice choice) {
     BatchFilter filter = new BatchFilter(batch, bytes);
@@ -80,20 +79,20 @@ public final class BatchFilter {
     }
   }
 
-  /// How many records stay.
+  /// The number of retained records.
   public int kept() {
     return stays.cardinality();
   }
 
-  /// Whether a record without a value is among them.
+  /// Whether a tombstone is retained.
   public boolean keepsTombstones() {
     return tombstones;
   }
 
-  /// Writes the records that stay, as they lie behind the header of the new batch.
+  /// Writes the retained records, as they follow the header of the new batch.
   ///
-  /// @param sink stays open
-  /// @return the header that belongs before them
+  /// @param sink is not closed
+  /// @return the header of the new batch
   public BatchHeader write(OutputStream sink) throws IOException {
     boolean empty = stays.isEmpty();
     int gone = empty ? BatchHeader.COMPRESSION_MASK | BatchHeader.DELETE_HORIZON_BIT : 0;
@@ -101,8 +100,8 @@ public final class BatchFilter {
         sink, empty ? batch.maxTimestamp() : batch.baseTimestamp(), batch.attributes() & ~gone);
   }
 
-  /// The same with a delete horizon: tombstones in it may go from that time on (KIP-534). The time
-  /// takes the place of the base timestamp, and the records' timestamps are counted from it.
+  /// Like `write`, but sets a delete horizon, after which tombstones may be removed (KIP-534). The
+  /// horizon replaces the base timestamp, and the records' timestamp deltas are relative to it.
   public BatchHeader writeWithDeleteHorizon(OutputStream sink, long horizonMs) throws IOException {
     return write(sink, horizonMs, batch.attributes() | BatchHeader.DELETE_HORIZON_BIT);
   }
@@ -142,7 +141,7 @@ public final class BatchFilter {
     }
   }
 
-  /// Writes a record whose timestamp delta is larger by `shiftMs`; all else as it was.
+  /// Copies a record, adding `shiftMs` to its timestamp delta.
   private static void write(
       RecordInput input, int length, long shiftMs, RecordOutput output, OutputStream target)
       throws IOException {
@@ -166,7 +165,7 @@ public final class BatchFilter {
     }
   }
 
-  /// Counts what passes, and keeps its target open.
+  /// Counts the bytes written, and does not close its target.
   private static final class CountedStream extends OutputStream {
     private final OutputStream target;
     private long count;
@@ -192,10 +191,11 @@ public final class BatchFilter {
     }
   }
 
-  /// A batch without records or producer that stands for offsets whose batches are gone, so that a
-  /// log has no gaps and a missing batch is never taken for a compacted one.
+  /// An empty batch without a producer that covers the offsets of removed batches, so that a log
+  /// has no gaps and a lost batch is never mistaken for a compacted one.
   ///
-  /// @param maxTimestampMs the largest timestamp of those batches, by which their segment ages
+  /// @param maxTimestampMs the largest timestamp of those batches, which retention uses for their
+  ///     segment
   public static RecordBatch placeholder(
       long baseOffset, long lastOffset, int leaderEpoch, long maxTimestampMs) {
     ByteBuffer made = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);

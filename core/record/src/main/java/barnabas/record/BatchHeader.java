@@ -5,8 +5,8 @@ import static java.lang.Math.addExact;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// A view of the header of one batch of format 2 in a buffer, heap or direct: all that is known of
-/// a batch without its records, which may lie elsewhere. Owned by whoever owns the buffer.
+/// A view of the header of a v2 record batch in a heap or direct buffer. The records need not be in
+/// memory. Owned by the buffer's owner.
 public sealed class BatchHeader permits RecordBatch {
 
   static final int BASE_OFFSET = 0;
@@ -26,14 +26,14 @@ public sealed class BatchHeader permits RecordBatch {
   /// Bytes before the first record.
   public static final int HEADER_BYTES = 61;
 
-  /// Bytes before what the length field counts: base offset and length themselves.
+  /// The bytes that the length field does not count: the base offset and the length itself.
   public static final int PREFIX_BYTES = 12;
 
-  /// Bytes at the front of a batch that its CRC does not cover: base offset, length, leader epoch
-  /// and magic. Behind them comes the CRC, which covers all that follows it.
+  /// The leading bytes that the CRC does not cover: base offset, length, leader epoch and magic.
+  /// The CRC comes next and covers everything after it.
   public static final int BEFORE_CRC_BYTES = CRC;
 
-  /// Where in a batch the bytes begin that its CRC covers.
+  /// The position of the first byte that the CRC covers.
   public static final int CRC_START = ATTRIBUTES;
 
   /// The only format that is read and written here.
@@ -60,16 +60,16 @@ public sealed class BatchHeader permits RecordBatch {
 
   /// The header that begins at an index of a buffer.
   ///
-  /// @throws MalformedBatchException if no batch has the size that it declares
+  /// @throws MalformedBatchException if its length field is invalid
   public static BatchHeader headerAt(ByteBuffer buffer, int start) {
     int size = RecordBatches.declaredSize(buffer, start);
     if (size < 0 || buffer.order() != ByteOrder.BIG_ENDIAN) {
-      throw new MalformedBatchException("no header of a batch");
+      throw new MalformedBatchException("invalid record batch header");
     }
     return new BatchHeader(buffer, start, size);
   }
 
-  /// The offset of the first record, or where it was before compaction took it away.
+  /// The offset of the first record, even if compaction has removed that record.
   public final long baseOffset() {
     return buffer.getLong(start + BASE_OFFSET);
   }
@@ -107,22 +107,22 @@ public sealed class BatchHeader permits RecordBatch {
     return addExact(baseOffset(), lastOffsetDelta());
   }
 
-  /// The offset behind the last record.
+  /// The offset after the last record.
   public final long nextOffset() {
     return addExact(lastOffset(), 1);
   }
 
-  /// What the records' timestamps are counted from, or the delete horizon if [#hasDeleteHorizon].
+  /// The base of the records' timestamp deltas; also the delete horizon if [#hasDeleteHorizon].
   public final long baseTimestamp() {
     return buffer.getLong(start + BASE_TIMESTAMP);
   }
 
-  /// The largest timestamp of the records; that of all of them in a batch of log append time.
+  /// The largest timestamp of the records; with log append time, the timestamp of all of them.
   public final long maxTimestamp() {
     return buffer.getLong(start + MAX_TIMESTAMP);
   }
 
-  /// Who made it, or -1.
+  /// The producer id, or -1.
   public final long producerId() {
     return buffer.getLong(start + PRODUCER_ID);
   }
@@ -136,7 +136,7 @@ public sealed class BatchHeader permits RecordBatch {
     return buffer.getInt(start + BASE_SEQUENCE);
   }
 
-  /// The sequence number of the last record; behind 2^31 - 1 comes 0.
+  /// The sequence number of the last record; wraps to 0 after 2^31 - 1.
   public final int lastSequence() {
     int base = baseSequence();
     return base == NONE ? NONE : (base + lastOffsetDelta()) & Integer.MAX_VALUE;

@@ -2,19 +2,18 @@ package barnabas.record;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a topic asks of a batch that a client sends to it.
+/// The topic settings that a produced batch is validated against.
 ///
 /// @param batchBytesMax `max.message.bytes`
 /// @param recordBytesMax `max.decompressed.message.bytes`: the largest record of a compressed batch
-/// @param decompressedBytesMax how far all records of a compressed batch are decompressed to be
-///   looked at
-/// @param logAppendTime whether `message.timestamp.type` is `LogAppendTime`, so that the client's
-///   timestamps don't matter
+/// @param decompressedBytesMax the limit on the decompressed size of all records of a batch
+/// @param logAppendTime whether `message.timestamp.type` is `LogAppendTime`, in which case the
+///     client's timestamps are ignored
 /// @param timestampBeforeMaxMs `message.timestamp.before.max.ms`
 /// @param timestampAfterMaxMs `message.timestamp.after.max.ms`
 /// @param nowMs the wall clock
 /// @param keysNeeded whether the topic is compacted
-/// @param compression `compression.type`; null for `producer`, which leaves a batch as it is
+/// @param compression `compression.type`; null for `producer`, which leaves a batch unchanged
 public record BatchRules(
     int batchBytesMax,
     int recordBytesMax,
@@ -26,7 +25,7 @@ public record BatchRules(
     boolean keysNeeded,
     @Nullable CompressionChoice compression) {
 
-  /// What the records of a compressed batch may have in all: twice the largest record.
+  /// The limit on the decompressed size of a batch: twice the largest possible record.
   public static final long DECOMPRESSED_BYTES_MAX = 4L << 30;
 
   /// The same rules with another `decompressedBytesMax`.
@@ -43,13 +42,13 @@ public record BatchRules(
         compression);
   }
 
-  /// The earliest timestamp that is taken.
+  /// The earliest accepted timestamp.
   long earliestMs() {
     long earliest = nowMs - timestampBeforeMaxMs;
     return earliest > nowMs ? Long.MIN_VALUE : earliest;
   }
 
-  /// The latest timestamp that is taken.
+  /// The latest accepted timestamp.
   long latestMs() {
     long latest = nowMs + timestampAfterMaxMs;
     return latest < nowMs ? Long.MAX_VALUE : latest;

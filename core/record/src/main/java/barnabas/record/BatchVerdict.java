@@ -4,40 +4,40 @@ import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What [BatchCheck] says of the records that a client sent for a partition.
+/// The result of validating one partition's produced records with [BatchCheck].
 public sealed interface BatchVerdict {
 
-  /// One sound batch.
+  /// One valid batch.
   ///
-  /// @param maxTimestampMs the largest timestamp of its records, for [RecordBatch#stampCreateTime]:
-  ///   the header's may be another
-  /// @param recompression what [Recompression] is to make of it before it is appended; null if it
-  ///   stays as it is
+  /// @param maxTimestampMs the largest timestamp of its records, for [RecordBatch#stampCreateTime];
+  ///     the header's value may differ
+  /// @param recompression the codec that [Recompression] must apply before the append; null for no
+  ///     change
   record Accepted(RecordBatch batch, long maxTimestampMs, @Nullable CompressionChoice recompression)
       implements BatchVerdict {}
 
-  /// Nothing of it may be appended.
+  /// The records are rejected.
   ///
-  /// @param words why, for the client
-  /// @param faults the records at fault, where it is they
-  /// @param ofContents whether it is one whole batch, and what it holds is at fault. Only then
-  ///   Apache Kafka's answer says where the log begins.
+  /// @param words the error message for the client
+  /// @param faults the invalid records, if specific ones are to blame
+  /// @param ofContents whether the input is one complete batch with invalid contents. Only then
+  ///     does Apache Kafka's response include the log start offset.
   record Refused(ErrorCode code, String words, List<RecordFault> faults, boolean ofContents)
       implements BatchVerdict {
 
-    /// A refusal of the bytes as such.
+    /// Rejects bytes that are not one valid batch.
     public static Refused ofBytes(ErrorCode code, String words) {
       return new Refused(code, words, List.of(), false);
     }
 
-    /// A refusal of what the batch holds, though of no single record.
+    /// Rejects a batch for its contents, without naming a record.
     public static Refused ofContents(ErrorCode code, String words) {
       return new Refused(code, words, List.of(), true);
     }
   }
 
-  /// What is wrong with one record.
+  /// The validation error of one record.
   ///
-  /// @param index its place in the batch, from 0
+  /// @param index its position in the batch, from 0
   record RecordFault(int index, String words) {}
 }

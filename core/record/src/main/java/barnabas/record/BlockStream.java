@@ -6,10 +6,10 @@ import java.io.InputStream;
 /// A stream that is decompressed one block at a time.
 abstract class BlockStream extends InputStream {
 
-  /// What was decompressed last lies in here.
+  /// The most recently decompressed bytes.
   byte[] block = new byte[0];
 
-  /// Where the bytes in [#block] begin that were not read yet, and where they end.
+  /// The start and end of the unread bytes in [#block].
   int position;
 
   int end;
@@ -17,7 +17,7 @@ abstract class BlockStream extends InputStream {
   /// Sets [#block], [#position] and [#end] to the next bytes, possibly none; false at the end.
   abstract boolean nextBlock() throws IOException;
 
-  /// Makes [#block] large enough, and says that it holds so many bytes.
+  /// Grows [#block] if needed, and marks that many bytes as unread.
   final void room(int bytes) {
     if (block.length < bytes) {
       block = new byte[bytes];

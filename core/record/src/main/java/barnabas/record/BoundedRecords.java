@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the records of a batch one at a time, so the batch may be larger than the heap. A record
 /// above a limit is replaced by a placeholder: no value, the key only if it is small, and only the
-/// header [#SKIPPED_HEADER]. Owned by whoever made it.
+/// header [#SKIPPED_HEADER]. Not thread-safe.
 public final class BoundedRecords implements AutoCloseable {
   /// The header's value is the reason for skipping the record.
   public static final String SKIPPED_HEADER = "__barnabas.skipped";
@@ -44,7 +44,7 @@ public final class BoundedRecords implements AutoCloseable {
     return index < batch.recordCount();
   }
 
-  /// About the heap that all records so far take.
+  /// The approximate heap size of all records read so far.
   public long heapBytes() {
     return heapBytes;
   }
@@ -76,7 +76,7 @@ public final class BoundedRecords implements AutoCloseable {
       headers.add(new Header(name, nullable(input.varint())));
     }
     if (headerCount < 0 || input.position() != end) {
-      throw new MalformedBatchException("a record does not end where it declares");
+      throw new MalformedBatchException("a record's size does not match its length field");
     }
     heapBytes += bytes + HEAP_OVERHEAD_BYTES;
     return new Record(offset, timestampMs, key, value, headers);

@@ -3,7 +3,8 @@ package barnabas.record;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A stream that gives so many bytes and no more.
+/// A stream that throws [OversizedBatchException] once it has read more than a given number of
+/// bytes.
 final class BoundedStream extends InputStream {
 
   private final InputStream source;
@@ -26,7 +27,7 @@ final class BoundedStream extends InputStream {
     int got = source.read(target, from, count);
     given += Math.max(0, got);
     if (given > bytesMax) {
-      throw new OversizedBatchException("compressed records hold more than " + bytesMax + " bytes");
+      throw new OversizedBatchException("the decompressed records exceed " + bytesMax + " bytes");
     }
     return got;
   }

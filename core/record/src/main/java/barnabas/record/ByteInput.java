@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes behind a batch's header, read forward: all in one buffer, or through a window that a
-/// stream fills. Owned by whoever made it.
+/// A sequential reader of the bytes after a batch header, backed by one buffer or by a sliding
+/// window over a stream. Not thread-safe.
 public final class ByteInput extends InputStream {
 
   private static final int WINDOW_BYTES = 64 << 10;
@@ -34,8 +34,8 @@ public final class ByteInput extends InputStream {
     return source == null ? window : null;
   }
 
-  /// The bytes that come next, at least `count` of them unless fewer are left. Whoever takes some
-  /// moves the position. Good until the next call.
+  /// The next bytes: at least `count`, unless fewer are left. The caller advances the position.
+  /// Valid until the next call.
   ByteBuffer window(int count) throws IOException {
     if (source != null && window.remaining() < count) {
       fill(source, count);

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/// The codecs of a batch, with the numbers that its attributes carry.
+/// The compression codecs, with their ids in the batch attributes.
 public enum Compression {
   NONE,
   GZIP,
@@ -32,7 +32,7 @@ public enum Compression {
   /// @throws MalformedBatchException if no codec has that number
   public static Compression of(int id) {
     if (id < 0 || id >= ALL.length) {
-      throw new MalformedBatchException("no compression has the number " + id);
+      throw new MalformedBatchException("unknown compression type " + id);
     }
     return ALL[id];
   }
@@ -47,9 +47,9 @@ public enum Compression {
     return Optional.empty();
   }
 
-  /// The bytes that `compressed` holds, which is the buffer itself for [#NONE].
+  /// Decompresses a buffer; returns the buffer itself for [#NONE].
   ///
-  /// Memory grows with what comes out, not with what a length field says.
+  /// Memory grows with the actual output, not with a declared length.
   ///
   /// @throws OversizedBatchException if that would be more than `bytesMax`
   /// @throws UnusableCodecException if the codec can't be used here
@@ -67,7 +67,7 @@ public enum Compression {
       }
       return output.written();
     } catch (IOException e) {
-      throw new MalformedBatchException("compressed records are damaged: " + e.getMessage(), e);
+      throw new MalformedBatchException("cannot decompress the records: " + e.getMessage(), e);
     }
   }
 
@@ -90,10 +90,10 @@ public enum Compression {
     };
   }
 
-  /// Loads the codec's library, if that was not done yet. Whatever a library throws that can't be
-  /// loaded, it is an error of its own making and costs no more than what needs it.
+  /// Loads the codec's library if needed. Anything that a library throws while loading is wrapped,
+  /// so that it fails only the operation that needs the codec.
   ///
-  /// @throws UnusableCodecException if it can't be used here
+  /// @throws UnusableCodecException if the codec is unavailable
   public void requireUsable() {
     try {
       switch (this) {

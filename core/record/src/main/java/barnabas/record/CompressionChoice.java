@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// A codec and how hard it tries.
+/// A compression codec and level.
 ///
-/// @param level the codec's own, as in `compression.gzip.level`, `compression.lz4.level` and
-///   `compression.zstd.level`; without meaning for the other codecs
+/// @param level as in `compression.gzip.level`, `compression.lz4.level` and
+///     `compression.zstd.level`; ignored for the other codecs
 public record CompressionChoice(Compression type, int level) {
 
   /// No compression.
@@ -33,7 +33,7 @@ public record CompressionChoice(Compression type, int level) {
     };
   }
 
-  /// The compressed form of `plain` behind `room` zero bytes.
+  /// Compresses `plain` into a buffer that starts with `room` zero bytes.
   ///
   /// @throws UnusableCodecException if the codec can't be used here
   ByteBuffer compress(ByteBuffer plain, int room) {
@@ -44,7 +44,7 @@ public record CompressionChoice(Compression type, int level) {
       int from = plain.hasArray() ? plain.arrayOffset() + plain.position() : 0;
       stream.write(bytes, from, plain.remaining());
     } catch (IOException e) {
-      throw new UncheckedIOException("memory refused bytes", e);
+      throw new UncheckedIOException("compression into memory failed", e);
     }
     return output.written();
   }
@@ -72,7 +72,7 @@ public record CompressionChoice(Compression type, int level) {
     };
   }
 
-  /// Gzip with a level, which the JDK's class keeps to its heirs.
+  /// A gzip stream with a compression level, which the JDK exposes only to subclasses.
   private static final class LeveledGzip extends GZIPOutputStream {
     LeveledGzip(OutputStream sink, int level) throws IOException {
       super(sink, GZIP_BUFFER_BYTES);

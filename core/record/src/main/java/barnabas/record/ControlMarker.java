@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// The end of a transaction on a partition: the one record of a control batch (KIP-98).
+/// A transaction marker: the single record of a control batch, which ends a transaction on a
+/// partition (KIP-98).
 ///
 /// @param committed false if the transaction was aborted
 /// @param coordinatorEpoch the epoch of the coordinator that ended it

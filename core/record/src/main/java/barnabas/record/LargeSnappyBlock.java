@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// A Snappy block that is decompressed in pieces (google/snappy, format_description.txt), since the
-/// library can do that only as a whole. The format lets a block repeat anything that came before in
-/// it; here the last 4 MiB are kept for that, which is more than the common compressors look back.
-/// Owned by its stream.
+/// Decompresses a Snappy block incrementally (google/snappy, format_description.txt), which the
+/// library cannot do. The format allows back-references to any earlier byte of the block. This
+/// keeps the last 4 MiB, more than the common compressors use. Owned by its stream.
 final class LargeSnappyBlock {
 
   private static final int HISTORY_BYTES = 4 << 20;
@@ -27,8 +26,8 @@ final class LargeSnappyBlock {
   /// What is left of a literal that was begun.
   private long literalBytes;
 
-  /// @param input behind the number at the front of the block
-  /// @param size what that number says: how many bytes the block holds
+  /// @param input positioned after the block's size preamble
+  /// @param size the uncompressed size from the preamble
   LargeSnappyBlock(ByteInput input, long size) {
     this.input = input;
     this.size = size;
@@ -100,13 +99,13 @@ final class LargeSnappyBlock {
     }
   }
 
-  /// Repeats bytes, which may run into those that it writes.
+  /// Copies a back-reference, which may overlap its own output.
   private void copy(int count, long back) throws IOException {
     if (back == 0 || back > done) {
-      throw new IOException("snappy block repeats what it never held");
+      throw new IOException("snappy block has an invalid back-reference");
     }
     if (back > end) {
-      throw new IOException("snappy block repeats what lies more than 4 MiB back");
+      throw new IOException("snappy block has a back-reference of more than 4 MiB");
     }
     int from = end - (int) back;
     if (back >= count) {
@@ -133,6 +132,6 @@ final class LargeSnappyBlock {
   }
 
   private static IOException endsEarly() {
-    return new IOException("snappy block ends early");
+    return new IOException("snappy block is truncated");
   }
 }

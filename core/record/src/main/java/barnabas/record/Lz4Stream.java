@@ -15,9 +15,9 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
 import net.jpountz.xxhash.XXHash32;
 import net.jpountz.xxhash.XXHashFactory;
 
-/// One LZ4 frame (lz4_Frame_format.md 1.6) of independent blocks, which is what Kafka's clients
-/// write and all that they read. Memory for a block grows with its compressed size, not with what
-/// the frame's header says.
+/// Reads one LZ4 frame (lz4_Frame_format.md 1.6) of independent blocks, the only kind that Kafka's
+/// clients write or read. The block buffer is sized from the block's compressed size, not just from
+/// the frame header.
 final class Lz4Stream extends BlockStream {
 
   private static final int FRAME_MAGIC = 0x184D2204;
@@ -39,7 +39,7 @@ final class Lz4Stream extends BlockStream {
     this.compressed = compressed;
     compressed.window(0).order(ByteOrder.LITTLE_ENDIAN);
     if (uint32() != FRAME_MAGIC) {
-      throw new IOException("no lz4 frame");
+      throw new IOException("invalid lz4 magic number");
     }
     ByteBuffer head = need(2);
     int start = head.position();
@@ -51,7 +51,7 @@ final class Lz4Stream extends BlockStream {
     int sizeCode = descriptor >> 4;
     boolean reserved = (flags & 0x02) != 0 || (descriptor & 0x8f) != 0 || sizeCode < 4;
     if (((flags >> 6) & 3) != VERSION || !independent || (flags & 0x01) != 0 || reserved) {
-      throw new IOException("lz4 frame with flags %x, %x".formatted(flags, descriptor));
+      throw new IOException("unsupported lz4 frame flags %x, %x".formatted(flags, descriptor));
     }
     blockBytesMax = 1 << (8 + 2 * sizeCode);
     int headBytes = 2 + ((flags & 0x08) != 0 ? Long.BYTES : 0);
@@ -59,7 +59,7 @@ final class Lz4Stream extends BlockStream {
     int hash = Library.HASH.hash(head, head.position(), headBytes, HASH_SEED);
     head.position(head.position() + headBytes);
     if (head.get() != (byte) (hash >> 8)) {
-      throw new IOException("lz4 frame header is damaged");
+      throw new IOException("lz4 frame header checksum mismatch");
     }
   }
 
@@ -85,7 +85,7 @@ final class Lz4Stream extends BlockStream {
     }
     int length = word & ~STORED_BIT;
     if (length > blockBytesMax) {
-      throw new IOException("lz4 block of " + length + " bytes");
+      throw new IOException("oversized lz4 block of " + length + " bytes");
     }
     ByteBuffer next = need(length + (blockHashes ? Integer.BYTES : 0));
     int start = next.position();
@@ -97,7 +97,7 @@ final class Lz4Stream extends BlockStream {
     }
     next.position(start + length);
     if (blockHashes && next.getInt() != Library.HASH.hash(next, start, length, HASH_SEED)) {
-      throw new IOException("lz4 block is damaged");
+      throw new IOException("lz4 block checksum mismatch");
     }
     return true;
   }
@@ -108,7 +108,7 @@ final class Lz4Stream extends BlockStream {
       ByteBuffer target = ByteBuffer.wrap(block);
       end = Library.DECOMPRESSOR.decompress(next, start, length, target, 0, block.length);
     } catch (LZ4Exception e) {
-      throw new IOException("lz4 block is damaged", e);
+      throw new IOException("lz4 block is corrupt", e);
     }
   }
 
@@ -118,7 +118,7 @@ final class Lz4Stream extends BlockStream {
       uint32();
     }
     if (compressed.window(1).hasRemaining()) {
-      throw new IOException("bytes behind the lz4 frame");
+      throw new IOException("trailing bytes after the lz4 frame");
     }
   }
 
@@ -129,7 +129,7 @@ final class Lz4Stream extends BlockStream {
   private ByteBuffer need(int bytes) throws IOException {
     ByteBuffer next = compressed.window(bytes);
     if (next.remaining() < bytes) {
-      throw new IOException("lz4 frame ends early");
+      throw new IOException("lz4 frame is truncated");
     }
     return next;
   }

@@ -1,6 +1,6 @@
 package barnabas.record;
 
-/// Bytes that are no batch or no records of one, in words for a log line.
+/// Thrown when bytes cannot be parsed as a record batch or as its records.
 public sealed class MalformedBatchException extends RuntimeException
     permits OversizedBatchException {
 

@@ -1,6 +1,6 @@
 package barnabas.record;
 
-/// Records that grow past what decompression may give.
+/// Thrown when a batch exceeds a size limit while it is decompressed or written.
 public final class OversizedBatchException extends MalformedBatchException {
 
   public OversizedBatchException(String message) {

@@ -5,18 +5,17 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/// Makes a batch of another codec out of a batch, for topics with a `compression.type` of their
-/// own.
+/// Converts a batch to another codec, for topics that set `compression.type`.
 public final class Recompression {
 
   private static final int FIRST_BYTES = 256 << 10;
 
   private Recompression() {}
 
-  /// A batch in memory of its own with the same header but for codec, length and CRC, and the same
-  /// records. Costs CPU: a large batch is work for `Work`, not for a loop.
+  /// A new batch with the same records and the same header, except for codec, length and CRC.
+  /// CPU-intensive: run it on `Work`, not on a loop, for a large batch.
   ///
-  /// @throws OversizedBatchException if it would have more than `bytesMax`
+  /// @throws OversizedBatchException if the result would exceed `bytesMax`
   /// @throws MalformedBatchException if the records can't be decompressed or compressed
   public static RecordBatch recompressed(
       RecordBatch batch, CompressionChoice choice, int bytesMax) {
@@ -27,7 +26,7 @@ public final class Recompression {
         OutputStream target = choice.compressing(output.asStream())) {
       plain.transferTo(target);
     } catch (IOException e) {
-      throw new MalformedBatchException("compressed records are damaged: " + e.getMessage(), e);
+      throw new MalformedBatchException("cannot recompress the records: " + e.getMessage(), e);
     }
     ByteBuffer made = output.written();
     made.put(0, batch.bytes(), 0, RecordBatch.HEADER_BYTES);

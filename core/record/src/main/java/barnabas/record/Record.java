@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One record of a batch. Key and value are each the buffer's position to its limit.
+/// One record of a batch. Key and value each span the buffer's position to its limit.
 ///
-/// @param offset its place in the partition
-/// @param timestampMs when it was made or, in a batch of log append time, when it was appended;
-///   milliseconds since the epoch, -1 where the producer gave none
+/// @param offset its offset in the partition
+/// @param timestampMs the create time or log append time, in milliseconds since the epoch; -1 if
+///     the producer set none
 public record Record(
     long offset,
     long timestampMs,
@@ -16,7 +16,7 @@ public record Record(
     @Nullable ByteBuffer value,
     List<Header> headers) {
 
-  /// The heap that the objects of a record or of a header take, beside their bytes.
+  /// The heap overhead of a record or header, in addition to its bytes.
   public static final int HEAP_OVERHEAD_BYTES = 192;
 
   /// Bytes of key and value.

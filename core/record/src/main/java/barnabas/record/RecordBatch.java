@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/// A view of one batch of format 2 in a buffer, heap or direct. Owned by whoever owns the buffer:
-/// [#assign], [#stampLogAppendTime] and [#stampCrc] write into it.
+/// A view of one v2 record batch in a heap or direct buffer. Owned by the buffer's owner:
+/// [#assign], [#stampLogAppendTime] and [#stampCrc] modify the buffer.
 ///
-/// Only the length is checked when the view is made. Whether the CRC holds is [#crcIsValid];
-/// whether the records are what the header says is seen when they are read.
+/// Creating the view checks only the length. [#crcIsValid] checks the CRC, and the records are
+/// checked against the header as they are read.
 public final class RecordBatch extends BatchHeader {
 
   private RecordBatch(ByteBuffer buffer, int start, int sizeInBytes) {
@@ -29,13 +29,13 @@ public final class RecordBatch extends BatchHeader {
     int size = available < HEADER_BYTES ? 0 : RecordBatches.declaredSize(buffer, start);
     if (size < HEADER_BYTES || size > available) {
       throw new MalformedBatchException(
-          "no whole batch in " + available + " bytes, declared size " + size);
+          "no complete batch in " + available + " bytes, declared size " + size);
     }
     ByteBuffer view = buffer.order() == ByteOrder.BIG_ENDIAN ? buffer : buffer.duplicate();
     return new RecordBatch(view, start, size);
   }
 
-  /// A batch that lies elsewhere, in memory of its own.
+  /// Reads a whole batch into a new buffer.
   ///
   /// @throws MalformedBatchException if it can't be read
   public static RecordBatch of(BatchHeader header, RecordSource bytes) {
@@ -49,8 +49,8 @@ public final class RecordBatch extends BatchHeader {
     }
   }
 
-  /// Whether the bytes begin with the header of a batch that belongs to a transaction. Looks at
-  /// bytes of any kind.
+  /// Whether the bytes begin with the header of a batch that belongs to a transaction. Accepts
+  /// arbitrary bytes.
   public static boolean isTransactional(ByteBuffer bytes) {
     int start = bytes.position();
     return bytes.remaining() >= HEADER_BYTES
@@ -59,7 +59,7 @@ public final class RecordBatch extends BatchHeader {
   }
 
   /// The number of the codec of the batch whose header the bytes begin with; that of
-  /// [Compression#NONE] if it is no header. Looks at bytes of any kind.
+  /// [Compression#NONE] if it is no header. Accepts arbitrary bytes.
   public static int compressionId(ByteBuffer bytes) {
     int start = bytes.position();
     return bytes.remaining() >= HEADER_BYTES && bytes.get(start + MAGIC) == CURRENT_MAGIC
@@ -68,7 +68,7 @@ public final class RecordBatch extends BatchHeader {
   }
 
   /// The timestamp of the first record of the batch whose header the bytes begin with, as far as
-  /// the header says it; [#NONE] if it is no header. Looks at bytes of any kind.
+  /// the header says it; [#NONE] if it is no header. Accepts arbitrary bytes.
   public static long firstTimestamp(ByteBuffer bytes) {
     int start = bytes.position();
     if (bytes.remaining() < HEADER_BYTES || bytes.get(start + MAGIC) != CURRENT_MAGIC) {
@@ -89,7 +89,7 @@ public final class RecordBatch extends BatchHeader {
     return buffer.slice(start, sizeInBytes());
   }
 
-  /// The bytes behind the header as a slice: records, compressed if the attributes say so.
+  /// The bytes after the header as a slice: records, compressed if the attributes say so.
   public ByteBuffer recordBytes() {
     return buffer.slice(start + HEADER_BYTES, sizeInBytes() - HEADER_BYTES);
   }
@@ -111,7 +111,7 @@ public final class RecordBatch extends BatchHeader {
     buffer.putInt(start + LEADER_EPOCH, leaderEpoch);
   }
 
-  /// Makes it a batch of log append time without a delete horizon, and writes its CRC anew.
+  /// Switches the batch to log append time, clears the delete horizon, and recomputes the CRC.
   public void stampLogAppendTime(long timestampMs) {
     int others = attributes() & ~DELETE_HORIZON_BIT;
     buffer.putShort(start + ATTRIBUTES, (short) (others | LOG_APPEND_TIME_BIT));
@@ -119,8 +119,8 @@ public final class RecordBatch extends BatchHeader {
     stampCrc();
   }
 
-  /// Makes it a batch of create time without a delete horizon, whose largest timestamp is the given
-  /// one. Writes nothing if it is that already.
+  /// Switches the batch to create time with the given maximum timestamp, and clears the delete
+  /// horizon. Writes nothing if nothing changes.
   public void stampCreateTime(long maxTimestampMs) {
     int others = attributes() & ~(LOG_APPEND_TIME_BIT | DELETE_HORIZON_BIT);
     if (attributes() != others || maxTimestamp() != maxTimestampMs) {
@@ -130,7 +130,7 @@ public final class RecordBatch extends BatchHeader {
     }
   }
 
-  /// Writes the producer's identity and the first sequence number, and the CRC anew.
+  /// Sets the producer id, epoch and base sequence, and recomputes the CRC.
   public void stampProducer(long producerId, short producerEpoch, int baseSequence) {
     buffer.putLong(start + PRODUCER_ID, producerId);
     buffer.putShort(start + PRODUCER_EPOCH, producerEpoch);

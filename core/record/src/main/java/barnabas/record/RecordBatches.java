@@ -5,9 +5,8 @@ import java.nio.ByteOrder;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
-/// The whole batches between a buffer's position and its limit, in order. What follows the last
-/// whole one is the tail: nothing, the front of a batch that is not all there, or bytes that are no
-/// batch.
+/// The complete batches between a buffer's position and its limit, in order. The bytes after the
+/// last complete batch are the tail, which is empty, a partial batch, or malformed.
 public final class RecordBatches implements Iterable<RecordBatch> {
 
   private final ByteBuffer buffer;
@@ -21,10 +20,10 @@ public final class RecordBatches implements Iterable<RecordBatch> {
     return new RecordBatches(buffer.duplicate().order(ByteOrder.BIG_ENDIAN));
   }
 
-  /// The size in bytes that the batch at an index declares, prefix included; -1 if no batch has
-  /// that size.
+  /// The size in bytes that the batch at an index declares, prefix included; -1 if that size is
+  /// invalid.
   ///
-  /// @param start an index with at least [RecordBatch#PREFIX_BYTES] bytes behind it
+  /// @param start an index with at least [RecordBatch#PREFIX_BYTES] bytes after it
   public static int declaredSize(ByteBuffer buffer, int start) {
     int length = buffer.getInt(start + RecordBatch.LENGTH);
     int shortest = RecordBatch.HEADER_BYTES - RecordBatch.PREFIX_BYTES;
@@ -37,7 +36,7 @@ public final class RecordBatches implements Iterable<RecordBatch> {
     return new Cursor(buffer);
   }
 
-  /// What follows the last whole batch.
+  /// The kind of bytes that follow the last complete batch.
   public enum Tail {
     /// The last batch ends with the buffer.
     NONE,
@@ -47,7 +46,7 @@ public final class RecordBatches implements Iterable<RecordBatch> {
     MALFORMED
   }
 
-  /// Walks the batches. Owned by whoever made it.
+  /// Iterates over the batches. Not thread-safe.
   public static final class Cursor implements Iterator<RecordBatch> {
     private final ByteBuffer buffer;
     private int position;
@@ -70,14 +69,14 @@ public final class RecordBatches implements Iterable<RecordBatch> {
     @Override
     public RecordBatch next() {
       if (!hasNext()) {
-        throw new NoSuchElementException("no whole batch at " + position);
+        throw new NoSuchElementException("no complete batch at position " + position);
       }
       RecordBatch batch = RecordBatch.at(buffer, position);
       position += batch.sizeInBytes();
       return batch;
     }
 
-    /// The index behind the last batch that was given.
+    /// The index after the last batch returned.
     public int position() {
       return position;
     }

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of records, read forward: all in one buffer, or through a window that a stream fills.
-/// Owned by whoever made it.
+/// A sequential reader of uncompressed record bytes, backed by one buffer or by a sliding window
+/// over a stream. Not thread-safe.
 final class RecordInput implements AutoCloseable {
 
   private final ByteBuffer window;
@@ -30,7 +30,7 @@ final class RecordInput implements AutoCloseable {
 
   /// The records of a batch, decompressed through a window of constant size if they are compressed.
   ///
-  /// @param bytes those behind the batch's header
+  /// @param bytes the bytes after the batch's header
   /// @param bytesMax how far decompression may go
   static RecordInput of(Compression compression, ByteInput bytes, long bytesMax) {
     try {
@@ -61,7 +61,7 @@ final class RecordInput implements AutoCloseable {
 
   byte int8() {
     if (at == limit && !fill()) {
-      throw new MalformedBatchException("records end within a record");
+      throw new MalformedBatchException("the last record is truncated");
     }
     return window.get(at++);
   }
@@ -103,7 +103,7 @@ final class RecordInput implements AutoCloseable {
         return (unsigned >>> 1) ^ -(unsigned & 1);
       }
     }
-    throw new MalformedBatchException("number of more than 32 bits in a record");
+    throw new MalformedBatchException("a varint in a record exceeds 32 bits");
   }
 
   private long longVarlong() {
@@ -118,7 +118,7 @@ final class RecordInput implements AutoCloseable {
         return (bits >>> 1) ^ -(bits & 1);
       }
     }
-    throw new MalformedBatchException("number of more than 64 bits in a record");
+    throw new MalformedBatchException("a varlong in a record exceeds 64 bits");
   }
 
   /// The next bytes as a slice of the one buffer.
@@ -132,7 +132,7 @@ final class RecordInput implements AutoCloseable {
     return slice;
   }
 
-  /// Passes over bytes.
+  /// Skips bytes.
   void skip(int count) {
     if (count < 0) {
       throw new MalformedBatchException("negative length " + count + " in a record");
@@ -142,18 +142,18 @@ final class RecordInput implements AutoCloseable {
       left -= limit - at;
       at = limit;
       if (!fill()) {
-        throw new MalformedBatchException("records end " + left + " bytes short");
+        throw new MalformedBatchException("the records are truncated: " + left + " bytes are missing");
       }
     }
     at += left;
   }
 
-  /// Passes over bytes and shows them, in pieces that are good during the call only.
+  /// Consumes bytes and passes them to `pieces`, in slices that are valid only during the call.
   void show(int count, Consumer<ByteBuffer> pieces) {
     int left = count;
     while (left > 0) {
       if (at == limit && !fill()) {
-        throw new MalformedBatchException("records end " + left + " bytes short");
+        throw new MalformedBatchException("the records are truncated: " + left + " bytes are missing");
       }
       int piece = Math.min(left, limit - at);
       pieces.accept(window.slice(at, piece));
@@ -165,7 +165,7 @@ final class RecordInput implements AutoCloseable {
   /// Copies some of the next bytes, at most `count`, and says how many.
   int copy(int count, RecordOutput target) {
     if (at == limit && !fill()) {
-      throw new MalformedBatchException("records end " + count + " bytes short");
+      throw new MalformedBatchException("the records are truncated: " + count + " bytes are missing");
     }
     int piece = Math.min(count, limit - at);
     target.bytes(window, at, piece);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the records of one batch from their uncompressed bytes. Owned by whoever iterates.
+/// Iterates over the records of one batch, given their uncompressed bytes. Not thread-safe.
 final class RecordIterator implements Iterator<Record> {
 
   /// Bytes of the shortest header: two lengths.
@@ -31,7 +31,7 @@ final class RecordIterator implements Iterator<Record> {
   @Override
   public boolean hasNext() {
     if (index == count && input.remaining() > 0) {
-      throw new MalformedBatchException(input.remaining() + " bytes behind the last record");
+      throw new MalformedBatchException(input.remaining() + " trailing bytes after the last record");
     }
     return index < count;
   }
@@ -52,7 +52,7 @@ final class RecordIterator implements Iterator<Record> {
     List<Header> headers = headers(input.varint());
     if (input.position() != end) {
       throw new MalformedBatchException(
-          "record declares " + length + " bytes and ends at " + (input.position() - end));
+          "record declares " + length + " bytes, but its actual size differs by " + (input.position() - end));
     }
     long timestamp =
         batch.isLogAppendTime() ? batch.maxTimestamp() : batch.baseTimestamp() + timestampDelta;

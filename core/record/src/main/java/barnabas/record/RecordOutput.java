@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Bytes of records, written forward into memory that grows. Owned by whoever made it.
+/// A growing buffer that records are written to. Not thread-safe.
 final class RecordOutput {
 
   /// The largest array that every JVM can make.
@@ -34,7 +34,7 @@ final class RecordOutput {
     return ByteBuffer.wrap(bytes, 0, size).slice();
   }
 
-  /// Leaves room for `count` zero bytes.
+  /// Appends `count` zero bytes.
   void room(int count) {
     ensure(count);
     size += count;
@@ -73,7 +73,7 @@ final class RecordOutput {
     size += count;
   }
 
-  /// Hands all that was written to `sink` and begins again.
+  /// Writes the contents to `sink` and empties the buffer.
   void moveTo(OutputStream sink) throws IOException {
     sink.write(bytes, 0, size);
     size = 0;
@@ -121,7 +121,7 @@ final class RecordOutput {
   private void ensure(int count) {
     if (count > bytes.length - size) {
       if (count > bytesMax - size) {
-        throw new OversizedBatchException("a batch would have more than " + bytesMax + " bytes");
+        throw new OversizedBatchException("the batch would exceed " + bytesMax + " bytes");
       }
       int doubled = (int) Math.min(bytesMax, bytes.length * 2L);
       bytes = Arrays.copyOf(bytes, Math.max(doubled, size + count));

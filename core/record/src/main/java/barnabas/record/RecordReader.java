@@ -3,8 +3,8 @@ package barnabas.record;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// Reads the records of a batch one after another and keeps none of them, so that neither their
-/// number nor their size matters. Owned by whoever made it.
+/// A streaming reader of a batch's records. It retains none of them, so its memory does not depend
+/// on their number or size. Not thread-safe.
 public final class RecordReader implements AutoCloseable {
 
   private final BatchHeader batch;
@@ -27,7 +27,7 @@ public final class RecordReader implements AutoCloseable {
 
   /// The records of a stored batch.
   ///
-  /// @param bytes those behind its header
+  /// @param bytes the bytes after its header
   /// @throws MalformedBatchException here or later, if the batch is damaged
   public static RecordReader of(BatchHeader batch, ByteInput bytes) {
     return new RecordReader(batch, RecordInput.of(batch.compression(), bytes, Long.MAX_VALUE));
@@ -54,7 +54,7 @@ public final class RecordReader implements AutoCloseable {
     return batch.baseOffset() + offsetDelta;
   }
 
-  /// When it was made or, in a batch of log append time, when it was appended.
+  /// The record's create time or log append time.
   public long timestampMs() {
     return batch.isLogAppendTime() ? batch.maxTimestamp() : batch.baseTimestamp() + timestampDelta;
   }
@@ -63,8 +63,8 @@ public final class RecordReader implements AutoCloseable {
     return keyBytes != -1;
   }
 
-  /// Shows the key, in pieces that are good during the call only. Called at most once, before
-  /// [#hasValue].
+  /// Passes the key to `pieces`, in slices that are valid only during the call. Call it at most
+  /// once, before [#hasValue].
   public void key(Consumer<ByteBuffer> pieces) {
     int count = keyBytes;
     keyBytes = 0;
@@ -83,7 +83,7 @@ public final class RecordReader implements AutoCloseable {
   private void skipTo(long position) {
     long left = position - input.position();
     if (left < 0 || left > Integer.MAX_VALUE) {
-      throw new MalformedBatchException("a record does not end where it declares");
+      throw new MalformedBatchException("a record's size does not match its length field");
     }
     input.skip((int) left);
   }

@@ -1,10 +1,9 @@
 package barnabas.record;
 
-/// Where the bytes behind a batch's header are read.
+/// Provides the bytes that follow a batch's header.
 @FunctionalInterface
 public interface RecordSource {
 
-  /// All of them, from the beginning with each call. Whoever asks again is done with what was given
-  /// before.
+  /// Opens the bytes from the beginning. The result of an earlier call becomes invalid.
   ByteInput open();
 }

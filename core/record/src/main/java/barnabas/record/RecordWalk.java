@@ -4,12 +4,12 @@ import barnabas.record.BatchVerdict.RecordFault;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One pass over the records of a batch that keeps none of them. Owned by whoever made it.
+/// Validates the records of a batch in one pass, without retaining them. Not thread-safe.
 ///
 /// Compressed records are decompressed through a window of constant size.
 final class RecordWalk {
 
-  /// How many records of a batch are named at most that are not taken.
+  /// The limit on invalid records that are reported per batch.
   static final int FAULTS_MAX = 1_000;
 
   private final RecordBatch batch;
@@ -41,12 +41,12 @@ final class RecordWalk {
     return index;
   }
 
-  /// The records that are legible and not taken, the first [#FAULTS_MAX] of them.
+  /// The first [#FAULTS_MAX] records that could be parsed but were rejected.
   List<RecordFault> faults() {
     return faults;
   }
 
-  /// Whether a timestamp is the fault of one of them.
+  /// Whether any record has an invalid timestamp.
   boolean timesAreWrong() {
     return timesAreWrong;
   }
@@ -77,7 +77,7 @@ final class RecordWalk {
     }
     index = count - 1;
     if (!input.atEnd()) {
-      throw new MalformedBatchException("bytes behind the last record");
+      throw new MalformedBatchException("trailing bytes after the last record");
     }
   }
 
@@ -86,7 +86,7 @@ final class RecordWalk {
     long end = input.position() + length;
     if (length > recordBytesMax) {
       throw new MalformedBatchException(
-          "%d bytes are more than max.decompressed.message.bytes allows, %d"
+          "the record has %d bytes, but max.decompressed.message.bytes is %d"
               .formatted(length, recordBytesMax));
     }
     input.int8();
@@ -95,7 +95,7 @@ final class RecordWalk {
     int offsetDelta = input.varint();
     if (offsetDelta != index) {
       throw new MalformedBatchException(
-          "offset " + offsetDelta + " where " + index + " comes next");
+          "the offset delta is " + offsetDelta + ", but " + index + " was expected");
     }
     int keyBytes = input.varint();
     skipNullable(input, keyBytes);
@@ -106,7 +106,7 @@ final class RecordWalk {
     skipNullable(input, input.varint());
     headers(input, input.varint(), end);
     if (input.position() != end) {
-      throw new MalformedBatchException("it does not end where it declares");
+      throw new MalformedBatchException("the record's size does not match its length field");
     }
   }
 
@@ -123,22 +123,24 @@ final class RecordWalk {
     }
     if (faults.size() < FAULTS_MAX) {
       String words =
-          keyMissing ? "a compacted topic takes no record without a key" : outOfTime(timestampMs);
+          keyMissing ? "a compacted topic does not accept records without a key" : outOfTime(timestampMs);
       faults.add(new RecordFault(index, words));
     }
   }
 
   private String outOfTime(long timestampMs) {
     return timestampMs > latestMs
-        ? "timestamp %d is later than message.timestamp.after.max.ms allows, %d"
+        ? "timestamp %d is too far in the future: message.timestamp.after.max.ms allows at"
+            + " most %d"
             .formatted(timestampMs, latestMs)
-        : "timestamp %d is earlier than message.timestamp.before.max.ms allows, %d"
+        : "timestamp %d is too far in the past: message.timestamp.before.max.ms requires at"
+            + " least %d"
             .formatted(timestampMs, earliestMs);
   }
 
   private static void headers(RecordInput input, int count, long end) {
     if (count < 0 || count > end - input.position()) {
-      throw new MalformedBatchException("it declares " + count + " headers");
+      throw new MalformedBatchException("the record declares " + count + " headers");
     }
     for (int i = 0; i < count; i++) {
       input.skip(input.varint());

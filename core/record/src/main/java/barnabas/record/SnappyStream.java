@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.Snappy;
 import org.xerial.snappy.SnappyOutputStream;
 
-/// Snappy, as the clients write it: in the framing of snappy-java (16 bytes of header, then blocks
-/// with their lengths), or as one raw block, as librdkafka does.
+/// Reads both Snappy formats that clients write: snappy-java's framing (a 16-byte header, then
+/// length-prefixed blocks) and librdkafka's single raw block.
 final class SnappyStream extends BlockStream {
 
   /// 0x82, `SNAPPY`, 0x00.
@@ -32,7 +32,7 @@ final class SnappyStream extends BlockStream {
   /// The block under way, if it is a large one.
   private @Nullable LargeSnappyBlock large;
 
-  /// How many compressed bytes a frame says that one has.
+  /// The compressed size of that block according to its frame.
   private int largeBytes;
 
   SnappyStream(ByteInput compressed) throws IOException {
@@ -69,7 +69,7 @@ final class SnappyStream extends BlockStream {
     int length = framed ? blockLength() : Integer.MAX_VALUE;
     ByteBuffer next = compressed.window(Math.min(length, WHOLE_BYTES_MAX + 1));
     if (framed && next.remaining() < Math.min(length, WHOLE_BYTES_MAX + 1)) {
-      throw new IOException("snappy block of " + length + " bytes is not all there");
+      throw new IOException("snappy block of " + length + " bytes is truncated");
     }
     int available = Math.min(length, next.remaining());
     int sizeBytes = sizeBytes(next, available);
@@ -88,7 +88,7 @@ final class SnappyStream extends BlockStream {
     boolean whole =
         framed ? block.compressedBytes() == largeBytes : !compressed.window(1).hasRemaining();
     if (!whole) {
-      throw new IOException("snappy block ends before its last byte");
+      throw new IOException("snappy block does not match its compressed length");
     }
   }
 
@@ -108,7 +108,7 @@ final class SnappyStream extends BlockStream {
 
   private void uncompress(ByteBuffer next, int length, long size) throws IOException {
     if (size > (long) length * RATIO_MAX) {
-      throw new IOException("snappy block of %d bytes declares %d".formatted(length, size));
+      throw new IOException("snappy block of %d bytes declares an impossible uncompressed size of %d".formatted(length, size));
     }
     byte[] source = new byte[length];
     next.get(source);
@@ -116,7 +116,7 @@ final class SnappyStream extends BlockStream {
     end = Snappy.uncompress(source, 0, length, block, 0);
   }
 
-  /// How long the number at the front of a block is, which says how many bytes it holds.
+  /// The length of the varint at the start of a block that holds its uncompressed size.
   private static int sizeBytes(ByteBuffer next, int available) throws IOException {
     for (int i = 0; i < Math.min(SIZE_BYTES_MAX, available); i++) {
       if (next.get(next.position() + i) >= 0) {

@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/// Zstandard (RFC 8878). A class of its own, so that the native library is loaded with the first
-/// batch that needs it. In a test the library is the application's, so that only what its version
-/// of 2021 has is called (kafka-clients 2.8 brings 1.4.9).
+/// Zstandard (RFC 8878). A separate class, so that the native library is loaded only when a batch
+/// needs it. With the testkit the application supplies the library, so only its API of 2021 is used
+/// (kafka-clients 2.8 brings 1.4.9).
 ///
-/// The library refuses windows of more than 2^27 bytes: that of level 22, the highest that a client
-/// can set. Memory is touched only as far as output fills it.
+/// The library rejects windows above 2^27 bytes, the size for level 22, which is the highest that a
+/// client can set. Window memory is touched only as output fills it.
 final class ZstdCodec {
 
   private ZstdCodec() {}
