@@ -25,20 +25,20 @@ public interface Connection {
     return certificate == null ? null : certificate.subject();
   }
 
-  /// Queues payloads behind what is queued already. What was gathered in a turn leaves at its end
-  /// in as few system calls as possible. Each payload is released when its last byte has left or
-  /// the connection has closed.
+  /// Queues payloads for sending. Everything queued during a loop iteration is written at its end,
+  /// in as few system calls as possible. Each payload is released when its last byte is sent or the
+  /// connection closes.
   void send(List<? extends Payload> payloads);
 
   /// Bytes queued and not yet handed to the operating system.
   long queuedBytes();
 
-  /// Stops asking the handler for buffers, so that the other end feels backpressure.
+  /// Stops reading, which applies backpressure to the peer.
   void pauseReading();
 
-  /// Takes up reading again.
+  /// Resumes reading.
   void resumeReading();
 
-  /// Closes at once; what is queued is dropped. The handler hears `closed` once, later or now.
+  /// Closes immediately and discards queued data. The handler gets `closed` once, now or later.
   void close(String reason);
 }

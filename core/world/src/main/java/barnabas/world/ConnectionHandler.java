@@ -2,7 +2,7 @@ package barnabas.world;
 
 import java.nio.ByteBuffer;
 
-/// Who listens to a connection. Every method is called on the connection's loop.
+/// Receives the events of a connection. Every method is called on the connection's loop.
 public interface ConnectionHandler {
   /// The reason for [#closed] when the host answered that nothing listens at the port.
   String REFUSED = "connection refused";
@@ -15,17 +15,18 @@ public interface ConnectionHandler {
   /// TLS do that, but also those that are full or stopping.
   String TLS_UNANSWERED = "closed without an answer to the TLS handshake; does it speak TLS?";
 
-  /// The connection stands. Called once, first.
+  /// The connection is established. Called once, first.
   void opened(Connection connection);
 
-  /// A buffer with room to read into; asked for each time bytes have arrived. The handler keeps it
-  /// and finds the new bytes before its position when [#received] is called.
+  /// A buffer with free space to read into; requested each time bytes arrive. When [#received] is
+  /// called, the new bytes end at the buffer's position.
   ByteBuffer readBuffer();
 
   /// `count` bytes, at least 1, were put into the buffer that [#readBuffer] gave last.
   void received(int count);
 
-  /// All that was queued has left. Called after a [Connection#send] that could not leave at once.
+  /// All queued data has been sent. Called after a [Connection#send] that could not complete
+  /// immediately.
   void drained();
 
   /// The connection is gone or never came to be. Called once, last.

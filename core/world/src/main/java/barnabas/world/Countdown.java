@@ -1,6 +1,7 @@
 package barnabas.world;
 
-/// Runs a task when so many things have happened, at once if they are none. Owned by one loop.
+/// Runs a task after a given number of events, or immediately if that number is zero. Owned by one
+/// loop.
 public final class Countdown {
   private final Runnable then;
   private int left;
@@ -18,7 +19,7 @@ public final class Countdown {
 
   public void arrived() {
     if (left == 0) {
-      throw new IllegalStateException("more arrived than was awaited");
+      throw new IllegalStateException("the countdown is already at zero");
     }
     if (--left == 0) {
       then.run();

@@ -3,13 +3,14 @@ package barnabas.world;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One log directory. Three ways lead to it:
+/// Access to one log directory, in three ways:
 ///
-/// - [#run] hands a whole piece of blocking work (recovery, a roll, a checkpoint) to the
-///   directory's threads. It reads as plain synchronous code, and the simulator can cut the power
-///   between any two of its steps.
-/// - [#call] does the same on the spot, for the owner whose store has to be synchronous.
-/// - [#write], [#read] and [#sync] are the paths that a partition takes for each batch.
+/// - [#run] hands a blocking task (recovery, a segment roll, a checkpoint) to the directory's
+///   threads. The task is plain synchronous code, and the simulator can cut the power between any
+///   two of its steps.
+/// - [#call] runs such a task on the calling thread, for an owner that needs synchronous storage.
+/// - [#write], [#read] and [#sync] are the asynchronous operations that a partition uses for each
+///   batch.
 ///
 /// A [DiskFile] or [Folder] method that may block is called only inside a task.
 public interface Disk {
@@ -24,20 +25,20 @@ public interface Disk {
   /// @param lane any number, such as a hash of the partition
   <T> void run(Loop owner, int lane, Task<T> task, Outcome<T> outcome);
 
-  /// The same for a short write that somebody waits for, such as the journal's: it may be done on
-  /// the owner's own thread as soon as the turn is over.
+  /// Like [#run], for a short latency-critical write such as the journal's. It may run on the
+  /// owner's thread right after the current loop iteration.
   default <T> void runSoon(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     run(owner, lane, task, outcome);
   }
 
-  /// The same for work that may come by the thousand, such as making a topic's folders: other
-  /// lanes, writes and syncs don't queue behind it.
+  /// Like [#run], for tasks that may come by the thousand, such as creating a topic's folders.
+  /// Other lanes, writes and syncs do not queue behind them.
   default <T> void runInBulk(Loop owner, int lane, Task<T> task, Outcome<T> outcome) {
     run(owner, lane, task, outcome);
   }
 
-  /// Does blocking work here and now. Only on a loop that may block, and only on files that no task
-  /// of [#run] touches meanwhile: it waits for none of them.
+  /// Runs a blocking task on the calling thread. Only for a loop that may block, and only for files
+  /// that no task of [#run] uses meanwhile: it does not wait for those tasks.
   <T> T call(Loop owner, Task<T> task) throws IOException;
 
   /// Writes the remaining bytes of `bytes` at `position`, to the page cache, outside the turns of a
@@ -66,11 +67,10 @@ public interface Disk {
 
   /// A piece of blocking work.
   interface Task<T> {
-    /// Called on a thread of the directory's. Must not touch what a loop owns: it takes values and
-    /// gives a value.
+    /// Called on one of the directory's threads. Must not access state owned by a loop.
     T run(Folder folder) throws IOException;
   }
 
-  /// Bytes of a file system; 0 of both if it does not tell.
+  /// The free and total bytes of a file system; both are 0 if unknown.
   record Space(long freeBytes, long totalBytes) {}
 }

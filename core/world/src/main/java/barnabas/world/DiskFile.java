@@ -3,9 +3,9 @@ package barnabas.world;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// An open file. Its blocking methods are called inside a [Disk.Task] only; on a loop the way leads
-/// through [Disk]. It stays readable after its deletion, until it is closed and the last slice of
-/// it was released.
+/// An open file. Its blocking methods may be called only inside a [Disk.Task]; code on a loop goes
+/// through [Disk]. After deletion it stays readable until it is closed and its last slice is
+/// released.
 public interface DiskFile {
 
   /// The path relative to the log directory, as it was when the file was opened.
@@ -20,7 +20,7 @@ public interface DiskFile {
   /// Cuts the file to `size` bytes, or grows it with zeros.
   void resize(long size) throws IOException;
 
-  /// Makes content and length durable. A file whose sync failed once is not to be believed again.
+  /// Makes content and length durable. After a failed sync the file's content cannot be trusted.
   void sync() throws IOException;
 
   /// The length in bytes.

@@ -2,7 +2,8 @@ package barnabas.world;
 
 import barnabas.wire.Payload;
 
-/// A piece of a file on its way to a connection. It outlives the deletion of its file.
+/// A region of a file that is to be sent over a connection. It stays valid after the file is
+/// deleted.
 public interface FileSlice extends Payload {
 
   /// The file that it is a piece of.

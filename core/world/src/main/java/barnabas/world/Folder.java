@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /// The files of one log directory, for use inside a [Disk.Task] only. Paths are relative to the
-/// directory, with `/` between their parts.
+/// directory, with `/` as the separator.
 ///
-/// Nothing here is durable by itself: a file's content is after [DiskFile#sync], and its name, its
-/// new name or its absence after [#sync] of the folder that holds it.
+/// No operation is durable by itself. A file's content is durable after [DiskFile#sync]; its
+/// creation, rename or deletion is durable after [#sync] of the parent folder.
 public interface Folder {
 
   /// Opens a file for reading and writing; creates it if there is none.
@@ -27,8 +27,8 @@ public interface Folder {
         .slice();
   }
 
-  /// An [#alignedBuffer] that is one piece of physical memory, if the system has that: large writes
-  /// from it are quicker. It is slow to get and may never be freed.
+  /// An [#alignedBuffer] in contiguous physical memory, if the system supports that, which speeds
+  /// up large writes. It is slow to allocate and may never be freed.
   default ByteBuffer contiguousBuffer(int bytes) {
     return alignedBuffer(bytes);
   }
@@ -51,8 +51,8 @@ public interface Folder {
   /// Makes the names in a folder durable; `""` is the directory itself.
   void sync(String path) throws IOException;
 
-  /// Syncs files as [DiskFile#sync] does each, which may take far less than one after the other: a
-  /// device flushes for all at once. If it fails, none of them is to be believed again.
+  /// Syncs several files like [DiskFile#sync], but possibly much faster, with one device flush.
+  /// After a failure none of them can be trusted.
   default void sync(List<DiskFile> files) throws IOException {
     for (DiskFile file : files) {
       file.sync();
@@ -62,13 +62,12 @@ public interface Folder {
   /// When a file was made and last written to, by the clock of the system.
   Times times(String path) throws IOException;
 
-  /// Has a file pass for one that was last written to at another time, as a copy does that is no
-  /// younger than what it was made of.
+  /// Sets a file's modification time, for example so that a copy keeps the age of its original.
   void setChanged(String path, long changedMs) throws IOException;
 
-  /// Milliseconds since 1970.
+  /// A file's creation and modification times, in milliseconds since the epoch.
   ///
-  /// @param madeMs where the file system doesn't know it, that of the last change
+  /// @param madeMs the modification time if the file system has no creation time
   record Times(long madeMs, long changedMs) {}
 
   /// The unit of [#openDurable], in bytes.

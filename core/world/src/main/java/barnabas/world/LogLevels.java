@@ -3,16 +3,15 @@ package barnabas.world;
 import java.util.Collections;
 import java.util.SortedMap;
 
-/// Which lines a process writes into its log, by the names of its loggers: changeable while it
-/// runs. Callable on any loop.
+/// The levels of the process's loggers, which can be changed at run time. Callable on any loop.
 public interface LogLevels {
-  /// The name of the logger that all others are beneath.
+  /// The name of the root logger.
   String ROOT = "root";
 
   /// No loggers at all.
   LogLevels NONE = new None();
 
-  /// Lines of this level and of those behind it are written.
+  /// A log level. A logger writes lines of its level and of all more severe ones.
   enum Level {
     /// Every step.
     TRACE,
@@ -20,7 +19,7 @@ public interface LogLevels {
     DEBUG,
     /// What changed.
     INFO,
-    /// What somebody should look at.
+    /// Conditions that need an operator's attention.
     WARN,
     /// What has failed.
     ERROR,
@@ -28,16 +27,16 @@ public interface LogLevels {
     FATAL
   }
 
-  /// All loggers, each with the level that counts for it.
+  /// All loggers with their effective levels.
   SortedMap<String, Level> all();
 
-  /// Gives a logger, and those beneath it that have none of their own, a level.
+  /// Sets the level of a logger and of its descendants that have none of their own.
   void set(String logger, Level level);
 
-  /// Takes a logger's own level away, so that it has that of the one above it.
+  /// Clears a logger's level, so that it inherits its parent's.
   void reset(String logger);
 
-  /// What a process without loggers has.
+  /// The no-op implementation, for a process without loggers.
   record None() implements LogLevels {
     @Override
     public SortedMap<String, Level> all() {

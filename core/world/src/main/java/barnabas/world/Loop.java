@@ -1,9 +1,9 @@
 package barnabas.world;
 
-/// One thread of ownership. Everything that a loop runs, it runs to completion and one after the
-/// other, so what belongs to a loop needs no lock.
+/// A single-threaded event loop. It runs each task to completion before the next, so state that is
+/// owned by a loop needs no lock.
 ///
-/// In `host` a loop is a platform thread with a selector, a timer wheel and a mailbox. In `sim` all
+/// In `sockets` a loop is a platform thread with a selector, timers and a mailbox. In `sim` all
 /// loops of all nodes share one queue ordered by (time, sequence).
 public interface Loop {
 
@@ -22,15 +22,15 @@ public interface Loop {
   /// @param delayMs milliseconds, 0 or more
   Timer after(long delayMs, Runnable task);
 
-  /// Runs `task` once at the end of the current turn, before the loop waits again: the place to
-  /// send on what has gathered during the turn. Only on this loop.
+  /// Runs `task` once at the end of the current turn (one iteration of the loop), before the loop
+  /// waits again. Use it to flush what was batched during the turn. Only on this loop.
   void atTurnEnd(Runnable task);
 
   /// Whether the caller runs on this loop.
   boolean current();
 
-  /// Fails if the caller does not run on this loop. Whoever owns state on it asks at the methods
-  /// that others call: it costs no more than a look at the thread.
+  /// Throws if the caller is not on this loop. Owners of loop state call it in their entry points;
+  /// it costs one thread comparison.
   default void requireCurrent() {
     if (!current()) {
       throw new IllegalStateException(name() + " was used on another thread");
@@ -40,7 +40,7 @@ public interface Loop {
   /// The name in logs and metrics, such as `loop-0`.
   String name();
 
-  /// A task that waits for its time.
+  /// A scheduled task.
   interface Timer {
     /// Makes sure that the task does not run. Does nothing if it ran already. Only on its loop.
     void cancel();

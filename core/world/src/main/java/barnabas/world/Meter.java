@@ -1,13 +1,13 @@
 package barnabas.world;
 
-/// Where a room says how much and how long. Names are the metric's own with `_` between words and
-/// the unit last, such as `loop_turn_seconds`; labels are pairs of name and value.
+/// Records counters and timings. Metric names have `_` between words and the unit last, such as
+/// `loop_turn_seconds`; labels are pairs of name and value.
 ///
-/// Here go things that happen seldom, or once a turn. What happens with every request is counted in
-/// plain fields of its loop, and asked for by a message. The host lists all names, and what they
-/// mean.
+/// Use it for events that are rare or occur once per loop iteration. Per-request events are counted
+/// in plain fields of their loop, and collected by a message. The `host` module lists all names
+/// with their meanings.
 public interface Meter {
-  /// Counts nothing, where nobody asks.
+  /// Discards all measurements.
   Meter NONE = new None();
 
   /// A count that only grows. The same name and labels give the same counter.
@@ -28,7 +28,7 @@ public interface Meter {
     void record(long nanos);
   }
 
-  /// What a process without metrics has.
+  /// The no-op implementation, for a process without metrics.
   record None() implements Meter {
     @Override
     public Counter counter(String name, String... labels) {

@@ -3,7 +3,7 @@ package barnabas.world;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Listening and connecting. Connections belong to one loop for their whole life.
+/// Listens for and opens connections. A connection belongs to one loop for as long as it exists.
 public interface Network {
 
   /// Listens at an address and spreads the accepted connections over `loops` in turn.
@@ -14,8 +14,8 @@ public interface Network {
   void listen(
       Loop owner, Address address, List<Loop> loops, Acceptor acceptor, Outcome<Listener> outcome);
 
-  /// Opens a connection that will belong to `loop`. Its handler hears `opened`, or `closed` if that
-  /// fails.
+  /// Opens a connection that will belong to `loop`. Its handler gets `opened`, or `closed` on
+  /// failure.
   void connect(Loop loop, Address address, ConnectionHandler handler);
 
   /// A host name or address literal, and a port.
@@ -39,14 +39,14 @@ public interface Network {
       return "";
     }
 
-    /// Who gets connections beyond the limits for clients, and keeps only those of other nodes.
-    /// Null if they are closed at once. Callable anywhere.
+    /// The acceptor for connections above the client limits, which keeps only those from other
+    /// nodes. Null if they are closed immediately. Callable on any thread.
     default @Nullable Acceptor beyondLimits() {
       return null;
     }
   }
 
-  /// A place that connections come to.
+  /// A listening socket.
   interface Listener {
     /// The address with its real port.
     Address address();

@@ -3,16 +3,16 @@ package barnabas.world;
 import java.io.IOException;
 import java.util.Locale;
 
-/// Tells want of room, on a full file system or for files that a process may open, from a broken
-/// disk: the first ends by itself, the second is final.
+/// Distinguishes resource exhaustion (a full file system, or the limit on open files) from a disk
+/// failure. The former is temporary, the latter permanent.
 public final class OutOfRoom {
 
   private static final String TOO_MANY_FILES = "too many open files";
 
   private OutOfRoom() {}
 
-  /// Whether the operation failed for want of space or of files to open. The operating system says
-  /// so in words only.
+  /// Whether the operation failed for lack of disk space or file descriptors. Only the exception's
+  /// message reveals this.
   public static boolean causedBy(IOException cause) {
     String words = message(cause);
     return words.contains("no space left")
@@ -20,12 +20,12 @@ public final class OutOfRoom {
         || words.contains(TOO_MANY_FILES);
   }
 
-  /// Whether it was files, not space.
+  /// Whether file descriptors ran out, rather than disk space.
   public static boolean ofFiles(IOException cause) {
     return message(cause).contains(TOO_MANY_FILES);
   }
 
-  /// What there was too little of, for the client that is refused.
+  /// The error message for the client.
   public static String words(IOException cause) {
     return ofFiles(cause) ? "the process may open no more files (ulimit -n)" : "no space left";
   }

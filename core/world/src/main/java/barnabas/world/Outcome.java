@@ -3,14 +3,14 @@ package barnabas.world;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/// What becomes of an operation of a port. Exactly one of the two is called, once, on the loop that
-/// owns the operation, possibly before the call that started it returns.
+/// The callback of an asynchronous I/O operation. Exactly one method is called, once, on the loop
+/// that owns the operation, possibly before the call that started it returns.
 public interface Outcome<T> {
 
   /// It succeeded.
   void done(T value);
 
-  /// It failed, and nothing is known of how far it came.
+  /// The operation failed, possibly after partial progress.
   void failed(IOException cause);
 
   /// An outcome made of two functions.

@@ -1,6 +1,6 @@
 package barnabas.world;
 
-/// The one source of chance.
+/// The source of random numbers for all core modules.
 public interface Randomness {
 
   /// Any of the 2^64 values with equal probability.

@@ -2,8 +2,8 @@ package barnabas.world;
 
 import java.io.IOException;
 
-/// A stored file is whole, and of a format version that this release doesn't know: a newer release
-/// wrote it. It is no damage, and is left as it is.
+/// Thrown when a stored file is intact but has a format version that this release does not know,
+/// because a newer release wrote it. This is not corruption, and the file is left unchanged.
 public final class UnknownFormatException extends IOException {
   private static final long serialVersionUID = 1;
 

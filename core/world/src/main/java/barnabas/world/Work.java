@@ -3,7 +3,7 @@ package barnabas.world;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Threads for what costs CPU: recompression, deep validation, key derivation.
+/// A thread pool for CPU-intensive tasks: recompression, record validation, key derivation.
 public interface Work {
 
   /// Computes off the loop and delivers the value on `owner`. The task takes values and gives a
