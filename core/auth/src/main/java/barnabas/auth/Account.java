@@ -5,20 +5,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The credential that a login is checked against. An unknown user gets a decoy, so that neither
-/// the answers nor their time tell which users exist.
+/// The SCRAM credential that a login is checked against. An unknown user gets a decoy, so that
+/// neither the responses nor their timing reveal which users exist.
 ///
 /// @param exists false for a decoy
 record Account(ScramCredential credential, boolean exists) {
 
   static Account of(ScramUsers users, String user, Scram scram) {
-    // Made for everybody, so that it takes everybody's time.
+    // Always created, so that the timing is the same for known and unknown users.
     ScramCredential decoy = decoy(users, user, scram);
     ScramCredential real = users.find(user, scram);
     return new Account(real == null ? decoy : real, real != null);
   }
 
-  /// Why a client's key is not this user's, for the operator; null if it is.
+  /// The reason for rejecting a client's key, for the operator; null if the key is valid.
   @Nullable String fault(byte[] clientKey) {
     boolean accepted = credential.accepts(clientKey);
     if (!exists) {

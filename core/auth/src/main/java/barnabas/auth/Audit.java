@@ -10,11 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// The audit log of one loop: logins, refusals and administration. Owned by that loop.
+/// The audit log of one loop: logins, authorization failures and admin operations. Owned by that
+/// loop.
 ///
-/// Anybody can make it write, so each kind of event has a budget of lines for an interval. One
-/// source gets a tenth of it, so that its flood does not hide what others do. The metrics count all
-/// events.
+/// Unauthenticated clients can cause entries, so each kind of event has a budget of lines per
+/// interval. One source may use a tenth of it, so that a flood cannot hide other events. The
+/// metrics count all events.
 public final class Audit {
   static final long INTERVAL_MS = 10_000;
   static final int SOURCES_MIN = 10;
@@ -28,28 +29,28 @@ public final class Audit {
     this(loop, meter, event -> LoggerFactory.getLogger(event.kind().logger()).info("{}", event));
   }
 
-  /// @param log where the events go
+  /// @param log receives the events
   public Audit(Loop loop, Meter meter, Consumer<AuditEvent> log) {
     this.loop = loop;
     this.meter = meter;
     this.log = log;
   }
 
-  /// Somebody has proven who they are.
+  /// Records a successful authentication.
   ///
-  /// @param mechanism of SASL, or `SSL` for a certificate
+  /// @param mechanism the SASL mechanism, or `SSL` for a certificate
   public void loggedIn(Who who, String mechanism) {
     meter.counter("logins", "listener", who.listener()).add(1);
     tell(Kind.LOGIN, who, "mechanism", mechanism);
   }
 
-  /// @param who with the principal that was claimed; empty if it did not come to that
+  /// @param who with the claimed principal, which is empty if the client had not sent one yet
   public void loginFailed(Who who, String mechanism, String reason) {
     meter.counter("login_failures", "listener", who.listener()).add(1);
     tell(Kind.LOGIN_FAILED, who, "mechanism", mechanism, "reason", reason);
   }
 
-  /// Somebody lacks the right for an operation on a resource.
+  /// Records that an operation on a resource was denied.
   public void refused(Who who, String api, String operation, String resource, String reason) {
     meter.counter("authorization_refusals", "api", api).add(1);
     tell(
@@ -65,16 +66,16 @@ public final class Audit {
         reason);
   }
 
-  /// Somebody with the right has asked for a change of the cluster.
+  /// Records an authorized request to change the cluster.
   ///
-  /// @param action what and with which outcome, without secrets
+  /// @param action the change and its outcome, without secrets
   public void administered(Who who, String api, String action) {
     tell(Kind.ADMIN, who, "api", api, "action", action);
   }
 
   private void tell(Kind kind, Who who, String... details) {
     loop.requireCurrent();
-    // A name that is only claimed costs nothing, and so buys no share of its own.
+    // Anyone can claim any name, so failed logins are budgeted by host only.
     String source = kind == Kind.LOGIN_FAILED ? who.host() : who.host() + " " + who.principal();
     if (intervals.computeIfAbsent(kind, this::begin).admits(source)) {
       log.accept(AuditEvent.of(kind, who, details));
@@ -95,7 +96,7 @@ public final class Audit {
     }
   }
 
-  /// Whom an event is about.
+  /// The client that an event refers to.
   ///
   /// @param principal such as `User:alice`
   /// @param address of the peer, as `host:port`
@@ -106,7 +107,7 @@ public final class Audit {
     }
   }
 
-  /// What was written of one kind since its interval began.
+  /// Counts the lines written for one kind of event in the current interval.
   private static final class Interval {
     private final Kind kind;
     private final Map<String, Integer> linesBySource = new HashMap<>();

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Objects;
 
 /// One line of the [Audit] log. As text it is `event=login principal="User:alice" …`; the broker's
-/// JSON layout has the same as fields.
+/// JSON layout has the same fields.
 ///
-/// Strangers choose many of the values. These are cut, quoted and escaped, so that none can pass
-/// for another field or line, whichever backend writes the log.
+/// Many values come from untrusted clients. They are truncated, quoted and escaped, so that none
+/// can pass for another field or line, whichever backend writes the log.
 public record AuditEvent(Kind kind, List<Field> fields) {
   static final int VALUE_CHARS_MAX = 1_000;
 
@@ -27,7 +27,7 @@ public record AuditEvent(Kind kind, List<Field> fields) {
     return new AuditEvent(kind, List.copyOf(fields));
   }
 
-  /// Stands for events that got no line.
+  /// A summary of the events that were not logged.
   static AuditEvent omitted(Kind kind, long count) {
     return new AuditEvent(kind, List.of(new Field("omitted", Long.toString(count))));
   }
@@ -59,14 +59,14 @@ public record AuditEvent(Kind kind, List<Field> fields) {
         && Character.getType(each) != Character.FORMAT;
   }
 
-  /// What has happened.
+  /// The type of an audit event.
   public enum Kind {
     LOGIN(2_000),
     LOGIN_FAILED(200),
     REFUSED(200),
     ADMIN(100_000);
 
-    /// The logger above those of all kinds.
+    /// The parent of all audit loggers.
     public static final String LOGGER = "barnabas.audit";
 
     private final int linesMax;
@@ -80,12 +80,12 @@ public record AuditEvent(Kind kind, List<Field> fields) {
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Each kind has its own, whose level switches it off.
+    /// The logger of this kind of event, whose level can switch it off.
     public String logger() {
       return LOGGER + "." + word();
     }
 
-    /// For one loop and one interval.
+    /// The budget of lines per loop and interval.
     int linesMax() {
       return linesMax;
     }

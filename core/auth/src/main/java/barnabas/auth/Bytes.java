@@ -6,18 +6,18 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Between the buffers of messages and the arrays that cryptography takes.
+/// Conversions from message buffers to byte arrays, and from byte arrays to text.
 public final class Bytes {
 
-  /// What remains in a buffer, whose position stays.
+  /// Copies the remaining bytes of a buffer without changing its position.
   public static byte[] copy(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(buffer.position(), bytes);
     return bytes;
   }
 
-  /// The text, null if the bytes are not UTF-8. Were malformed ones replaced, different passwords
-  /// would become the same.
+  /// Decodes UTF-8; null if the bytes are malformed. Replacing malformed bytes would make different
+  /// passwords equal.
   static @Nullable String text(byte[] bytes) {
     String text = new String(bytes, UTF_8);
     return Arrays.equals(text.getBytes(UTF_8), bytes) ? text : null;

@@ -4,18 +4,18 @@ import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import barnabas.world.Work;
 
-/// The client's end of a SASL mechanism, with its credentials. Shared by all loops.
+/// The client side of a SASL mechanism, with its credentials. Shared by all loops.
 public interface ClientMechanism {
 
   /// Such as `SCRAM-SHA-256`.
   String name();
 
-  /// Begins one login. Called on its loop, and so does nothing that takes time.
+  /// Starts an exchange. Called on a loop, so it must not block.
   ClientExchange begin(Context context);
 
-  /// What one login works with.
+  /// The dependencies of one exchange.
   ///
-  /// @param randomness fit for nonces
-  /// @param host the server's name, as it was dialled
+  /// @param randomness secure enough for nonces
+  /// @param host the server's name, as the client used it to connect
   record Context(Loop loop, Work work, Randomness randomness, String host) {}
 }

@@ -5,22 +5,22 @@ import java.util.LinkedHashSet;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 
-/// A queue in which hosts take turns, so that a flood from one delays another by little. Its owner
-/// bounds and guards it.
+/// A queue that serves hosts round-robin, so that a flood from one host barely delays the others.
+/// Unbounded and not thread-safe: its owner provides both.
 public final class FairQueue<T> {
-  /// None of the lines is empty.
+  /// One queue per host; none is empty.
   private final SequencedMap<String, SequencedSet<T>> lines = new LinkedHashMap<>();
 
   private int size;
 
   public void add(String host, T waiter) {
     if (!lines.computeIfAbsent(host, _ -> new LinkedHashSet<>()).add(waiter)) {
-      throw new IllegalStateException("one from " + host + " would wait twice");
+      throw new IllegalStateException("an entry from " + host + " is already queued");
     }
     size++;
   }
 
-  /// Does nothing if it does not wait.
+  /// Does nothing if the entry is not queued.
   public void remove(String host, T waiter) {
     SequencedSet<T> line = lines.get(host);
     if (line != null && line.remove(waiter)) {
@@ -31,7 +31,7 @@ public final class FairQueue<T> {
     }
   }
 
-  /// Takes the one whose turn it is.
+  /// Removes and returns the first entry of the next host.
   public T next() {
     assert !isEmpty();
     var first = lines.pollFirstEntry();

@@ -2,16 +2,16 @@ package barnabas.auth;
 
 import java.util.List;
 
-/// A SCRAM credential that a cluster gets before anybody can log in to create one.
+/// A SCRAM user that is created when a cluster is bootstrapped, before any admin can log in.
 public sealed interface InitialUser {
 
   String name();
 
   Scram scram();
 
-  /// May take milliseconds: not for a loop.
+  /// Derives the credential. May take milliseconds, so do not call it on a loop.
   ///
-  /// @param freshSalt used unless the user brings a salt
+  /// @param freshSalt used unless the user has a salt
   ScramCredential credential(byte[] freshSalt);
 
   /// Whether a stored credential has this password. May take milliseconds: not for a loop.
@@ -24,7 +24,7 @@ public sealed interface InitialUser {
     return InitialUserLines.parse(text);
   }
 
-  /// One whose keys have yet to be derived.
+  /// A user given by password, whose keys have yet to be derived.
   record WithPassword(String name, Scram scram, Secret password, int iterations)
       implements InitialUser {
     @Override
@@ -38,7 +38,7 @@ public sealed interface InitialUser {
     }
   }
 
-  /// One that has its salt and keys.
+  /// A user whose salt and keys are known.
   record Salted(String name, ScramCredential given) implements InitialUser {
     @Override
     public Scram scram() {

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the file of [InitialUser]s. Any part of a line may be a password, so no message quotes
-/// one.
+/// Parses the file of [InitialUser]s. Any part of a line may be a password, so error messages never
+/// quote the input.
 final class InitialUserLines {
   private static final Pattern LINE = Pattern.compile("([A-Z0-9-]+)=\\[(.*)]");
   private static final Pattern FIELD =
@@ -43,7 +43,7 @@ final class InitialUserLines {
     Map<String, String> fields = fields(parts.group(2));
     String name = field(fields, "name");
     if (fields.containsKey("saltedpassword")) {
-      require(!fields.containsKey("password"), "it has both password and saltedpassword");
+      require(!fields.containsKey("password"), "password and saltedpassword must not both be set");
       byte[] salted = bytes(fields, "saltedpassword");
       require(salted.length == scram.keyBytes(), "saltedpassword has the wrong length");
       // It was derived elsewhere, so the default is Kafka's.
@@ -68,7 +68,7 @@ final class InitialUserLines {
           "expected name, password, iterations, salt or saltedpassword, each with a value;"
               + " one with a comma needs double quotes");
       String value = next.group(2) == null ? next.group(3) : next.group(2);
-      require(fields.put(next.group(1), value) == null, next.group(1) + " is there twice");
+      require(fields.put(next.group(1), value) == null, next.group(1) + " is set twice");
     }
     return fields;
   }

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How a listener learns who is at the other end.
+/// The authentication settings of a listener.
 ///
-/// @param currentOffers gives its SASL mechanisms, which dynamic configs may replace; none exactly
-///   if the protocol has no SASL
-/// @param principalRules for certificates, which give the principal if the protocol is SSL
+/// @param currentOffers supplies its SASL mechanisms, which dynamic configs may replace; empty if
+///     and only if the protocol has no SASL
+/// @param principalRules map a certificate to a principal if the protocol is SSL
 public record ListenerSecurity(
     SecurityProtocol protocol,
     Supplier<List<Offer>> currentOffers,
@@ -26,7 +26,7 @@ public record ListenerSecurity(
     }
   }
 
-  /// For mechanisms that never change.
+  /// For a fixed list of mechanisms.
   public ListenerSecurity(
       SecurityProtocol protocol, List<Offer> offers, PrincipalRules principalRules, Limits limits) {
     this(protocol, constant(List.copyOf(offers)), principalRules, limits);
@@ -52,15 +52,15 @@ public record ListenerSecurity(
     return offers().stream().map(offer -> offer.mechanism().name()).toList();
   }
 
-  /// A mechanism on a listener.
+  /// A SASL mechanism that is enabled on a listener.
   ///
-  /// @param reauthMs `connections.max.reauth.ms`: how long a login counts, 0 for no limit
+  /// @param reauthMs `connections.max.reauth.ms`: the session lifetime, 0 for no limit
   public record Offer(ServerMechanism mechanism, long reauthMs) {}
 
-  /// What a connection may take before its login.
+  /// Limits on a connection that has not authenticated yet.
   ///
   /// @param frameBytesMax `sasl.server.max.receive.size`
-  /// @param timeoutMs from the connection's beginning to the end of its login
+  /// @param timeoutMs from accepting the connection to the end of authentication
   /// @param failureDelayMs `connection.failed.authentication.delay.ms`
   public record Limits(int frameBytesMax, long timeoutMs, long failureDelayMs) {
     public static final Limits DEFAULT = new Limits(64 << 10, 10_000, 100);

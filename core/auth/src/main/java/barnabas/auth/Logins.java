@@ -8,11 +8,12 @@ import barnabas.world.Work;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What the logins that one loop serves have in common. Owned by that loop.
+/// Starts the server-side logins of one loop and queues their credential checks. Owned by that
+/// loop.
 ///
-/// Anybody can ask for a check that costs CPU. So one runs at a time, which leaves the other
-/// threads of [Work] to those who have logged in, and the addresses that wait take turns, so that a
-/// flood from one delays another by little.
+/// Any client can trigger a CPU-intensive check. So only one runs at a time, which leaves the other
+/// [Work] threads to authenticated clients, and the queue is served round-robin by address, so that
+/// a flood from one address barely delays the others.
 public final class Logins {
   static final int WAITING_MAX = 1024;
   static final int WAITING_PER_HOST_MAX = 256;
@@ -24,8 +25,8 @@ public final class Logins {
   private final FairQueue<Check> waiting = new FairQueue<>();
   private boolean checking;
 
-  /// @param randomness fit for nonces: the system's own, not one that follows from a seed
-  /// @param users asked on the loop
+  /// @param randomness secure enough for nonces: the system's generator, not a seeded one
+  /// @param users called on the loop
   public Logins(Loop loop, Work work, Randomness randomness, Supplier<ScramUsers> users) {
     this.loop = loop;
     this.work = work;
@@ -55,7 +56,7 @@ public final class Logins {
 
   void add(Check check) {
     if (isFullFor(check.host)) {
-      check.then.accept(new Unavailable("too many logins wait to be checked"));
+      check.then.accept(new Unavailable("too many pending credential checks"));
       return;
     }
     waiting.add(check.host, check);
@@ -67,7 +68,7 @@ public final class Logins {
     waiting.remove(check.host, check);
   }
 
-  /// Half of the places are kept for addresses that have none.
+  /// Half of the capacity is reserved for addresses with no queued check.
   private boolean isFullFor(String host) {
     int own = waiting.sizeOf(host);
     return own == 0
@@ -91,20 +92,20 @@ public final class Logins {
         });
   }
 
-  /// A step that is computed off the loop.
+  /// A credential check that runs off the loop.
   record Check(String host, Supplier<Step> task, Consumer<Step> then) {
 
-    /// Libraries read a stranger's bytes here. If one throws, that ends the login, not the node.
-    /// The JDK reads nested ASN.1 by recursion.
+    /// Libraries parse untrusted bytes here, and the JDK parses nested ASN.1 recursively. If one
+    /// throws, only the login fails, not the node.
     ///
-    /// The exception's message is left out, because it may quote the token.
+    /// The exception's message is omitted, because it may quote the token.
     private Step compute() {
       try {
         return task.get();
       } catch (RuntimeException | StackOverflowError bug) {
         StackTraceElement[] trace = bug.getStackTrace();
         String where = trace.length == 0 ? "" : " at " + trace[0];
-        return new ServerExchange.Refused("", "its check met " + bug.getClass().getName() + where);
+        return new ServerExchange.Refused("", "the credential check threw " + bug.getClass().getName() + where);
       }
     }
   }

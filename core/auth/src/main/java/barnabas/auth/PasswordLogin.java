@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A name and a password, in PLAIN's form, checked by a listener's mechanisms. HTTP and
-/// PostgreSQL's protocol have no more than that. With OAUTHBEARER the password is the token, and
-/// the name does not count. Kerberos has no passwords to check.
+/// Checks a user name and password, in PLAIN's format, against a listener's SASL mechanisms. Used
+/// by HTTP and the PostgreSQL protocol, which send nothing else. With OAUTHBEARER the password is
+/// the token and the name is ignored. Kerberos cannot check passwords.
 ///
-/// @param orCertificate whether a client certificate alone is a login too
+/// @param orCertificate whether a client certificate alone also authenticates
 public record PasswordLogin(ListenerSecurity listener, boolean orCertificate)
     implements ServerMechanism {
   private static final String OAUTH = "OAUTHBEARER";
   private static final PlainServer SCRAM_USERS = new PlainServer(Map.of());
 
-  /// Whether an HTTP endpoint with this security takes a client certificate without a password.
+  /// Whether an HTTP endpoint with these settings accepts a client certificate without a password.
   public static boolean takesCertificates(ListenerSecurity endpoint) {
     return endpoint.offers().stream()
         .noneMatch(each -> each.mechanism() instanceof PasswordLogin login && !login.orCertificate);
@@ -46,7 +46,7 @@ public record PasswordLogin(ListenerSecurity listener, boolean orCertificate)
       }
       if (checks.isEmpty()) {
         String user = parts.length == 3 ? parts[1] : "";
-        then.accept(new Refused(user, "no password works with " + listener.mechanismNames()));
+        then.accept(new Refused(user, "password login is not possible with the mechanisms " + listener.mechanismNames()));
       } else {
         tryInTurn(checks, then);
       }

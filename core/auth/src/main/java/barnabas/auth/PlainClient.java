@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.function.Consumer;
 
-/// The client's end of PLAIN (RFC 4616). The password is sent as it is.
+/// The client side of SASL/PLAIN (RFC 4616). The password is sent in clear text.
 public record PlainClient(String user, Secret password) implements ClientMechanism {
 
   @Override

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The server's end of PLAIN (RFC 4616).
+/// The server side of SASL/PLAIN (RFC 4616).
 ///
-/// @param passwords by user, from the JAAS line; if there are none, the SCRAM users are taken
+/// @param passwords by user, from the JAAS configuration; if empty, the SCRAM credentials are used
 public record PlainServer(Map<String, Secret> passwords) implements ServerMechanism {
   public static final String NAME = "PLAIN";
 
@@ -44,7 +44,7 @@ public record PlainServer(Map<String, Secret> passwords) implements ServerMechan
     String text = Bytes.text(token);
     String[] parts = text == null ? new String[0] : text.split("\0", 4);
     if (parts.length != 3 || parts[1].isEmpty() || parts[2].isEmpty()) {
-      then.accept(new Refused("", "a PLAIN message without a user and a password", INVALID));
+      then.accept(new Refused("", "the PLAIN message lacks a user name or password", INVALID));
       return;
     }
     String actsAs = parts[0];

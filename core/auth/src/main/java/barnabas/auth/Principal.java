@@ -1,10 +1,10 @@
 package barnabas.auth;
 
-/// Who somebody is, as ACLs and `super.users` write it: `User:alice`.
+/// An identity, in the form used by ACLs and `super.users`: `User:alice`.
 public record Principal(String type, String name) {
   public static final String USER = "User";
 
-  /// Whoever has shown neither a login nor a certificate.
+  /// The principal of a client that has not authenticated.
   public static final Principal ANONYMOUS = user("ANONYMOUS");
 
   public static Principal user(String name) {
@@ -17,7 +17,7 @@ public record Principal(String type, String name) {
   public static Principal parse(String text) {
     int colon = text.indexOf(':');
     if (colon < 0) {
-      throw new IllegalArgumentException("'" + text + "' is no principal, such as User:alice");
+      throw new IllegalArgumentException("'" + text + "' is not a valid principal; expected a form such as User:alice");
     }
     return new Principal(text.substring(0, colon), text.substring(colon + 1));
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrincipalRules {
   public static final PrincipalRules DEFAULT = new PrincipalRules(List.of(), true);
 
-  /// The remedy for a certificate without a subject.
+  /// The advice for a certificate without a subject.
   public static final String NAME_BY_RULE =
       "take its principal from an alternative name, as with ssl.principal.mapping.rules=RULE:^DNS:(.*)$/$1/,DEFAULT";
 
@@ -37,7 +37,7 @@ public final class PrincipalRules {
     this.endsInDefault = endsInDefault;
   }
 
-  /// @throws IllegalArgumentException with what is wrong, in words
+  /// @throws IllegalArgumentException if a rule is malformed
   public static PrincipalRules parse(String text) {
     if (text.isBlank()) {
       return DEFAULT;
@@ -63,7 +63,7 @@ public final class PrincipalRules {
     return principal(new Certificate(subject));
   }
 
-  /// Null if no rule gives it a name; such a peer is to be refused. As in Kafka, the name is empty
+  /// Null if no rule gives it a name; such a peer must be rejected. As in Kafka, the name is empty
   /// if the subject is.
   public @Nullable Principal principal(Certificate certificate) {
     String subject = certificate.subject();
@@ -80,11 +80,11 @@ public final class PrincipalRules {
     return endsInDefault ? Principal.user(subject) : null;
   }
 
-  /// Why a peer is refused whose subject has no [#principal].
+  /// The error message for a subject that has no [#principal].
   public static String refusal(String subject) {
     return subject.isEmpty()
         ? "the certificate has no subject; " + NAME_BY_RULE
-        : "none of ssl.principal.mapping.rules gives a name to " + subject;
+        : "no rule in ssl.principal.mapping.rules maps the subject " + subject;
   }
 
   private record Rule(Pattern pattern, String replacement, String letterCase) {

@@ -12,9 +12,10 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The two SCRAM mechanisms, and the functions of RFC 5802, section 3, by the JDK's cryptography.
+/// The two SCRAM mechanisms and the functions of RFC 5802, section 3, implemented with the JDK's
+/// cryptography.
 ///
-/// Passwords are taken as UTF-8 without SASLprep, as Kafka's Java client and librdkafka take them.
+/// Passwords are encoded as UTF-8 without SASLprep, as in Kafka's Java client and librdkafka.
 public enum Scram {
   SHA_256(1, 256),
   SHA_512(2, 512);
@@ -46,7 +47,7 @@ public enum Scram {
         .orElse(null);
   }
 
-  /// Whether so many iterations are neither too weak nor too costly.
+  /// Whether an iteration count is within the allowed range.
   static boolean allows(int iterations) {
     return iterations >= ITERATIONS_MIN && iterations <= ITERATIONS_MAX;
   }
@@ -81,12 +82,13 @@ public enum Scram {
     }
   }
 
-  /// What a server keeps of a password. Takes milliseconds by design: not for a loop.
+  /// Derives the stored credential from a password. Takes milliseconds by design, so do not call it
+  /// on a loop.
   public ScramCredential credential(Secret password, byte[] salt, int iterations) {
     return credential(saltedPassword(password, salt, iterations), salt, iterations);
   }
 
-  /// What a server keeps of a salted password.
+  /// Derives the stored credential from a salted password.
   public ScramCredential credential(byte[] saltedPassword, byte[] salt, int iterations) {
     byte[] storedKey = hash(clientKey(saltedPassword));
     return new ScramCredential(
@@ -97,8 +99,7 @@ public enum Scram {
     return hmac(saltedPassword, "Client Key");
   }
 
-  /// XOR with the client's signature: makes the proof of the client's key, and the key of the
-  /// proof.
+  /// XORs with ClientSignature, which turns ClientKey into ClientProof and vice versa.
   byte[] mask(byte[] keyOrProof, byte[] storedKey, String authMessage) {
     byte[] masked = hmac(storedKey, authMessage);
     for (int i = 0; i < masked.length; i++) {
@@ -126,6 +127,6 @@ public enum Scram {
   }
 
   private IllegalStateException unsupported(GeneralSecurityException cause) {
-    return new IllegalStateException("this JDK can't compute " + mechanism(), cause);
+    return new IllegalStateException("this JDK does not support " + mechanism(), cause);
   }
 }

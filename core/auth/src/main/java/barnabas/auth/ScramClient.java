@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
-/// The client's end of SCRAM (RFC 5802 and 7677). The server must prove that it knows the user.
+/// The client side of SCRAM (RFC 5802 and 7677). It verifies the server's signature.
 public final class ScramClient implements ClientMechanism {
   private static final String HEADER = "n,,";
 
@@ -16,8 +16,8 @@ public final class ScramClient implements ClientMechanism {
   private final String user;
   private final Secret password;
 
-  /// The keys of the last login, which spare the next one their derivation. Loops may race for this
-  /// field without harm: the value is immutable, and is checked before it is used.
+  /// The keys of the last login, cached to avoid deriving them again. Races between loops are
+  /// harmless: the value is immutable, and is checked before use.
   private @Nullable Keys remembered;
 
   public ScramClient(Scram scram, String user, Secret password) {
@@ -40,12 +40,14 @@ public final class ScramClient implements ClientMechanism {
     return user;
   }
 
-  /// The same login for where only a name and a password can be sent, as in HTTP.
+  /// The same credentials as PLAIN, for protocols such as HTTP that send only a name and a
+  /// password.
   public PlainClient asPlain() {
     return new PlainClient(user, password);
   }
 
-  /// What a server needs to accept this client. Takes milliseconds: not for a loop.
+  /// The credential that a server needs to accept this client. Takes milliseconds, so do not call
+  /// it on a loop.
   public ScramCredential credential(byte[] salt, int iterations) {
     return keys(salt, iterations).credential;
   }
@@ -95,19 +97,19 @@ public final class ScramClient implements ClientMechanism {
       } else if (isSigned(challenge, serverSignature)) {
         then.accept(new Done());
       } else {
-        then.accept(new Failed("the server has not proved that it knows the user", false));
+        then.accept(new Failed("the server's SCRAM signature is invalid", false));
       }
     }
 
     private void answer(byte[] challenge, Consumer<Step> then) {
       Matcher message = ScramText.parse(ScramText.SERVER_FIRST, challenge);
       if (message == null || !message.group("nonce").startsWith(nonce)) {
-        then.accept(new Failed("the server's SCRAM challenge is not one for this login", false));
+        then.accept(new Failed("the server's SCRAM challenge is malformed or has the wrong nonce", false));
         return;
       }
       int iterations = Integer.parseInt(message.group("iterations"));
       if (!Scram.allows(iterations)) {
-        then.accept(new Failed("the server asks for " + iterations + " SCRAM iterations", false));
+        then.accept(new Failed("the server requests an unsupported number of " + iterations + " SCRAM iterations", false));
         return;
       }
       byte[] salt = ScramText.decode(message.group("salt"));

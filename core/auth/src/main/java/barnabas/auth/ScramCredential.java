@@ -4,13 +4,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// What a server keeps of a password (RFC 5802). It is not enough to log in with, but passwords can
-/// be tried against it, so it is as secret as they are. Nobody changes its arrays.
+/// The stored form of a password (RFC 5802). It is not enough to log in with, but it allows offline
+/// guessing, so it must be kept as secret as the password. The arrays must not be modified.
 @SuppressWarnings("ArrayRecordComponent")
 public record ScramCredential(
     Scram scram, byte[] salt, int iterations, byte[] storedKey, byte[] serverKey) {
 
-  /// Whether this is the client's key that it was made with.
+  /// Whether the client key matches the stored key.
   boolean accepts(byte[] clientKey) {
     return MessageDigest.isEqual(scram.hash(clientKey), storedKey);
   }

@@ -8,13 +8,14 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The server's end of SCRAM (RFC 5802 and 7677, KIP-84), without channel binding.
+/// The server side of SCRAM (RFC 5802 and 7677, KIP-84), without channel binding.
 ///
-/// The client derives the key. What is left for the server takes microseconds, and is done on the
-/// loop: so a flood of costly logins of other kinds delays none of these.
+/// The client derives the key. The server's part takes microseconds and runs on the loop, so a
+/// flood of expensive logins with other mechanisms does not delay SCRAM.
 public record ScramServer(Scram scram) implements ServerMechanism {
 
-  /// Every connection can have so much kept until its second message. The longest name fits.
+  /// Limits the memory that a connection holds until its second message. The longest user name
+  /// fits.
   private static final int FIRST_BYTES_MAX = 1024;
 
   @Override
@@ -46,7 +47,7 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       Matcher message =
           token.length > FIRST_BYTES_MAX ? null : ScramText.parse(ScramText.CLIENT_FIRST, token);
       if (message == null) {
-        return new Refused("", "a malformed first SCRAM message");
+        return new Refused("", "malformed SCRAM client-first message");
       }
       String user = ScramText.unescape(message.group("user"));
       String actsAs = message.group("actsAs");
@@ -69,14 +70,14 @@ public record ScramServer(Scram scram) implements ServerMechanism {
     private Step verify(FirstRound round, byte[] token) {
       Matcher message = ScramText.parse(ScramText.CLIENT_FINAL, token);
       if (message == null) {
-        return new Refused(round.user, "a malformed final SCRAM message");
+        return new Refused(round.user, "malformed SCRAM client-final message");
       }
       if (!round.hasNonce(message.group("nonce")) || !round.hasHeader(message.group("header"))) {
-        return new Refused(round.user, "its final SCRAM message belongs to another login");
+        return new Refused(round.user, "the SCRAM client-final message has the wrong nonce or header");
       }
       byte[] proof = ScramText.decode(message.group("proof"));
       if (proof.length != scram.keyBytes()) {
-        return new Refused(round.user, "its proof is not one of " + scram.mechanism());
+        return new Refused(round.user, "the client proof has the wrong length for " + scram.mechanism());
       }
       // Looked up again: the user may have been deleted since the first round.
       Account account = Account.of(context.users(), round.user, scram);
@@ -91,7 +92,8 @@ public record ScramServer(Scram scram) implements ServerMechanism {
     }
   }
 
-  /// The first round while the second is awaited. As text it would take six times the memory.
+  /// The first round in compact form, kept until the client-final message arrives. Parsed into
+  /// strings it would take six times the memory.
   ///
   /// @param parameters the challenge's salt and iterations
   @SuppressWarnings("ArrayRecordComponent")
@@ -113,18 +115,18 @@ public record ScramServer(Scram scram) implements ServerMechanism {
     }
   }
 
-  /// What the first message and its answer have settled.
+  /// The parsed client-first and server-first messages.
   ///
-  /// @param messages both, as the signatures cover them
+  /// @param messages both messages, as covered by the signatures
   private record FirstRound(
       String user, String header, String clientNonce, String nonce, String messages) {
 
-    /// Older releases of librdkafka write their own part twice.
+    /// Older releases of librdkafka send the client nonce twice.
     boolean hasNonce(String repeated) {
       return repeated.equals(nonce) || repeated.equals(clientNonce + nonce);
     }
 
-    /// franz-go leaves out whom it acts as, which can only be the user anyway.
+    /// franz-go omits the authorization id, which can only be the user name anyway.
     boolean hasHeader(String repeated) {
       return Stream.of(header, header.charAt(0) + ",,")
           .anyMatch(form -> repeated.equals(ScramText.encode(form.getBytes(UTF_8))));

@@ -2,20 +2,21 @@ package barnabas.auth;
 
 import org.jspecify.annotations.Nullable;
 
-/// The SCRAM credentials that a server knows at one moment. Immutable, so any thread may ask.
+/// An immutable snapshot of the server's SCRAM credentials. Thread-safe.
 public interface ScramUsers {
 
   /// Null if the user has none for that mechanism.
   @Nullable ScramCredential find(String user, Scram scram);
 
-  /// Somebody's credential, always the same, which those of unknown users are made to look like.
-  /// Null if nobody has one for that mechanism.
+  /// A fixed existing credential, used as the template for the decoys of unknown users. Null if no
+  /// user has one for that mechanism.
   @Nullable ScramCredential sample(Scram scram);
 
-  /// What the salts of unknown users follow from: not empty, and the same on all nodes, for ever.
+  /// The key from which the salts of unknown users are derived: not empty, equal on all nodes, and
+  /// never changed.
   Secret decoyKey();
 
-  /// If not, clients are neither accepted nor refused, but have to try again.
+  /// If false, clients are neither accepted nor rejected, but must retry.
   default boolean areKnown() {
     return true;
   }
@@ -44,12 +45,13 @@ public interface ScramUsers {
     };
   }
 
-  /// No users, and so nothing to hide.
+  /// An empty set of users.
   static ScramUsers none() {
     return empty(true);
   }
 
-  /// For a node whose metadata may still have passwords that were changed while it was down.
+  /// For a node whose metadata is stale, and may hold passwords that were changed while it was
+  /// down.
   static ScramUsers unknown() {
     return empty(false);
   }

@@ -6,9 +6,9 @@ import barnabas.world.Randomness;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
-/// A password or token. It doesn't show when it is printed, and is compared in constant time.
+/// A password or token that is hidden from `toString` and compared in constant time.
 ///
-/// @param reveal the text itself, which must reach no log and no error message
+/// @param reveal the text itself, which must never appear in a log or error message
 public record Secret(String reveal) {
 
   public static Secret of(String text) {

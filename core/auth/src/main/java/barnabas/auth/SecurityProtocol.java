@@ -1,6 +1,6 @@
 package barnabas.auth;
 
-/// Kafka's `security.protocol`: whether connections are encrypted, and begin with a login.
+/// Kafka's `security.protocol`: whether connections use TLS, SASL, both or neither.
 public enum SecurityProtocol {
   PLAINTEXT(0),
   SSL(1),

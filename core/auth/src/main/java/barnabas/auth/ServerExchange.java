@@ -3,34 +3,35 @@ package barnabas.auth;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The server's end of one login. Owned by the connection's loop.
+/// The server side of one SASL exchange. Owned by the connection's loop.
 @SuppressWarnings("ArrayRecordComponent") // Tokens are handed on, never compared or printed.
 public interface ServerExchange {
 
-  /// Judges the client's next token, which may be any bytes. Called again only after a [Challenge].
+  /// Evaluates the client's next token, which may be any bytes. Called again only after a
+  /// [Challenge].
   ///
   /// @param then called once, on the loop, possibly before this returns
   void evaluate(byte[] token, Consumer<Step> then);
 
-  /// What follows from a token.
+  /// The result of evaluating a token.
   sealed interface Step {}
 
-  /// The client gets this token, and has to answer it.
+  /// Send this token to the client and wait for its response.
   record Challenge(byte[] token) implements Step {}
 
-  /// The client has proved who it is.
+  /// The client is authenticated.
   ///
-  /// @param token the last that the client gets, often empty
-  /// @param expiresAtMs when its credential ends by the wall clock, or [#NEVER]
+  /// @param token the final token for the client, often empty
+  /// @param expiresAtMs wall-clock time at which its credential expires, or [#NEVER]
   record Accepted(Principal principal, byte[] token, long expiresAtMs) implements Step {
     public static final long NEVER = Long.MAX_VALUE;
   }
 
-  /// The login has failed.
+  /// Authentication has failed.
   ///
-  /// @param user who the client claimed to be, as it wrote that; empty if that is not known
-  /// @param reason for the operator, never for the client
-  /// @param told for the client; null for the usual words about invalid credentials
+  /// @param user the user name as the client sent it; empty if unknown
+  /// @param reason for the operator, never sent to the client
+  /// @param told the message for the client; null for the standard invalid-credentials message
   record Refused(String user, String reason, @Nullable String told) implements Step {
     public Refused(String user, String reason) {
       this(user, reason, null);
@@ -45,15 +46,15 @@ public interface ServerExchange {
     public static Refused actingAsAnother(String user) {
       return new Refused(
           user,
-          "it asks to act as another user",
+          "the client asks to act as another user",
           "Authentication failed: Client requested an authorization id that is different from username");
     }
   }
 
-  /// The login can't be judged now. The connection is closed without an error, so that the client
-  /// tries again: after a refusal it would give up.
+  /// The credentials cannot be checked right now. The connection is closed without an error, so
+  /// that the client retries: it would treat an authentication failure as fatal.
   record Unavailable(String reason) implements Step {
     static final Unavailable USERS_UNKNOWN =
-        new Unavailable("the node has not caught up with the metadata, which has the users");
+        new Unavailable("the node has not caught up with the metadata log, which stores the users");
   }
 }

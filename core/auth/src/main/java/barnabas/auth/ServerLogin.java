@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One login at a server, with what holds for every mechanism: tokens are few and small, and come
-/// one at a time. Owned by the connection's loop.
+/// One server-side SASL login. Enforces the limits common to all mechanisms: tokens are few and
+/// small, and arrive one at a time. Owned by the connection's loop.
 ///
-/// Its user bounds the time. It notes a refusal at once, so that hanging up hides nothing, and lets
-/// [ListenerSecurity.Limits#failureDelayMs] pass before the client hears of it.
+/// The caller enforces the timeout. It also audits a failure immediately, so that disconnecting
+/// hides nothing, and waits [ListenerSecurity.Limits#failureDelayMs] before it responds.
 public final class ServerLogin {
   static final int TOKENS_MAX = 8;
 
@@ -34,7 +34,7 @@ public final class ServerLogin {
     this.exchange = mechanism.begin(new MechanismContext());
   }
 
-  /// Judges the client's next token.
+  /// Evaluates the client's next token.
   ///
   /// @param then called on the loop, possibly before this returns; not once the login is closed
   public void evaluate(byte[] token, Consumer<Step> then) {
@@ -56,7 +56,7 @@ public final class ServerLogin {
         });
   }
 
-  /// Nobody waits for the outcome any more.
+  /// Abandons the login and cancels its pending check.
   public void close() {
     closed = true;
     expectsToken = false;
@@ -67,7 +67,7 @@ public final class ServerLogin {
 
   private @Nullable String fault(byte[] token) {
     if (!expectsToken) {
-      return "a token out of turn";
+      return "unexpected SASL token";
     }
     if (token.length > limits.frameBytesMax()) {
       return "a token of " + token.length + " bytes, more than sasl.server.max.receive.size";

@@ -1,8 +1,8 @@
-/// Who is at the other end of a connection: principals, and SASL logins for both ends.
+/// Authentication: principals, the client and server sides of SASL, and the audit log.
 ///
-/// Nothing here knows how tokens travel. The client speaks first, and each of its tokens gets one
-/// answer. A client steps through a [barnabas.auth.ClientExchange]; a server through a
-/// [barnabas.auth.ServerLogin], which puts the same limits around every mechanism.
+/// This package is independent of the transport. The client sends first, and each of its tokens
+/// gets one response. Start with [barnabas.auth.ServerLogin], which applies the same limits to
+/// every mechanism, and [barnabas.auth.ClientExchange] for the client side.
 @NullMarked
 package barnabas.auth;
 

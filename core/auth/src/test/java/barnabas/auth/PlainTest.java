@@ -25,9 +25,9 @@ class PlainTest {
     "admin|alice|pencil, another user",
     "|alice|penci, wrong password",
     "|bob|pencil, no such user",
-    "|bob||, without a user and a password",
-    "|alice|, without a user and a password",
-    "'', without a user and a password"
+    "|bob||, lacks a user name or password",
+    "|alice|, lacks a user name or password",
+    "'', lacks a user name or password"
   })
   void onlyAUserWithItsOwnPasswordGetsIn(String token, String outcome) {
     assertThat(Conversation.words(talk.tell(talk.server(SERVER), token.replace('|', '\0'))))
@@ -52,8 +52,8 @@ class PlainTest {
     "SCRAM-SHA-256, no such user, User:bob",
     "SCRAM-SHA-512, no such user, no such user",
     "PLAIN SCRAM-SHA-256, User:alice, User:bob",
-    "OAUTHBEARER, no password works, no password works",
-    "GSSAPI, no password works, no password works"
+    "OAUTHBEARER, password login is not possible, password login is not possible",
+    "GSSAPI, password login is not possible, password login is not possible"
   })
   void anEndpointTakesThePasswordsOfItsListenersMechanisms(String names, String alice, String bob) {
     talk.users = talk.users.with("bob", Scram.SHA_256.credential(PENCIL, new byte[8], 2));
@@ -77,7 +77,7 @@ class PlainTest {
     ServerLogin server = talk.server(SERVER);
     talk.tell(server, "\0alice\0pen");
 
-    assertThat(Conversation.words(talk.tell(server, "\0alice\0pencil"))).contains("out of turn");
+    assertThat(Conversation.words(talk.tell(server, "\0alice\0pencil"))).contains("unexpected SASL token");
   }
 
   @Test

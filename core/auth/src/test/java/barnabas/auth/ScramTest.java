@@ -74,9 +74,9 @@ class ScramTest {
         "c=biws,r=%s | User:user",
         "c=biws,r=abc%s | User:user",
         "c=biws,r=%s,x=y | User:user",
-        "c=biws,r=x%s | another login",
-        "c=biws,r=abc | another login",
-        "c=eSws,r=%s | another login",
+        "c=biws,r=x%s | wrong nonce or header",
+        "c=biws,r=abc | wrong nonce or header",
+        "c=eSws,r=%s | wrong nonce or header",
         "r=%s | malformed"
       })
   void aRightProofCountsOnlyWithTheNonceAndHeaderOfItsLogin(String form, String outcome) {
@@ -95,8 +95,8 @@ class ScramTest {
       value = {
         "n,a=user, | n,a=user, | User:user",
         "n,a=user, | n,, | User:user",
-        "y,a=user, | n,, | another login",
-        "n,, | n,a=user, | another login"
+        "y,a=user, | n,, | wrong nonce or header",
+        "n,, | n,a=user, | wrong nonce or header"
       })
   void theRepeatedHeaderMayLackOnlyTheUsersOwnName(String header, String repeated, String outcome) {
     ServerLogin server = talk.server(SERVER);
@@ -118,7 +118,7 @@ class ScramTest {
 
     talk.ask(again, first);
 
-    assertThat(words(talk.tell(again, last))).contains("another login");
+    assertThat(words(talk.tell(again, last))).contains("wrong nonce or header");
   }
 
   @Test
