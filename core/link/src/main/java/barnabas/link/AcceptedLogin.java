@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A login at the end that has accepted: finds the peer's principal, and makes a link if that is a
-/// node's. Anybody else learns nothing of the cluster. Owned by the connection's loop.
+/// The accepting side of authentication between nodes: determines the peer's principal, and creates
+/// a link if that principal may act as a node. Other peers learn nothing about the cluster. Owned
+/// by the connection's loop.
 final class AcceptedLogin extends LoginPhase {
-  /// So often a link that depends on the metadata is checked again.
+  /// The interval at which a link that was admitted by metadata is checked again.
   static final long REVIEW_MS = 5_000;
 
   private final Gate gate;
@@ -133,7 +134,7 @@ final class AcceptedLogin extends LoginPhase {
     admitIfNode(principal, lastToken);
   }
 
-  /// @param lastToken null on a plain listener, where the peer awaits none
+  /// @param lastToken null on a plaintext listener, where the peer expects none
   private void admitIfNode(Principal principal, byte @Nullable [] lastToken) {
     if (!gate.isNodeBySettings(principal)) {
       if (!isNodeByPermission(principal)) {
@@ -179,13 +180,14 @@ final class AcceptedLogin extends LoginPhase {
     return reason;
   }
 
-  /// For a reason that the peer may know.
+  /// Fails the login with a reason that is safe to send to the peer.
   private void failOpenly(String reason) {
     gate.audit().loginFailed(who(""), mechanism, reason);
     refuse(reason);
   }
 
-  /// Closing would drop the reason. The peer closes, or the deadline does.
+  /// Does not close, which would discard the queued reason. The peer or the deadline closes the
+  /// connection.
   private void refuse(String told) {
     refused = true;
     Unwelcome answer = Unwelcome.DEFAULT.withReason(told);

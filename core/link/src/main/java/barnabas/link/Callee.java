@@ -5,7 +5,7 @@ import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// Serves the requests of a [Caller].
+/// The server side of calls between nodes: handles the requests of a [Caller].
 public interface Callee extends LinkHandler {
   /// Handles one request.
   ///
@@ -27,7 +27,7 @@ public interface Callee extends LinkHandler {
                 }));
   }
 
-  /// The way back to the caller.
+  /// Sends the response to the caller.
   interface Answer {
     void send(Consumer<Writer> body);
   }

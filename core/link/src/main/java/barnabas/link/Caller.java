@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to a peer's [Callee], whose answers may come in any order. Owned by its loop.
+/// Sends requests to a peer's [Callee]. Responses may arrive in any order. Owned by its loop.
 ///
-/// It dials when there is something to ask. It never repeats a request, and never sends one that
-/// has failed.
+/// It connects on demand. It never retries a request, and never sends one that it has already
+/// reported as failed.
 public final class Caller {
   private static final int CALLS_MAX = 20_000;
 
@@ -25,7 +25,7 @@ public final class Caller {
   private @Nullable Link link;
   private int lastId;
 
-  /// What becomes of a call. One of the two is called, once.
+  /// Receives the result of a call. Exactly one method is called, once.
   public interface Reply<A> {
     void answered(A answer);
 
@@ -61,14 +61,14 @@ public final class Caller {
     }
   }
 
-  /// Fails the calls under way. A later call dials anew.
+  /// Closes the link and fails the pending calls. A later call reconnects.
   public void hangUp(String reason) {
     if (link != null) {
       link.close(reason);
     }
   }
 
-  /// A request that waits for its answer.
+  /// A request that is waiting for its response.
   private final class Call<A> {
     private static final long SILENT_MS_MIN = 1_000;
 
@@ -113,7 +113,7 @@ public final class Caller {
       reply.failed(peer + ": " + reason, sent);
     }
 
-    /// A link that was silent all that time may lead nowhere.
+    /// Also closes a link that was silent for the whole timeout, since its peer may be dead.
     private void timedOut(long timeoutMs) {
       String reason = "no answer in " + timeoutMs + " ms";
       calls.remove(id);
@@ -124,7 +124,7 @@ public final class Caller {
     }
   }
 
-  /// Matches answers with their calls.
+  /// Matches responses to pending calls.
   private final class Answers implements LinkHandler {
     @Override
     public void opened(Link opened) {

@@ -9,11 +9,11 @@ import barnabas.world.Work;
 import java.util.Map;
 import java.util.Objects;
 
-/// Connects to other nodes with the TLS and the login that their listeners need. A value.
+/// Connects to other nodes with the TLS and SASL settings that their listeners require. Immutable.
 ///
-/// @param byListener how listeners are dialled, by their names
-/// @param usual the listener that is assumed where a peer's is not known, or is not in the map
-/// @param randomness fit for nonces
+/// @param byListener the client settings for each listener name
+/// @param usual the listener to assume if the peer's is unknown or not in the map
+/// @param randomness secure enough for nonces
 public record Connector(
     Map<String, Dialling> byListener, String usual, Work work, Randomness randomness) {
 
@@ -25,7 +25,7 @@ public record Connector(
     return byListener.getOrDefault(isUsual(listener) ? usual : listener, Dialling.PLAIN);
   }
 
-  /// For a listener that is not plain. The handler hears `opened` after the login.
+  /// Connects to a listener with TLS or SASL. The handler gets `opened` after authentication.
   void connect(Loop loop, Network tcp, Peer peer, ConnectionHandler handler) {
     Dialling dialling = dialling(peer.listener());
     var context = new ClientMechanism.Context(loop, work, randomness, peer.address().host());

@@ -10,9 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A login at the end that has dialled. Owned by the connection's loop.
+/// The connecting side of authentication between nodes. Owned by the connection's loop.
 ///
-/// The mechanism says when it is over, never the peer, which may have to prove itself too.
+/// The mechanism decides when the exchange is complete, never the peer, which may have to
+/// authenticate too.
 final class DialledLogin extends LoginPhase {
   static final ListenerSecurity.Limits LIMITS = ListenerSecurity.Limits.DEFAULT;
 

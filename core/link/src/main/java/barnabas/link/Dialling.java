@@ -6,18 +6,20 @@ import barnabas.world.Network;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a node shows when it dials other nodes' listeners of one name. Shared by all loops.
+/// The credentials with which this node connects to other nodes' listeners of one name. Shared by
+/// all loops.
 ///
-/// @param currentLogin gives the login as it is now; null if the listener has no SASL
-/// @param tls null if it has none
-/// @param certificate gives the node's as it is now; null only if the listener asks for none
+/// @param currentLogin supplies the current SASL mechanism; null if the listener has no SASL
+/// @param tls null if the listener has no TLS
+/// @param certificate supplies this node's current certificate; null only if the listener requests
+///     none
 public record Dialling(
     Supplier<@Nullable ClientMechanism> currentLogin,
     @Nullable Network tls,
     Supplier<@Nullable Certificate> certificate) {
   public static final Dialling PLAIN = new Dialling(() -> null, null, () -> null);
 
-  /// For a login that never changes.
+  /// For fixed credentials.
   public Dialling(
       @Nullable Network tls,
       @Nullable ClientMechanism login,

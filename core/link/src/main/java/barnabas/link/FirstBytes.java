@@ -9,10 +9,11 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a node from a Kafka client by the first bytes of a connection, and then hands everything
-/// on. Owned by the connection's loop.
+/// Detects from a connection's first bytes whether the peer is a node or a Kafka client, and then
+/// delegates to the matching handler. Owned by the connection's loop.
 public final class FirstBytes implements ConnectionHandler {
-  /// Nodes speak at once. Whoever does not is treated as a client, with a client's time limits.
+  /// Nodes send immediately. A peer that stays silent this long is treated as a client, with a
+  /// client's timeouts.
   private static final long WAIT_MS_MAX = 5_000;
 
   private final ByteBuffer first = ByteBuffer.allocate(Frame.LENGTH_BYTES + Short.BYTES);

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Messages as they travel: with their length in front.
+/// Encodes length-prefixed frames and handshake messages.
 final class Frames {
-  /// Stands in a handshake where a Kafka request has its API key. No API has a negative one.
+  /// Takes the place of a Kafka request's API key in a handshake. No API key is negative.
   static final short MAGIC = (short) 0xBA4B;
 
   private Frames() {}

@@ -20,14 +20,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets only nodes make links on a listener. Owned by one of the listener's loops.
+/// Admits only cluster nodes to the links of a listener. Owned by one of the listener's loops.
 ///
-/// A node is who has this node's own principal, is a super user, or has `CLUSTER_ACTION` by an ACL.
-/// So is a peer whose certificate names a node's host, unless an authorizer denies it that
-/// permission. Own principal, super users and configured hosts need no metadata, so a quorum can
-/// form. The empty principal counts only together with such a certificate.
+/// A peer is a node if it has this node's own principal, is a super user, or is granted
+/// `CLUSTER_ACTION` by an ACL. So is a peer whose certificate names a node's host, unless an
+/// authorizer denies it that permission. The own principal, super users and configured hosts need
+/// no metadata, so a quorum can form. The empty principal is accepted only with such a certificate.
 public final class Gate {
-  /// Logins under way. Each may hold a message of the longest size.
+  /// The limit on concurrent logins. Each may buffer a message of the maximum size.
   static final int LOGINS_MAX = 64;
 
   private final Links links;
@@ -41,7 +41,7 @@ public final class Gate {
 
   /// A listener of this node.
   ///
-  /// @param dialling what this node shows at other nodes' listeners of that name
+  /// @param dialling this node's credentials for other nodes' listeners of the same name
   public record Listener(String name, ListenerSecurity security, Dialling dialling) {}
 
   /// @param context for a login of this node at its own listener
@@ -57,12 +57,12 @@ public final class Gate {
             links.loop(), context.work(), context.randomness(), () -> own.before(trust.users()));
   }
 
-  /// The handler for a connection of somebody who speaks as a node.
+  /// The handler for a connection that uses the inter-node protocol.
   public ConnectionHandler accept() {
     return new AcceptedLogin(this);
   }
 
-  /// Whether the listener asks nobody who they are, and that is enough.
+  /// Whether the listener admits unauthenticated peers as nodes.
   public boolean letsAnybodyIn() {
     return isOwn(Principal.ANONYMOUS) && isNodeBySettings(Principal.ANONYMOUS);
   }
@@ -102,7 +102,7 @@ public final class Gate {
     own.find(logins);
   }
 
-  /// The link for a peer that has turned out to be a node.
+  /// Creates the link for a peer that was admitted as a node.
   ConnectionHandler admit(AcceptedLogin login) {
     leave(login);
     return links.accept();
@@ -133,7 +133,7 @@ public final class Gate {
         || (!principal.name().isEmpty() && trust.hasAcl(principal, host));
   }
 
-  /// Many certificates have such a name beside their own, so it counts only on this machine.
+  /// Many certificates also list a loopback name, so it counts only for local connections.
   private static boolean isLoopback(String host) {
     return host.matches("(?i)(.*\\.)?localhost\\.?|127\\.[\\d.]+|[0:]+:0*1");
   }
@@ -145,7 +145,7 @@ public final class Gate {
             : principalOf(listener.dialling.certificate().get()));
   }
 
-  /// Anonymous clients whom an authorizer keeps out must not get around it as nodes.
+  /// Anonymous clients that an authorizer denies must not bypass it by connecting as nodes.
   private boolean isAnybodys(Principal principal) {
     return principal.equals(Principal.ANONYMOUS) && trust.refusesByDefault();
   }
@@ -156,7 +156,7 @@ public final class Gate {
     waiting.forEach(Runnable::run);
   }
 
-  /// So a flood from one address keeps no other out.
+  /// Evicting this login keeps a flood from one address from locking out the others.
   private AcceptedLogin oldestOfBusiestHost() {
     Map<String, List<AcceptedLogin>> byHost = new TreeMap<>();
     underWay.forEach(each -> byHost.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(each));

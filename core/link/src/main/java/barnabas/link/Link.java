@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection between two nodes, for one [Service]. Owned by its loop.
 ///
-/// Both ends may send. Messages arrive whole, once and in order, until the link closes; those under
-/// way are lost then. A link does not notice a peer that has vanished: its user watches
-/// [#silentMs].
+/// Both ends may send. Messages arrive whole, once and in order, until the link closes; messages in
+/// flight are then lost. A link does not detect a dead peer: its user must watch [#silentMs].
 public final class Link {
   private static final int HANDSHAKE_BYTES_MAX = 4 << 10;
 
-  /// So much may wait to be sent before the peer counts as stuck.
+  /// The number of queued bytes above which the peer is considered stuck.
   private static final long QUEUED_BYTES_MAX = 256 << 20;
 
-  /// Or so many of the longest message, if that is more: several huge batches may be sent at once.
+  /// The limit is at least this many times the longest message, since several huge batches may be
+  /// sent at once.
   private static final long QUEUED_MESSAGES_MAX = 64;
 
   private final Links links;
@@ -43,8 +43,8 @@ public final class Link {
   private boolean refused;
   private boolean rejected;
 
-  /// @param hello what it says first, null at the end that accepts
-  /// @param timeoutMs how long it may take to open
+  /// @param hello the first message to send; null on the accepting side
+  /// @param timeoutMs the time limit for opening
   Link(Links links, @Nullable Hello hello, long timeoutMs, LinkHandler handler) {
     this.links = links;
     this.hello = hello;
@@ -74,7 +74,7 @@ public final class Link {
     return rejected;
   }
 
-  /// How long ago the last bytes came.
+  /// The time since bytes were last received.
   public long silentMs() {
     return (links.loop().nanos() - heardNanos) / 1_000_000;
   }
@@ -124,7 +124,7 @@ public final class Link {
     return new Socket(false);
   }
 
-  /// In place of [#socket], for a link that says nothing: see [Links#probe].
+  /// Replaces [#socket] for a link that sends nothing: see [Links#probe].
   ConnectionHandler muteSocket() {
     return new Socket(true);
   }
@@ -163,7 +163,8 @@ public final class Link {
     }
   }
 
-  /// Closing now would drop the reason. The peer closes, or the handshake's timer does.
+  /// Does not close, which would discard the queued reason. The peer or the handshake timer closes
+  /// the connection.
   private void refuse(String reason) {
     state = State.UNWELCOME;
     say(Unwelcome.DEFAULT.withReason(reason));
@@ -210,7 +211,7 @@ public final class Link {
     CLOSED
   }
 
-  /// The link's side of its connection.
+  /// Handles the events of the link's connection.
   private final class Socket implements ConnectionHandler {
     private final boolean mute;
 

@@ -3,7 +3,7 @@ package barnabas.link;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Hears what happens on a [Link]. Called on the link's loop.
+/// Receives the events of a [Link]. Called on the link's loop.
 public interface LinkHandler {
   /// The handshake is done, and messages may be sent.
   default void opened(Link link) {}

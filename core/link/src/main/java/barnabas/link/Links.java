@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The links of one loop to other nodes, and the services that it offers them. Owned by that loop.
-/// The quorum's loop accepts on the controller listener, the others on the inter-broker listener.
+/// The links between one loop and other nodes, and the services that the loop offers over them.
+/// Owned by that loop. The quorum's loop accepts on the controller listener, the others on the
+/// inter-broker listener.
 public final class Links {
-  /// A link on which nothing came for so long is closed: its peer may have lost its power.
+  /// A link that receives nothing for this long is closed, since its peer may have lost power.
   public static final long SILENT_MS_MAX = 60_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
@@ -56,31 +57,31 @@ public final class Links {
     return nodeId;
   }
 
-  /// Has listeners dialled with their TLS and login. To be called before the first link.
+  /// Makes outgoing links use their listener's TLS and SASL settings. Call it before the first
+  /// link.
   public void secure(Connector secured) {
     connector = secured;
   }
 
-  /// A node at one of its listeners. It equals one that is known by the address alone, unless it is
-  /// dialled in another way.
+  /// A node at one of its listeners. The result equals a peer known only by address, unless the
+  /// listener needs different connection settings.
   public Peer peer(int peerId, String listener, Network.Address address) {
     boolean usual = connector == null || connector.isUsual(listener);
     return new Peer(peerId, address, usual ? "" : listener);
   }
 
-  /// Says which cluster this node belongs to. Until both ends know that, only [Service#QUORUM] is
-  /// served.
+  /// Sets this node's cluster id. Until both sides know theirs, only [Service#QUORUM] is served.
   public void join(String cluster) {
     clusterId = cluster;
   }
 
-  /// Sets the highest level of `barnabas.version` that this node tells others it knows. To be
-  /// called before the first link.
+  /// Sets the highest `barnabas.version` level that this node announces. Call it before the first
+  /// link.
   public void announceLevel(short highest) {
     level = highest;
   }
 
-  /// Keeps out nodes that don't know the cluster's level: they would misread what they are sent.
+  /// Rejects nodes that do not support the cluster's level, since they would misread messages.
   public void requireLevel(short lowest) {
     if (lowest <= levelMin) {
       return;
@@ -115,7 +116,8 @@ public final class Links {
     services.put(service, handlers);
   }
 
-  /// Dials once. The handler hears later that the link opened or closed. See also [Dialer].
+  /// Connects once. The handler is notified later that the link opened or closed. See also
+  /// [Dialer].
   public Link dial(Peer peer, Service service, LinkHandler handler) {
     Connector secured = connector;
     if (secured == null || secured.dialling(peer.listener()).isPlain()) {
@@ -128,16 +130,16 @@ public final class Links {
     return link;
   }
 
-  /// Finds out whether a broker listens at its inter-broker address, which takes no credentials.
-  /// The handler hears `opened` if so, and then has to close the link.
+  /// Checks, without credentials, whether a broker listens at its inter-broker address. If so, the
+  /// handler gets `opened` and must close the link.
   ///
-  /// @param plain whether that listener is; else it is enough that the port accepts
+  /// @param plain whether that listener is plaintext; if not, a TCP connection is proof enough
   public Link probe(Peer broker, boolean plain, LinkHandler handler) {
     // Any service of that listener would do; this one keeps nothing for a link.
     return dialPlain(broker, Service.REPAIR, handler, plain ? Link::socket : Link::muteSocket);
   }
 
-  /// The handler for a connection of somebody who counts as a node. See also [Gate].
+  /// The handler for a connection whose peer is trusted as a node. See also [Gate].
   public ConnectionHandler accept() {
     return add(null, HANDSHAKE_MS_MAX, (_, _) -> {}).socket();
   }
@@ -177,7 +179,7 @@ public final class Links {
     links.remove(link);
   }
 
-  /// Why a node is not let in, or null if it is.
+  /// The reason for rejecting a node, or null if it is accepted.
   @Nullable String refusal(Hello hello, Network.Address from) {
     String mistake = mistake(hello);
     if (mistake != null) {
@@ -223,7 +225,7 @@ public final class Links {
     return Objects.requireNonNull(services.get(Service.of(welcome.service()))).get();
   }
 
-  /// A node with wrong settings dials again and again, so not every attempt gets a line.
+  /// Rate-limited, because a misconfigured node reconnects constantly.
   void warn(Network.Address remote, String reason) {
     if (warnedNanos == null || loop.nanos() - warnedNanos >= WARNING_PAUSE_NANOS) {
       warnedNanos = loop.nanos();
@@ -231,7 +233,7 @@ public final class Links {
     }
   }
 
-  /// A stranger's text, fit for a line of the log.
+  /// Makes untrusted text safe to log.
   static String legible(String text) {
     return text.replaceAll("\\p{Cntrl}", "?");
   }

@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Has a connection until its login has succeeded, and then hands everything on to a [Link]. Owned
-/// by the connection's loop.
+/// Handles a connection until authentication succeeds, and then delegates to a [Link]. Owned by the
+/// connection's loop.
 ///
-/// The two ends take turns, so nothing is under way at that moment.
+/// The two sides alternate, so no message is in flight at the handover.
 abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLogin, DialledLogin {
   private final MessageReader reader = new MessageReader(_ -> null);
   private final int messageBytesMax;
@@ -33,10 +33,10 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
     this.deadline = loop.after(limits.timeoutMs(), () -> abort("no login in time"));
   }
 
-  /// The connection stands.
+  /// Called when the connection is established.
   abstract void begin();
 
-  /// Takes the peer's message. It may send the next one after [#say].
+  /// Handles the peer's message. The peer may send the next one after [#say].
   abstract void take(Handshake step);
 
   /// Closes, because the peer does not follow the protocol.

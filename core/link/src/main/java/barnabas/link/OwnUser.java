@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who this node is to its own SASL listener. Owned by a [Gate].
+/// Determines this node's own principal on one of its SASL listeners. Owned by a [Gate].
 ///
-/// A user with a password stands in the settings. What becomes of a token or a ticket, only the
-/// listener's mechanism knows: so the node logs in there once, without a connection.
+/// For password mechanisms the user name is in the settings. Only the listener's mechanism can map
+/// a token or ticket to a principal, so the node then authenticates against it once, in memory.
 final class OwnUser {
   private static final Logger LOG = LoggerFactory.getLogger(OwnUser.class);
   private static final long RETRY_MS = 2_000;
@@ -48,7 +48,7 @@ final class OwnUser {
     return principal;
   }
 
-  /// This user in front of others.
+  /// Adds this user to the given ones, with precedence.
   ScramUsers before(ScramUsers others) {
     return principal == null || credential == null
         ? others

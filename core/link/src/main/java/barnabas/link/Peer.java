@@ -2,10 +2,10 @@ package barnabas.link;
 
 import barnabas.world.Network;
 
-/// Another node, and where it listens.
+/// The id and address of another node.
 ///
-/// @param nodeId its `node.id`, or [#ANY] where only the address is known
-/// @param listener the name of the listener there; empty for the usual one, see [Links#peer]
+/// @param nodeId its `node.id`, or [#ANY] if only the address is known
+/// @param listener the name of its listener; empty for the default one, see [Links#peer]
 public record Peer(int nodeId, Network.Address address, String listener) {
   /// Whichever node answers.
   public static final int ANY = -1;

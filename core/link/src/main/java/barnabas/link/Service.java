@@ -2,7 +2,8 @@ package barnabas.link;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a link is for. Each service has connections of its own, so that none waits behind another.
+/// The kind of traffic on a link. Each service has its own connections, which avoids head-of-line
+/// blocking between services.
 public enum Service {
   /// Raft, on the controller listener.
   QUORUM(1, 32 << 20),
@@ -16,10 +17,10 @@ public enum Service {
   REPAIR(5, 1 << 30),
   /// Markers and verifications, on the inter-broker listener.
   TRANSACTIONS(6, 8 << 20),
-  /// Questions for metrics and warnings, on the inter-broker listener.
+  /// Queries for metrics and warnings, on the inter-broker listener.
   MONITORING(7, 8 << 20);
 
-  /// The longest message that a listener takes. Records travel the other way.
+  /// The longest message that the accepting side reads. Records flow in the other direction.
   private static final int QUESTION_BYTES_MAX = 32 << 20;
 
   private final byte id;
@@ -34,9 +35,9 @@ public enum Service {
     return id;
   }
 
-  /// The longest message that one end takes.
+  /// The longest message that one side accepts.
   ///
-  /// @param dialled whether that end dialled
+  /// @param dialled whether that side opened the connection
   public int messageBytesMax(boolean dialled) {
     return dialled ? messageBytesMax : Math.min(messageBytesMax, QUESTION_BYTES_MAX);
   }

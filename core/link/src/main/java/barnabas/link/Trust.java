@@ -4,8 +4,8 @@ import barnabas.auth.Principal;
 import barnabas.auth.ScramUsers;
 import java.util.List;
 
-/// What settings and metadata say of those who want to act as nodes. Asked on one loop. Metadata
-/// counts only once it is up to date.
+/// The settings and metadata that decide whether a peer may act as a node. Used on one loop.
+/// Metadata is consulted only once it is up to date.
 public interface Trust {
   ScramUsers users();
 
@@ -14,8 +14,8 @@ public interface Trust {
   /// Whether an ACL allows it `CLUSTER_ACTION`.
   boolean hasAcl(Principal principal, String host);
 
-  /// Whether it has `CLUSTER_ACTION` in any way, as everybody has without an authorizer. With one,
-  /// only super users have it until the metadata is up to date.
+  /// Whether the principal has `CLUSTER_ACTION` by any means; always true without an authorizer.
+  /// With one, only super users have it until the metadata is up to date.
   boolean allowsClusterAction(Principal principal, String host);
 
   /// The hosts of the configured controllers, of the current voters, and of the brokers'
