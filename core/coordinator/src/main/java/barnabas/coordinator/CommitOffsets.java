@@ -13,11 +13,12 @@ import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Commits offsets for a member of a generation, or, with generation −1, for nobody in particular.
-/// The answer is NONE, or why they are not committed.
+/// Commits offsets for a group member or, with generation −1, for a client outside the group. The
+/// result is NONE or the error code.
 ///
-/// @param generation the member's epoch in a group of the consumer protocol
-/// @param producer whose open transaction the offsets belong to; null if they count at once
+/// @param generation the member epoch in a group of the consumer protocol
+/// @param producer the producer whose open transaction the offsets belong to; null if not
+///     transactional
 record CommitOffsets(
     String groupId,
     String memberId,
@@ -35,15 +36,15 @@ record CommitOffsets(
         : Decision.answer(refusal);
   }
 
-  /// Producers from before KIP-447 name no member, and commit whoever the group's members are.
+  /// Producers older than KIP-447 send no member id, so the group's membership is not checked.
   static boolean isFencedByProducerOnly(
       @Nullable ProducerIdentity producer, String memberId, int generation) {
     return producer != null && memberId.isEmpty() && generation < 0;
   }
 
-  /// Fences: only a member of the generation in force commits, and nobody else while there are
-  /// members. While members join, the generation in force is still the last one; once they have
-  /// joined, it is the new one, for which nobody has read anything yet.
+  /// Fencing: while the group has members, only a member of the current generation may commit.
+  /// During the join phase that is still the previous generation. After it, it is the new one,
+  /// whose members have no assignment yet.
   private ErrorCode refusal(StoredGroups groups) {
     ConsumerGroup consumer = groups.consumer(groupId);
     if (!consumer.members().isEmpty()) {
@@ -59,14 +60,14 @@ record CommitOffsets(
     if (generation != group.generation()) {
       return ErrorCode.ILLEGAL_GENERATION;
     }
-    // Producers take REBALANCE_IN_PROGRESS for fatal. The next reader waits for their offsets.
+    // Producers treat REBALANCE_IN_PROGRESS as fatal. The next owner waits for their offsets.
     return group.unassigned() && producer == null
         ? ErrorCode.REBALANCE_IN_PROGRESS
         : ErrorCode.NONE;
   }
 
-  /// The same where members have epochs of their own: who missed a change of its epoch may still
-  /// commit what it has read all along (KIP-1251).
+  /// Fencing by member epoch: a member that missed an epoch bump may still commit partitions that
+  /// it has owned all along (KIP-1251).
   private ErrorCode refusal(ConsumerGroup group) {
     ConsumerGroupMember member = group.members().get(memberId);
     if (member == null) {

@@ -19,7 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Answers ConsumerGroupDescribe. Owned by the coordinator's loop.
+/// Handles ConsumerGroupDescribe. Owned by the coordinator's loop.
 final class ConsumerDescriptions {
   private static final byte CLASSIC = 0;
   private static final byte CONSUMER = 1;

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Events of groups of the consumer protocol as records of `__consumer_offsets`, in Kafka's own
-/// formats (see `ConsumerOffsets.data`).
+/// Converts the events of consumer-protocol groups to and from `__consumer_offsets` records, in
+/// Kafka's formats (see `ConsumerOffsets.data`).
 final class ConsumerRecordCodec {
   /// The kinds of records.
   private static final short GROUP = 3;
@@ -34,7 +34,7 @@ final class ConsumerRecordCodec {
 
   private static final short VERSION = 0;
 
-  /// Kafka's codes of where a member stands.
+  /// Kafka's codes for a member's state.
   private static final byte STABLE = 0;
 
   private static final byte UNREVOKED = 1;
@@ -173,8 +173,8 @@ final class ConsumerRecordCodec {
     return new ConsumerEvent.CurrentAssignmentStored(id, current);
   }
 
-  /// Format 1 of Barnabas stored each code one higher than Kafka does: 1 was a stable member, 3 one
-  /// that waits. What a member has to give up tells the two meanings apart.
+  /// Format 1 of Barnabas stored each code one higher than Kafka does: 1 for stable, 3 for
+  /// unreleased. The partitions pending revocation distinguish the two encodings.
   private static CurrentAssignment.State state(ConsumerCurrentValue read) {
     if (read.memberEpoch() == CurrentAssignment.AWAY) {
       return CurrentAssignment.State.STABLE;
@@ -196,7 +196,7 @@ final class ConsumerRecordCodec {
     };
   }
 
-  /// Partitions with the epochs at which they were assigned: the member's own, where none are said.
+  /// Partitions with their assignment epochs, which default to the member epoch.
   private static SortedMap<PartitionId, Integer> partitions(
       List<ConsumerCurrentValue.CurrentTopicPartitions> read, int memberEpoch) {
     SortedMap<PartitionId, Integer> partitions = new TreeMap<>();

@@ -17,19 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes expired offsets, and empty groups that have no offset left (KIP-211). Owned by the
-/// coordinator's loop. Checks all groups now and then, some in each turn.
+/// Removes expired offsets, and empty groups that have no offsets left (KIP-211). Owned by the
+/// coordinator's loop. Checks all groups periodically, a few per loop iteration.
 ///
 /// An offset expires `offsets.retention.minutes` after
 ///
-/// - its commit or the moment when its group lost its last member, whichever came later;
-/// - its commit, if the group's members are consumers that read other topics;
-/// - its commit, if the group never had members; or when the commit itself said, as old clients
-///   may.
+/// - its commit or the moment when its group became empty, whichever is later;
+/// - its commit, if the group's members are consumers that do not subscribe to its topic;
+/// - its commit, if the group never had members. Old clients may set their own retention instead.
 ///
-/// Offsets of topics that were deleted while no coordinator was loaded go at once. While members
-/// join, while a transaction has offsets of the group, and with members that tell nothing of
-/// topics, none expires.
+/// Offsets of topics that were deleted while no coordinator was loaded are removed immediately.
+/// Nothing expires during a rebalance, while the group has pending transactional offsets, or if its
+/// members' subscriptions are unknown.
 final class Expiry {
   private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
 
@@ -84,7 +83,7 @@ final class Expiry {
   private void remove(List<RemoveStored.Key> gone) {
     context.submit(
         new RemoveStored(gone),
-        count -> LOG.info("{}: {} offsets and groups have expired", context.name(), count),
+        count -> LOG.info("{}: removed {} expired offsets and groups", context.name(), count),
         _ -> {});
   }
 

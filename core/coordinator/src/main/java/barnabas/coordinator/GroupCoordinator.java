@@ -65,24 +65,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The coordinator of the groups of one `__consumer_offsets` partition: members of both protocols,
-/// and committed offsets. Owned by that partition's loop; every method is called there.
+/// The group coordinator of one `__consumer_offsets` partition: manages the members of both group
+/// protocols, and committed offsets. Owned by that partition's loop; every method is called there.
 ///
-/// A new one refuses everything with COORDINATOR_LOAD_IN_PROGRESS until it has been told to [#load]
-/// and has done so. The owner of the partition says how far its log is committed ([#committed]) and
-/// when the leadership or what was appended is lost ([#lost]).
+/// It returns COORDINATOR_LOAD_IN_PROGRESS until [#load] has completed. The partition's owner
+/// reports the high watermark ([#committed]) and the loss of leadership or of appended records
+/// ([#lost]).
 ///
-/// Every answer comes once, on the loop, possibly before the call returns. A request's buffers may
-/// be reused as soon as the call returns. Who may do what, and whether topics exist, is for the
-/// caller to know.
+/// Every response is delivered once, on the loop, possibly before the call returns. A request's
+/// buffers may be reused as soon as the call returns. The caller checks authorization and that
+/// topics exist.
 public final class GroupCoordinator implements Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinator.class);
 
-  /// For so long after its lead was confirmed, a coordinator answers heartbeats without asking
-  /// again. Its successor gives the members that much more time.
+  /// For this long after its leadership was confirmed, a coordinator answers heartbeats without
+  /// confirming it again. Its successor extends the members' sessions by the same time.
   public static final int LEASE_MS = 3_000;
 
-  /// Answers that wait to be committed, at most; what is asked beyond is refused.
+  /// The limit on responses that wait for a commit; further requests are rejected.
   private static final int HELD_MAX = 100_000;
 
   private final Engine<StoredGroups, GroupEvent> engine;
@@ -107,12 +107,12 @@ public final class GroupCoordinator implements Coordinator {
   private final GroupDeletion deletion;
   private final Expiry expiry;
 
-  /// Why all requests are refused; null while they are taken.
+  /// The error for all requests; null while the coordinator is open.
   private @Nullable ErrorCode closed = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
 
   /// @param memory shared by all coordinators of the loop
-  /// @param clock the same
-  /// @param topics the same
+  /// @param clock also shared
+  /// @param topics also shared
   public GroupCoordinator(
       int partition,
       Loop loop,
@@ -170,7 +170,7 @@ public final class GroupCoordinator implements Coordinator {
             open(began);
           } else {
             closed = Coordinator.errorOf(refusal);
-            LOG.warn("{}: can't load its groups: {}", context.name(), refusal.reason());
+            LOG.warn("{}: failed to load groups: {}", context.name(), refusal.reason());
           }
           loaded.accept(refusal);
         });
@@ -211,7 +211,7 @@ public final class GroupCoordinator implements Coordinator {
     if (stored.unassigned()) {
       rebalances.armSync(group);
     } else if (stored.leader() == null) {
-      rebalances.begin(group, "it has gone back to the classic protocol");
+      rebalances.begin(group, "the group was downgraded to the classic protocol");
     }
   }
 
@@ -220,7 +220,7 @@ public final class GroupCoordinator implements Coordinator {
     return refusal() == null;
   }
 
-  /// Why a request is refused; null if it is taken.
+  /// The error for a request; null if the coordinator is open.
   private @Nullable ErrorCode refusal() {
     context.loop().requireCurrent();
     return closed;
@@ -257,7 +257,7 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// Lets a member join. The answer comes when the generation is complete.
+  /// Handles JoinGroup. The response is sent when the join phase is complete.
   public void joinGroup(
       JoinGroupRequest request,
       short version,
@@ -274,7 +274,7 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// Whether members of the classic protocol are in a group of the other one.
+  /// Whether the group uses the consumer protocol and has members.
   private boolean isOfConsumers(String groupId) {
     return !context.stored().consumer(groupId).members().isEmpty();
   }
@@ -337,10 +337,10 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// Tells the committed offsets of one group. The request has the names of its topics, whatever
+  /// Returns the committed offsets of one group. The request has the names of its topics, whatever
   /// its version, and their ids if the caller knows them. An offset that was never committed is −1.
   ///
-  /// @param stable whether to refuse an offset that an open transaction may change
+  /// @param stable whether to reject an offset that an open transaction may change
   public void fetchOffsets(
       OffsetFetchRequestGroup request, boolean stable, Consumer<OffsetFetchResponseGroup> answer) {
     ErrorCode refusal = refusal();
@@ -351,7 +351,7 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// Finds out whether this is still the coordinator, by committing a record that changes nothing.
+  /// Confirms that this broker is still the coordinator, by committing a no-op record.
   public void confirm(Consumer<ErrorCode> answer) {
     context.loop().requireCurrent();
     GroupEvent nothing = new GroupEvent.OffsetRemoved("", "", 0);
@@ -368,7 +368,7 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// Takes a heartbeat of the consumer protocol, by which a member joins, stays or leaves.
+  /// Handles ConsumerGroupHeartbeat, with which a member joins, stays or leaves.
   public void consumerHeartbeat(
       ConsumerGroupHeartbeatRequest request,
       short version,
@@ -408,7 +408,7 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// How the groups stand, committed or not; none while they are not loaded.
+  /// A snapshot of all groups, including uncommitted changes; empty while they are not loaded.
   public List<GroupSurvey> survey() {
     ErrorCode refusal = refusal();
     return refusal == null ? GroupSurvey.of(context, groups, classicGroups) : List.of();

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Takes away groups, and offsets of groups and topics. Owned by the coordinator's loop.
+/// Deletes groups, and the offsets of groups and of deleted topics. Owned by the coordinator's
+/// loop.
 final class GroupDeletion {
   /// Offsets removed in one batch: far below the largest batch, even with the longest names.
   private static final int BATCH_OFFSETS_MAX = 500;

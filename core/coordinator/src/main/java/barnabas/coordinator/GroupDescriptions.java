@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Answers ListGroups and DescribeGroups. Owned by the coordinator's loop.
+/// Handles ListGroups and DescribeGroups. Owned by the coordinator's loop.
 final class GroupDescriptions {
   private static final int FIRST_WITH_NOT_FOUND = 6;
   private static final String CLASSIC = "classic";
@@ -75,7 +75,8 @@ final class GroupDescriptions {
     return stored == null ? "" : stored.protocolType();
   }
 
-  /// One group. One that there isn't is dead, and from version 6 on an error too (KIP-1043).
+  /// Describes one group. An unknown group is Dead and, from version 6 on, also an error
+  /// (KIP-1043).
   void describe(String groupId, short version, Consumer<DescribedGroup> answer) {
     context.answer(answer, described(groupId, version), code -> refused(groupId, code));
   }
@@ -115,9 +116,9 @@ final class GroupDescriptions {
         .withMembers(members(group.groupId(), true));
   }
 
-  /// The members with what they were assigned last.
+  /// The members with their latest assignments.
   ///
-  /// @param settled whether to tell also what they said of themselves
+  /// @param settled whether to include their subscription metadata
   private List<DescribedGroupMember> members(String groupId, boolean settled) {
     LiveGroup live = classicGroups.group(groupId);
     ClassicGroup stored = context.stored().group(groupId);

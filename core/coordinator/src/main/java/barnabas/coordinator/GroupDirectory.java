@@ -12,8 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// All groups of one coordinator, of either protocol: which there are, what they are doing and what
-/// they read. Owned by the coordinator's loop.
+/// Looks up the groups of one coordinator across both protocols: their ids, states and subscribed
+/// topics. Owned by the coordinator's loop.
 final class GroupDirectory {
   private final CoordinatorContext context;
   private final ClassicGroups classicGroups;
@@ -33,7 +33,7 @@ final class GroupDirectory {
     return Collections.unmodifiableSortedSet(all);
   }
 
-  /// What the group of that name is doing.
+  /// The state of a group.
   GroupState state(String groupId) {
     LiveGroup live = classicGroups.group(groupId);
     if (live != null && live.isRebalancing()) {
@@ -55,7 +55,7 @@ final class GroupDirectory {
     return !context.stored().consumer(groupId).isNothing();
   }
 
-  /// Whether the group's members say which topics they read.
+  /// Whether the topics that the group's members subscribe to are known.
   boolean tellsTopics(String groupId) {
     LiveGroup live = classicGroups.group(groupId);
     return isConsumer(groupId) || (live != null && live.hasConsumers());

@@ -14,9 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Group events as records of `__consumer_offsets`, in Kafka's own formats (see `Offsets.data`).
-/// All versions are read. Kafka's own choice is written wherever it can say the event: other
-/// people's programs read this topic, and some know no version behind it.
+/// Converts group events to and from `__consumer_offsets` records, in Kafka's formats (see
+/// `Offsets.data`). All versions are read. The version that Kafka writes is used wherever it can
+/// represent the event, because third-party programs read this topic and some know no later
+/// version.
 public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
   /// The versions of keys, which tell the kind of a record.
   private static final short OFFSET_OF_OLD = 0;
@@ -26,7 +27,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
 
   private static final short GROUP_VALUE_VERSION = 3;
 
-  /// The only version that can say that a group's leader has yet to assign.
+  /// The only version that can mark a group as awaiting its leader's assignment.
   private static final short UNASSIGNED_GROUP_VALUE_VERSION = 4;
 
   private static final short OFFSET_VALUE_VERSION = 4;
@@ -57,7 +58,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
   /// The event that a record holds; null if it is of a kind that is not known here, such as one of
   /// share groups.
   ///
-  /// @throws MalformedMessageException if the bytes make no sense
+  /// @throws MalformedMessageException if the bytes are malformed
   @Override
   public @Nullable GroupEvent decode(ByteBuffer key, @Nullable ByteBuffer value) {
     Reader in = new Reader(key.duplicate());

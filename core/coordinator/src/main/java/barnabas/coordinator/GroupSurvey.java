@@ -9,18 +9,18 @@ import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A group's state for metrics and lag checks. Immutable.
+/// An immutable snapshot of a group, for metrics and lag checks.
 ///
-/// @param state in Kafka's words, such as `Stable`
-/// @param rebalances how many it has begun since it got its first member; with the consumer
-///   protocol, how often it was decided anew who reads what
-/// @param positions where it stands in the partitions that it has committed offsets of
+/// @param state Kafka's name for it, such as `Stable`
+/// @param rebalances the rebalances since it got its first member; with the consumer protocol, the
+///     target assignment epoch
+/// @param positions its committed offsets
 public record GroupSurvey(
     String groupId, String state, int members, int rebalances, List<Position> positions) {
 
   /// A committed offset.
   ///
-  /// @param topicId the topic that was meant, zero if unknown
+  /// @param topicId zero if unknown
   public record Position(String topic, Uuid topicId, int partition, long offset) {}
 
   static List<GroupSurvey> of(

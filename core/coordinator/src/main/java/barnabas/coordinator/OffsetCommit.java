@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Commits offsets. Owned by the coordinator's loop.
+/// Handles OffsetCommit and TxnOffsetCommit. Owned by the coordinator's loop.
 ///
-/// A commit is fenced twice: by the live group (is this still a member?) and by the machine (is
-/// this the generation in force?). What is told was committed to the log: an answer waits for that.
+/// A commit is fenced twice: the live group checks membership, and the state machine checks the
+/// generation. The response waits until the offsets are committed to the log.
 final class OffsetCommit {
   private static final int FIRST_WITH_GROUP_NOT_FOUND = 9;
   private static final int FIRST_WITH_EPOCHS = 9;
@@ -137,8 +137,8 @@ final class OffsetCommit {
         : ErrorCode.ILLEGAL_GENERATION;
   }
 
-  /// In a group of the consumer protocol the epoch is for the machine to check, and instance ids
-  /// play no part, as with Apache Kafka: its clients take another refusal for a bug.
+  /// For the consumer protocol the state machine checks the epoch. Instance ids are ignored, as in
+  /// Apache Kafka, whose clients treat any other error as a bug.
   private static ErrorCode refusal(
       ConsumerGroup group, OffsetCommitRequest request, short version) {
     if (group.members().isEmpty()) {
@@ -170,8 +170,8 @@ final class OffsetCommit {
     return accepted;
   }
 
-  /// One with a retention of its own is stored as it was when there was such a thing: without
-  /// leader epoch and topic id.
+  /// An offset with its own retention is stored in the old format, without leader epoch and topic
+  /// id.
   private static CommittedOffset committed(
       OffsetCommitRequestPartition partition, Uuid topicId, long nowMs, long retentionMs) {
     long offset = partition.committedOffset();
@@ -187,7 +187,7 @@ final class OffsetCommit {
         offset, CommittedOffset.UNKNOWN_EPOCH, metadata, nowMs, expiresMs, Uuid.ZERO);
   }
 
-  /// Only commits of old say when they were made. None was made later than now.
+  /// Only old request versions have a commit timestamp. It is capped at the current time.
   private static long committedMs(OffsetCommitRequestPartition partition, long nowMs) {
     long saidMs = partition.commitTimestamp();
     return saidMs < 0 ? nowMs : Math.min(saidMs, nowMs);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Answers OffsetFetch. An answer waits until its offsets are committed to the log. Owned by the
+/// Handles OffsetFetch. The response waits until its offsets are committed to the log. Owned by the
 /// coordinator's loop.
 final class OffsetFetch {
   private static final long NOTHING_COMMITTED = -1;
@@ -27,9 +27,9 @@ final class OffsetFetch {
     this.context = context;
   }
 
-  /// Tells the offsets of one group: of the partitions asked for, or all.
+  /// Returns the offsets of one group: of the partitions asked for, or all.
   ///
-  /// @param stable whether to refuse an offset that an open transaction may change (KIP-447)
+  /// @param stable whether to reject an offset that an open transaction may change (KIP-447)
   void fetch(
       OffsetFetchRequestGroup request, boolean stable, Consumer<OffsetFetchResponseGroup> answer) {
     ErrorCode refusal = refusal(request);
@@ -66,7 +66,7 @@ final class OffsetFetch {
     return topic.withPartitions(partitions);
   }
 
-  /// Whether one that speaks as a member may: in groups of the consumer protocol its epoch counts.
+  /// Validates the member id and epoch of a request, in groups of the consumer protocol.
   private ErrorCode refusal(OffsetFetchRequestGroup request) {
     ConsumerGroup group = context.stored().consumer(request.groupId());
     String memberId = request.memberId();

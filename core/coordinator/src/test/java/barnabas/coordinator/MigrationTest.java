@@ -197,10 +197,10 @@ class MigrationTest {
             first ->
                 assertThat(first.words())
                     .startsWith("began because a member joined; joined " + old.memberId())
-                    .contains("; moves 4, reads 4: a-0..3 to " + old.memberId()),
+                    .contains("; partitions moved 4, assigned 4: a-0..3 to " + old.memberId()),
             second ->
                 assertThat(second.words())
-                    .startsWith("began because a member joined; joined n; moves 2, reads 4: ")
+                    .startsWith("began because a member joined; joined n; partitions moved 2, assigned 4: ")
                     .contains(" from " + old.memberId() + " to n"));
   }
 

@@ -167,7 +167,7 @@ public class GroupsCommandTest {
           .anyMatch(
               line ->
                   line.matches(
-                      "20\\S+Z +1 +1 +began because a member joined; joined .*; moves 2, reads 2: "
+                      "20\\S+Z +1 +1 +began because a member joined; joined .*; partitions moved 2, assigned 2: "
                           + "t-0,1 to .*"));
     }
     assertThat(broker.run("groups", "describe", group).done())

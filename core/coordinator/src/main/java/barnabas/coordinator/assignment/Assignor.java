@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns partitions to members. Pure: the same task gives the same assignment.
+/// A server-side partition assignor. Pure: the same input gives the same assignment.
 public sealed interface Assignor permits UniformAssignor, RangeAssignor {
 
   /// All assignors, the default first.
@@ -33,14 +33,14 @@ public sealed interface Assignor permits UniformAssignor, RangeAssignor {
 
   /// The input of an assignor.
   ///
-  /// @param partitions how many each topic has, of all topics that members read
+  /// @param partitions the partition count of each subscribed topic
   record Task(SortedMap<String, Reader> readers, SortedMap<Uuid, Integer> partitions) {}
 
   /// A member, as the assignor sees it.
   ///
-  /// @param instanceId a static member's name
-  /// @param topics that it reads
-  /// @param before what it was to read so far
+  /// @param instanceId the `group.instance.id` of a static member
+  /// @param topics its subscribed topics
+  /// @param before its previous target assignment
   record Reader(
       @Nullable String instanceId, SortedSet<Uuid> topics, SortedSet<PartitionId> before) {
 

@@ -16,11 +16,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of a loop's image of the cluster. Owned by that loop.
+/// The [TopicCatalogue] over a loop's cluster image. Owned by that loop.
 ///
-/// Regular expressions are RE2's, whose matching takes time in proportion to the name whatever the
-/// expression is. What an expression matches is kept, and follows each change of the topics name by
-/// name.
+/// Regular expressions use RE2, which matches in linear time for any expression. The matches of
+/// each expression are cached, and updated as topics are created and deleted.
 public final class ClusterTopics implements TopicCatalogue {
   private static final int REGEX_CHARS_MAX = 10_000;
   private static final int KEPT_MAX = 1_000;
@@ -38,7 +37,7 @@ public final class ClusterTopics implements TopicCatalogue {
     this.image = image;
   }
 
-  /// Takes over a change of the cluster.
+  /// Applies a metadata change.
   public void follow(ClusterDelta delta) {
     image = delta.after();
     if (image.acls().mayDifferFrom(delta.before().acls())) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Partitions sorted by their topics, as messages and records name them.
+/// Groups partitions by topic, as messages and records require.
 public final class PartitionsByTopic {
   private PartitionsByTopic() {}
 

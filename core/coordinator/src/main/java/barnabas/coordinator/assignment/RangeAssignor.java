@@ -14,11 +14,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Gives each reader of a topic a range of its partitions, so that topics with the same readers and
-/// as many partitions are split alike: what has the same key is read by the same member.
+/// The range assignor: gives each subscriber of a topic a contiguous range of its partitions.
+/// Topics with the same subscribers and partition count are split alike, so records with the same
+/// key go to the same member.
 ///
-/// Readers stand in the order of the ranges that they had, newcomers behind them, so that a range
-/// moves no further than it must.
+/// Members are ordered by their previous ranges, with new members last, so that ranges move as
+/// little as possible.
 final class RangeAssignor implements Assignor {
 
   @Override
@@ -43,7 +44,7 @@ final class RangeAssignor implements Assignor {
     return assigned;
   }
 
-  /// The topics by who reads them, in order.
+  /// The topics, grouped by their list of subscribers.
   private static Map<List<String>, SortedSet<Uuid>> readBy(Task task) {
     SortedMap<Uuid, List<String>> readers = new TreeMap<>();
     task.readers()
@@ -76,7 +77,7 @@ final class RangeAssignor implements Assignor {
     for (String id : readers) {
       Reader reader = task.readers().get(id);
       if (reader == null) {
-        throw new IllegalStateException("a reader that is none");
+        throw new IllegalStateException("a subscriber is missing from the assignor's input");
       }
       int first = Integer.MAX_VALUE;
       for (PartitionId partition : reader.before()) {
@@ -92,6 +93,6 @@ final class RangeAssignor implements Assignor {
     return placed.stream().map(Placed::id).toList();
   }
 
-  /// A reader's place in the order: by the first index that it had, then by name.
+  /// A member's sort key: its lowest previous partition, then its name.
   private record Placed(int first, String name, String id) {}
 }

@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at a client's regular expression before RE2/J does, which has no limits of its own: it
-/// writes repetitions out, recurses along groups and branches, and never ends folding the case of
-/// U+1C80 to U+1C88. Whether the syntax is right is left to RE2/J.
+/// Checks the size and complexity of a client's regular expression before RE2/J compiles it. RE2/J
+/// has no limits: it expands repetitions, recurses into groups and alternatives, and loops forever
+/// when case-folding U+1C80 to U+1C88. Syntax errors are left to RE2/J.
 public final class RegexLimits {
   private static final int DEPTH_MAX = 100;
   private static final int WIDE_CLASSES_MAX = 100;
@@ -42,7 +42,7 @@ public final class RegexLimits {
 
   /// Why an expression must not be compiled; null if it may.
   ///
-  /// @param charsMax how long it may be; written out, it may have twice that size
+  /// @param charsMax how long it may be; with repetitions expanded, it may have twice that size
   public static @Nullable String faultOf(String regex, int charsMax) {
     if (regex.length() > charsMax) {
       return "it is longer than " + charsMax + " characters";

@@ -4,7 +4,7 @@ import barnabas.wire.Uuid;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of the cluster, as group coordinators need them.
+/// The group coordinator's view of the cluster's topics.
 public interface TopicCatalogue {
 
   /// The topic of that name; null if there is none.
@@ -34,9 +34,9 @@ public interface TopicCatalogue {
   /// Why `regex` is not a valid regular expression; null if it is one.
   @Nullable String faultOf(String regex);
 
-  /// Grows with every change of the topics, or of who may see them.
+  /// Increases with every change to the topics or their ACLs.
   long version();
 
-  /// A topic.
+  /// The name, id and partition count of a topic.
   record TopicFacts(String name, Uuid id, int partitions) {}
 }

@@ -14,12 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads partitions evenly and lets everybody keep what it can: a partition goes from one member
-/// to another only where the other reads its topic and had at least two fewer.
+/// The uniform assignor: balanced and sticky. A partition moves only to a member that subscribes to
+/// its topic and has at least two partitions fewer.
 ///
-/// Everybody keeps what it had and still reads; what nobody has goes to the least laden of those
-/// who read it; then the most laden hand on to the least laden. So members who read the same topics
-/// end with numbers that differ by one at most, and no fewer partitions could have moved.
+/// First, members keep the partitions that they still subscribe to. Then unassigned partitions go
+/// to the least loaded subscribers, and finally the most loaded members hand partitions to the
+/// least loaded. So members with the same subscription differ by at most one partition, and the
+/// number of moves is minimal.
 final class UniformAssignor implements Assignor {
 
   @Override
@@ -43,12 +44,12 @@ final class UniformAssignor implements Assignor {
     return work.assigned();
   }
 
-  /// The topics that the same members read.
+  /// A set of topics with the same subscribers.
   ///
-  /// @param open their partitions that nobody has yet
+  /// @param open their unassigned partitions
   private record Pool(List<String> readers, SortedSet<Uuid> topics, ArrayDeque<PartitionId> open) {}
 
-  /// How many partitions a member has.
+  /// A member's partition count.
   private record Load(int count, String id) implements Comparable<Load> {
     @Override
     public int compareTo(Load other) {
@@ -57,7 +58,7 @@ final class UniformAssignor implements Assignor {
     }
   }
 
-  /// An assignment being worked out.
+  /// The state of one run of the assignor.
   private static final class Work {
     private final Task task;
     private final SortedMap<String, TreeSet<PartitionId>> assigned = new TreeMap<>();
@@ -92,7 +93,7 @@ final class UniformAssignor implements Assignor {
       return partition.index() < task.partitions().getOrDefault(partition.topicId(), 0);
     }
 
-    /// The topics by who reads them, in order.
+    /// The topics, grouped by their list of subscribers.
     List<Pool> pools() {
       SortedMap<Uuid, List<String>> readers = new TreeMap<>();
       task.readers()

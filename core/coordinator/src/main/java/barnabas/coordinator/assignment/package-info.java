@@ -1,5 +1,5 @@
-/// Who is to read which partitions: the cluster's topics as groups see them, and the assignors of
-/// the consumer protocol. Pure but for [ClusterTopics], which follows a loop's image of the
-/// cluster.
+/// The server-side assignors of the consumer protocol, and the view of the cluster's topics that
+/// they use. Start with [Assignor]. Pure except for [ClusterTopics], which follows a loop's cluster
+/// image.
 @org.jspecify.annotations.NullMarked
 package barnabas.coordinator.assignment;

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A JoinGroup request with its sender.
+/// A JoinGroup request with its client and its response callback.
 public record Applicant(JoinGroupRequest request, ClientIdentity client, ParkedJoin join) {
 
   /// @param settled whether that member was in a generation already

@@ -1,20 +1,21 @@
 package barnabas.coordinator.classic;
 
-/// How long a new group waits for more members before its first generation.
+/// The initial rebalance delay: how long a new group waits for more members before its first
+/// generation.
 ///
-/// A member learns of a rebalance only at its next heartbeat, 3 s by default, so a first generation
-/// that closes too early costs the late ones seconds. Kafka waits 3 s for everybody instead. Here
-/// the wait ends when it has been quiet for a while since the last arrival: for `initialDelayMs` as
-/// long as there was one, for twice as long once there were more, and after [#LONGEST] times
-/// `initialDelayMs` at the latest. By default a lone member waits 200 ms; ten that start within
-/// half a second are together before a second has passed; a crowd that keeps trickling in waits 3
-/// s, as it does in Kafka.
+/// A member learns of a rebalance only at its next heartbeat (3 s by default), so closing the first
+/// generation too early costs late members seconds. Kafka always waits 3 s. Here the wait ends
+/// after a quiet period: `initialDelayMs` after a single arrival, twice that after further ones,
+/// and at most [#LONGEST] times `initialDelayMs` in total. By default a single member waits 200 ms,
+/// ten that start within half a second form a group within a second, and a steady trickle of
+/// members waits 3 s, as in Kafka.
 ///
-/// Whoever is handed a member id counts as arrived: it is about to come back with it (KIP-394).
+/// A client that is given a member id counts as an arrival, since it is about to rejoin with that
+/// id (KIP-394).
 ///
-/// @param startedNanos when the first member came
+/// @param startedNanos when the first member arrived
 /// @param count the arrivals so far
-/// @param endsNanos when the wait ends if nobody else comes
+/// @param endsNanos when the wait ends if no other member arrives
 record Arrivals(long startedNanos, int count, long endsNanos) {
   static final int LONGEST = 15;
   private static final long NANOS_PER_MS = 1_000_000;
@@ -23,7 +24,7 @@ record Arrivals(long startedNanos, int count, long endsNanos) {
     return new Arrivals(nowNanos, 1, nowNanos + initialDelayMs * NANOS_PER_MS);
   }
 
-  /// One more has come.
+  /// Records another arrival.
   ///
   /// @param atMostMs a bound on the whole wait: the rebalance timeout
   Arrivals another(long nowNanos, int initialDelayMs, int atMostMs) {

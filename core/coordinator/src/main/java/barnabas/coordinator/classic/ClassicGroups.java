@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The classic groups of one coordinator that have members, or wait for them. Owned by the
-/// coordinator's loop.
+/// The live classic groups of one coordinator: those that have members or are waiting for them.
+/// Owned by the coordinator's loop.
 public final class ClassicGroups {
   private static final Logger LOG = LoggerFactory.getLogger(ClassicGroups.class);
 
@@ -91,7 +91,8 @@ public final class ClassicGroups {
     }
     if (refusal != ErrorCode.NONE && LOG.isDebugEnabled()) {
       LOG.debug(
-          "{}: group {}: {} of generation {} is refused: {}, the generation is {}",
+          "{}: group {}: rejected member {} with generation {}: {}; the current generation"
+              + " is {}",
           context.name(),
           MembershipChanges.printable(group.id),
           MembershipChanges.name(memberId, instanceId),

@@ -11,12 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The commands of the classic protocol. The answer is the group as it is stored then.
+/// The state machine commands of the classic protocol. Each returns the group as stored after the
+/// command.
 sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
 
-  /// Makes members the next generation of their group. Their leader has yet to assign.
+  /// Starts the next generation of a group, still without assignments.
   ///
-  /// @param protocol what all of them speak
+  /// @param protocol the selected protocol, which all members support
   /// @param nowMs the wall clock
   record Begin(
       String groupId,
@@ -48,8 +49,7 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
     }
   }
 
-  /// Gives a static member's place in the generation in force to the member under its new id
-  /// (KIP-345).
+  /// Replaces a static member's old member id with its new one in the current generation (KIP-345).
   record Replace(String groupId, String oldId, ClassicGroupMember member)
       implements GenerationCommand {
     @Override
@@ -58,7 +58,7 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
     }
   }
 
-  /// Ends the last generation that had members.
+  /// Starts a generation without members, after the last member has left.
   record Empty(String groupId, long nowMs) implements GenerationCommand {
     @Override
     public Decision<GroupEvent, ClassicGroup> decide(StoredGroups groups) {
@@ -66,8 +66,8 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
     }
   }
 
-  /// Makes what is left of a group of the consumer protocol, which has no members, a classic one.
-  /// Generations go on where its epochs ended.
+  /// Converts an empty consumer-protocol group to a classic group. Its generation continues from
+  /// the group epoch.
   record TakeOver(String groupId, String protocolType, long nowMs) implements GenerationCommand {
     @Override
     public Decision<GroupEvent, ClassicGroup> decide(StoredGroups groups) {
@@ -82,7 +82,7 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
   private static ClassicGroup stored(StoredGroups groups, String groupId) {
     ClassicGroup group = groups.group(groupId);
     if (group == null) {
-      throw new IllegalStateException("a generation of a group that is not stored");
+      throw new IllegalStateException("the group is not stored");
     }
     return group;
   }
@@ -95,7 +95,7 @@ sealed interface GenerationCommand extends GroupCommand<ClassicGroup> {
             || group.generation() >= before.generation()
             || group.generation() == ClassicGroup.next(before.generation());
     if (!rises) {
-      throw new IllegalStateException("the generation of a group went back");
+      throw new IllegalStateException("the group's generation would decrease");
     }
     return Decision.of(List.of(new GroupEvent.GroupStored(groupId, group)), group);
   }

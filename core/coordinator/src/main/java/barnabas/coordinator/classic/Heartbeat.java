@@ -7,7 +7,7 @@ import barnabas.wire.HeartbeatRequest;
 import barnabas.wire.HeartbeatResponse;
 import java.util.function.Consumer;
 
-/// Answers Heartbeat: extends the member's session, and tells it of a rebalance. Owned by the
+/// Handles Heartbeat: extends the member's session, and notifies it of a rebalance. Owned by the
 /// coordinator's loop.
 public final class Heartbeat {
   private final CoordinatorContext context;

@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Answers JoinGroup: gives out member ids (KIP-394), adds new members and takes known ones back,
+/// Handles JoinGroup: issues member ids (KIP-394), adds new members, and lets known members rejoin,
 /// static ones under a new id (KIP-345). Owned by the coordinator's loop.
 public final class JoinGroup {
   public static final int FIRST_WITH_ID_REQUIRED = 4;
@@ -64,9 +64,9 @@ public final class JoinGroup {
     }
   }
 
-  /// Makes what is left of a group of the consumer protocol, which has no members, a classic one.
+  /// Converts an empty consumer-protocol group to a classic group.
   ///
-  /// @return whether it is done
+  /// @return whether that succeeded
   private boolean takeOver(JoinGroupRequest request) {
     return context.submit(
             new GenerationCommand.TakeOver(
@@ -92,8 +92,8 @@ public final class JoinGroup {
         : ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
   }
 
-  /// A dynamic member without an id. From version 4 on it gets one and comes back with it, so that
-  /// a client which gives up on a slow answer and asks again does not become two members.
+  /// Handles a dynamic member without an id. From version 4 on it is given one and must rejoin with
+  /// it, so that a client which times out and retries does not become two members.
   private void joinFirst(@Nullable LiveGroup group, Applicant applicant) {
     ErrorCode unfit = unfit(group, applicant, null);
     if (unfit != ErrorCode.NONE) {
@@ -152,9 +152,9 @@ public final class JoinGroup {
     return group == null ? ErrorCode.UNKNOWN_MEMBER_ID : group.membership(id, instanceId);
   }
 
-  /// Whether the group can't take the applicant: NONE, or why not.
+  /// Checks whether the group can accept the member: NONE, or the error.
   ///
-  /// @param before the member that it is or takes the place of; null if it is new
+  /// @param before the existing member that it replaces; null if it is new
   private ErrorCode unfit(
       @Nullable LiveGroup group, Applicant applicant, @Nullable LiveMember before) {
     LiveMember candidate = applicant.member("", applicant.protocols(), false);
@@ -217,7 +217,7 @@ public final class JoinGroup {
     again(group, member, applicant, member.id);
     rebalances.begin(
         group,
-        applicant.reason(changed ? "a member changed what it says" : "the leader joined again"));
+        applicant.reason(changed ? "a member changed its metadata" : "the leader rejoined"));
     rebalances.proceed(group);
   }
 
@@ -247,14 +247,13 @@ public final class JoinGroup {
       resume(group, member, applicant, before.id, renamed);
     } else {
       group.changes.joined(member.name());
-      rebalances.begin(group, applicant.reason("a static member came back"));
+      rebalances.begin(group, applicant.reason("a static member rejoined"));
       rebalances.proceed(group);
     }
   }
 
-  /// Whether a member that has come back leaves everything as it was: the same protocol is chosen,
-  /// and it reads the same topics. The rest of what it says may differ, such as the partitions that
-  /// it owned before.
+  /// Whether a static member can rejoin without a rebalance: the same protocol is selected, and it
+  /// subscribes to the same topics. Other metadata, such as its owned partitions, may differ.
   private static boolean isUnchanged(
       LiveGroup group, LiveMember member, ClassicGroup stored, ClassicGroupMember was) {
     String leader = stored.leader();
@@ -288,7 +287,7 @@ public final class JoinGroup {
     }
     member.touch();
     if (next == null) {
-      rebalances.begin(group, "a static member came back and could not be stored");
+      rebalances.begin(group, "a static member rejoined and its new id could not be stored");
     }
   }
 

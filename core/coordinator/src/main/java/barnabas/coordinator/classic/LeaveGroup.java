@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Answers LeaveGroup, of a member itself or of an administrator for several (KIP-345). Owned by
-/// the coordinator's loop.
+/// Handles LeaveGroup, sent by a member itself or by an admin client for several members (KIP-345).
+/// Owned by the coordinator's loop.
 public final class LeaveGroup {
   private static final int FIRST_WITH_MEMBERS = 3;
 

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a classic group that is not stored: its members with their sessions and parked
-/// requests. Owned by its coordinator's loop. Exists while the group has members.
+/// The in-memory state of a classic group: its members with their sessions and delayed requests.
+/// Owned by its coordinator's loop. Exists while the group has members.
 ///
-/// Unless a rebalance is under way, its members are those of the stored group.
+/// Except during a rebalance, its members are those of the stored group.
 public final class LiveGroup {
   public final String id;
   public final String protocolType;
@@ -42,18 +42,17 @@ public final class LiveGroup {
   /// The rebalance that is under way; null if there is none. Written by [Rebalances].
   @Nullable Rebalance rebalance;
 
-  /// Fires when members have had time enough to ask for their assignment; null if none runs.
-  /// Written by [Rebalances].
+  /// The timeout for the members' SyncGroup requests; null if not running. Written by [Rebalances].
   Loop.@Nullable Timer syncTimer;
 
   /// How many rebalances it has begun since it got its first member. Written by [Rebalances].
   int rebalances;
 
-  /// Which members joined and left since the last generation. Begun anew by [RebalanceLog].
+  /// Which members joined and left since the last generation. Reset by [RebalanceLog].
   MembershipChanges changes = new MembershipChanges();
 
-  /// The generation that the leader has yet to assign, with what is to be said of it then. Written
-  /// by [RebalanceLog].
+  /// The generation that awaits the leader's assignment, with the text to log for it. Written by
+  /// [RebalanceLog].
   RebalanceLog.@Nullable Untold untold;
 
   final OwedAnswers owed = new OwedAnswers();
@@ -96,14 +95,14 @@ public final class LiveGroup {
     return rebalances;
   }
 
-  /// The member id behind a static member's name; null if there is none.
+  /// The member id of a static member; null if there is none.
   @Nullable String memberIdOf(String instanceId) {
     return instances.get(instanceId);
   }
 
   void add(LiveMember member) {
     if (members.put(member.id, member) != null) {
-      throw new IllegalStateException("the member is there already");
+      throw new IllegalStateException("the member is already in the group");
     }
     if (member.instanceId != null) {
       instances.put(member.instanceId, member.id);
@@ -115,7 +114,7 @@ public final class LiveGroup {
 
   void remove(LiveMember member) {
     if (!members.remove(member.id, member)) {
-      throw new IllegalStateException("the member is not there");
+      throw new IllegalStateException("the member is not in the group");
     }
     if (member.instanceId != null) {
       instances.remove(member.instanceId, member.id);
@@ -154,7 +153,7 @@ public final class LiveGroup {
     return bytes;
   }
 
-  /// Whether all members, `except` one apart, speak one of these protocols.
+  /// Whether one of these protocols is supported by all members other than `except`.
   boolean speaksOneOf(List<ClassicProtocol> protocols, @Nullable LiveMember except) {
     int others = members.size() - (except == null ? 0 : 1);
     for (ClassicProtocol protocol : protocols) {
@@ -178,13 +177,13 @@ public final class LiveGroup {
     return longest;
   }
 
-  /// The protocol that all members speak and most prefer.
+  /// Selects the protocol that all members support and most prefer.
   String vote(LiveMember leader) {
     return vote(members.values(), leader);
   }
 
-  /// The protocol that all members speak and most prefer; between equals the leader's preference.
-  /// Each member votes for the first of its own that all speak.
+  /// Selects the protocol that all members support and most prefer; the leader's preference breaks
+  /// ties. Each member votes for the first of its protocols that all support.
   public static String vote(Collection<LiveMember> members, LiveMember leader) {
     Map<String, Integer> speaking = new HashMap<>();
     for (LiveMember member : members) {
@@ -209,12 +208,12 @@ public final class LiveGroup {
       }
     }
     if (chosen == null) {
-      throw new IllegalStateException("members without a protocol in common");
+      throw new IllegalStateException("the members have no protocol in common");
     }
     return chosen;
   }
 
-  /// Which topics its members subscribe to: any topic, if a member's metadata is no subscription.
+  /// The topics that the members subscribe to; all topics if a member's metadata cannot be parsed.
   public Predicate<String> subscribedTopics() {
     SortedSet<String> topics = new TreeSet<>();
     for (LiveMember member : members.values()) {

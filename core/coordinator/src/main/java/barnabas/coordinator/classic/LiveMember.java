@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A member with its session and its parked requests. Owned by its [LiveGroup].
+/// The in-memory state of a classic member: its session and its delayed JoinGroup or SyncGroup.
+/// Owned by its [LiveGroup].
 public final class LiveMember {
   /// An upper estimate of a member's bytes in a stored group, without strings and buffers.
   private static final int FIXED_BYTES = 64;
@@ -73,7 +74,7 @@ public final class LiveMember {
     return instanceId != null;
   }
 
-  /// Gives it its session. It has one while it is in a group.
+  /// Sets its session, which it has while it is in a group.
   void begin(MemberSession begun) {
     session = begun;
   }
@@ -100,8 +101,7 @@ public final class LiveMember {
     return parkedJoin != null;
   }
 
-  /// The JoinGroup that waits for the others, which whoever takes it answers; null if there is
-  /// none.
+  /// Removes the delayed JoinGroup, which the caller must answer; null if there is none.
   @Nullable ParkedJoin takeJoin() {
     ParkedJoin join = parkedJoin;
     parkedJoin = null;
@@ -113,8 +113,7 @@ public final class LiveMember {
     parkedSync = sync;
   }
 
-  /// The SyncGroup that waits for the leader's, which whoever takes it answers; null if there is
-  /// none.
+  /// Removes the delayed SyncGroup, which the caller must answer; null if there is none.
   @Nullable Consumer<SyncGroupResponse> takeSync() {
     Consumer<SyncGroupResponse> sync = parkedSync;
     parkedSync = null;

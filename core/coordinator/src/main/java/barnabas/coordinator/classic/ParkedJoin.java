@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A JoinGroup that has yet to be answered.
+/// A JoinGroup request whose response is delayed.
 ///
-/// @param version the version of its request, which its answer is written in
+/// @param version the version of the request and its response
 public record ParkedJoin(short version, Consumer<JoinGroupResponse> answer) {
   private static final short FIRST_NULLABLE_PROTOCOL = 7;
 
@@ -21,9 +21,9 @@ public record ParkedJoin(short version, Consumer<JoinGroupResponse> answer) {
         .withMembers(leads ? members(group) : List.of());
   }
 
-  /// A static member is back in the generation in force, under a new id (KIP-345). It is not to
-  /// assign even if it leads, since nothing has changed: from version 9 on it is told so (KIP-814),
-  /// before that it is told that somebody else leads.
+  /// The response for a static member that rejoined the current generation under a new id
+  /// (KIP-345). It must not run the assignor even if it is the leader. From version 9 on the
+  /// response says so (KIP-814); earlier versions name a different leader.
   JoinGroupResponse rejoined(
       ClassicGroup group, String memberId, String oldLeader, boolean canSkip) {
     if (!canSkip) {

@@ -9,11 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Member ids that were handed out and have not come back yet (KIP-394). Owned by the coordinator's
-/// loop. Never stored: whoever comes back after a failover is handed another.
+/// Member ids that were issued but not yet used in a JoinGroup (KIP-394). Owned by the
+/// coordinator's loop. Never stored: after a failover the client gets a new id.
 ///
-/// Bounded, since anybody can ask for ids without end: they expire, and beyond [#COUNT_MAX] the
-/// oldest gives way. Its client is told that it is unknown, and asks again.
+/// Bounded, since clients can request any number of ids: they expire, and above [#COUNT_MAX] the
+/// oldest is evicted. Its client gets UNKNOWN_MEMBER_ID and asks again.
 public final class PendingMembers {
   static final int COUNT_MAX = 10_000;
   static final int EXPIRY_MS = 30_000;
@@ -105,6 +105,6 @@ public final class PendingMembers {
     remove(ticket.groupId, ticket.memberId);
   }
 
-  /// An id and when it was handed out.
+  /// A member id with the time at which it was issued.
   private record Ticket(String groupId, String memberId, long atNanos) {}
 }

@@ -8,10 +8,10 @@ final class Rebalance {
   /// The arrivals at a new group; null where there were members before.
   @Nullable Arrivals arrivals;
 
-  /// When it ends whoever is missing, by the loop's monotonic clock.
+  /// The deadline for missing members, by the loop's monotonic clock.
   long endsNanos;
 
-  /// Until when it waits for those who were just handed a member id; 0 while others are missing.
+  /// The deadline for clients that were just given a member id; 0 while other members are missing.
   long holdsUntilNanos;
 
   /// Fires at the next moment when something may be due; null if none runs.

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes one line for each rebalance of a classic group, into the log and the history. It does so
-/// when the leader has assigned, since only then it is known which partitions move. Owned by the
-/// coordinator's loop.
+/// Writes one line for each rebalance of a classic group to the log and the [RebalanceHistory]. It
+/// waits for the leader's assignment, which shows which partitions move. Owned by the coordinator's
+/// loop.
 public final class RebalanceLog {
   private static final Logger LOG = LoggerFactory.getLogger(RebalanceLog.class);
 
@@ -58,7 +58,7 @@ public final class RebalanceLog {
     }
   }
 
-  /// Who reads each partition.
+  /// The owner of each partition.
   private SortedMap<PartitionId, String> readers(LiveGroup group, ClassicGroup generation) {
     SortedMap<PartitionId, String> readers = new TreeMap<>();
     if (group.hasConsumers()) {
@@ -93,9 +93,9 @@ public final class RebalanceLog {
             words);
   }
 
-  /// A generation whose line is yet to be written.
+  /// A generation that has not been logged yet.
   ///
-  /// @param words who came and went, and why
-  /// @param had who read each partition before
+  /// @param words the members that joined and left, and why
+  /// @param had the previous owner of each partition
   record Untold(ClassicGroup generation, String words, SortedMap<PartitionId, String> had) {}
 }

@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Rebalances: waits for the members of a group to join, then makes them its next generation. Owned
-/// by the coordinator's loop.
+/// Runs the join phase of classic rebalances: waits for a group's members to join, then stores the
+/// next generation. Owned by the coordinator's loop.
 ///
-/// A new group waits as [Arrivals] says. Any other waits until all of its members have joined, at
-/// most for the longest of their rebalance timeouts; then whoever is missing is out, except static
-/// members, whom only their session ends (KIP-345).
+/// A new group waits as described in [Arrivals]. Any other group waits until all members have
+/// joined, at most for their longest rebalance timeout. Missing members are then removed, except
+/// static members, which only a session timeout removes (KIP-345).
 public final class Rebalances {
   private static final Logger LOG = LoggerFactory.getLogger(Rebalances.class);
 
   /// How long a rebalance that is complete waits for those who were just handed a member id.
   static final int PENDING_WAIT_MS = 500;
 
-  /// When to try again after the log has refused a generation.
+  /// The backoff after the log has rejected a generation.
   static final int RETRY_MS = 1_000;
 
-  /// How long a member that was in no generation yet may wait in a rebalance (KAFKA-7610): its
-  /// client may have gone, and come back as somebody else.
+  /// How long a new member may wait in a rebalance (KAFKA-7610). Its client may have disconnected
+  /// and rejoined under another id.
   private static final int NEWCOMER_WAIT_MS = 300_000;
 
   private final CoordinatorContext context;
@@ -67,7 +67,7 @@ public final class Rebalances {
       return;
     }
     LOG.debug(
-        "{}: group {} rebalances: {}",
+        "{}: group {} starts a rebalance: {}",
         context.name(),
         MembershipChanges.printable(group.id),
         reason);
@@ -123,7 +123,7 @@ public final class Rebalances {
   private void logWait(LiveGroup group, long dueMs) {
     if (LOG.isDebugEnabled()) {
       LOG.debug(
-          "{}: group {} waits for joins for {} ms at most; {} of {} members have joined",
+          "{}: group {} waits up to {} ms for members to join; {} of {} have joined",
           context.name(),
           MembershipChanges.printable(group.id),
           dueMs,
@@ -191,7 +191,7 @@ public final class Rebalances {
   private void complete(LiveGroup group, Rebalance rebalance) {
     for (LiveMember member : List.copyOf(group.members())) {
       if (!member.hasJoined() && !member.isStatic()) {
-        group.changes.lost(member.name(), "did not join again in time");
+        group.changes.lost(member.name(), "did not rejoin within the rebalance timeout");
         remove(group, member);
       }
     }
@@ -229,7 +229,7 @@ public final class Rebalances {
     return null;
   }
 
-  /// All members are gone.
+  /// Completes the rebalance of a group that has no members left.
   private void disband(LiveGroup group, Rebalance rebalance) {
     ClassicGroup stored = context.stored().group(group.id);
     if (stored == null || stored.members().isEmpty()) {
@@ -247,7 +247,7 @@ public final class Rebalances {
     }
   }
 
-  /// All members that are to be in the next generation are there.
+  /// Stores the next generation and answers the members that joined.
   private void generate(LiveGroup group, Rebalance rebalance, LiveMember leader) {
     ClassicGroup stored = context.stored().group(group.id);
     String protocol = group.vote(leader);
@@ -305,19 +305,19 @@ public final class Rebalances {
     List<LiveMember> late = new ArrayList<>();
     for (LiveMember member : List.copyOf(group.members())) {
       if (!member.isSynced()) {
-        group.changes.lost(member.name(), "did not ask for its assignment in time");
+        group.changes.lost(member.name(), "did not send SyncGroup within the rebalance timeout");
         remove(group, member);
         late.add(member);
       }
     }
     if (!late.isEmpty()) {
-      begin(group, "members did not ask for their assignments");
+      begin(group, "members did not send SyncGroup in time");
       late.forEach(member -> answer(member, ErrorCode.UNKNOWN_MEMBER_ID));
     }
   }
 
-  /// Waits again after the log refused a generation. Members were told, and may join again. Those
-  /// that were in no generation yet may not know their member ids, and start over.
+  /// Restarts the wait after the log rejected a generation. The members got an error and may
+  /// rejoin. New members may not know their member ids, so they are removed and start over.
   private void retry(LiveGroup group, Rebalance rebalance) {
     if (!groups.isCurrent(group)) {
       return;
@@ -334,7 +334,7 @@ public final class Rebalances {
       return;
     }
     LOG.debug(
-        "{}: group {}: its log refused the generation",
+        "{}: group {}: failed to store the new generation",
         context.name(),
         MembershipChanges.printable(group.id));
     prolong(group, rebalance);
@@ -385,7 +385,7 @@ public final class Rebalances {
     @Override
     public @Nullable String excuse() {
       return group.owed.any() || (member.isWaiting() && member.isSettled())
-          ? "is silent, but waits for an answer of ours: it stays"
+          ? "is kept despite its session timeout: it is waiting for a response"
           : null;
     }
 
@@ -405,11 +405,11 @@ public final class Rebalances {
     public boolean expired() {
       String why =
           member.isWaiting()
-              ? "waited in vain for " + NEWCOMER_WAIT_MS + " ms"
-              : "silent for its session timeout of " + member.sessionTimeoutMs + " ms";
+              ? "timed out in the join phase after " + NEWCOMER_WAIT_MS + " ms"
+              : "no heartbeat within its session timeout of " + member.sessionTimeoutMs + " ms";
       group.changes.lost(member.name(), why);
       without(
-          group, member, ErrorCode.UNKNOWN_MEMBER_ID, "the session of " + member.name() + " ended");
+          group, member, ErrorCode.UNKNOWN_MEMBER_ID, "the session of " + member.name() + " expired");
       return true;
     }
   }

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers SyncGroup: waits for the leader's, stores its assignments, then answers all members.
-/// Owned by the coordinator's loop.
+/// Handles SyncGroup: waits for the leader's request, stores its assignments, then responds to all
+/// members. Owned by the coordinator's loop.
 public final class SyncGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SyncGroup.class);
 
@@ -59,7 +59,7 @@ public final class SyncGroup {
     return SyncGroupResponse.DEFAULT.withErrorCode(code.code());
   }
 
-  /// KIP-559: a member may say what it believes to take part in.
+  /// KIP-559: a member may send the protocol type and name that it expects.
   private static boolean contradicts(SyncGroupRequest request, ClassicGroup stored) {
     String type = request.protocolType();
     String name = request.protocolName();
@@ -158,7 +158,7 @@ public final class SyncGroup {
   private static SyncGroupResponse assignment(ClassicGroup group, String memberId) {
     ClassicGroupMember member = group.member(memberId);
     if (member == null) {
-      throw new IllegalStateException("a member without an assignment");
+      throw new IllegalStateException("the member is not in the stored generation");
     }
     return SyncGroupResponse.DEFAULT
         .withProtocolType(group.protocolType())

@@ -1,13 +1,12 @@
-/// The classic protocol of groups: JoinGroup, SyncGroup, Heartbeat and LeaveGroup have a class
-/// each.
+/// The classic group protocol, with one class each for JoinGroup, SyncGroup, Heartbeat and
+/// LeaveGroup. Start with [Rebalances], which takes a group from one generation to the next.
 ///
-/// A group has two parts. Its generation, with members and assignments, is stored: it changes by a
-/// [GenerationCommand]. What it waits for (who has asked to join, whose session runs, which request
-/// is parked) is a [LiveGroup]: it is never stored, and ends with the leadership. [Rebalances]
-/// takes it from one generation to the next.
+/// A group has two parts. Its generation, with members and assignments, is stored and changed by a
+/// [GenerationCommand]. Its transient state (joining members, sessions, delayed requests) is a
+/// [LiveGroup], which is never stored and is lost with the leadership.
 ///
-/// Unlike Kafka, a generation is stored as soon as its members are known, before the leader assigns
-/// (see `unassigned` in `Offsets.data`). So no number of a generation is ever given out twice, not
-/// even across a crash, and what a stale member holds can't be mistaken for what is in force.
+/// Unlike in Kafka, a generation is stored as soon as its members are known, before the leader
+/// assigns (see `unassigned` in `Offsets.data`). So a generation id is never reused, even after a
+/// crash, and a stale member's generation cannot be mistaken for the current one.
 @org.jspecify.annotations.NullMarked
 package barnabas.coordinator.classic;

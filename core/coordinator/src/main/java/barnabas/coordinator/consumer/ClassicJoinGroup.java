@@ -20,8 +20,8 @@ import barnabas.wire.JoinGroupResponse;
 import barnabas.wire.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/// Lets members that speak the classic protocol join groups of the consumer protocol. Owned by the
-/// coordinator's loop. The answer comes at once: see [ClassicMembers].
+/// Handles JoinGroup from classic members of a consumer-protocol group. Owned by the coordinator's
+/// loop. The response does not wait for other members: see [ClassicMembers].
 public final class ClassicJoinGroup {
   private final CoordinatorContext context;
   private final ConsumerGroups groups;

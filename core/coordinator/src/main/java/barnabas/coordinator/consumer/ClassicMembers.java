@@ -30,13 +30,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Members that speak the classic protocol in groups of the consumer protocol, as while a group
-/// goes from one to the other (KIP-848, "Online migration"). Owned by the coordinator's loop.
+/// Handles classic members of a consumer-protocol group, as during a migration (KIP-848, "Online
+/// migration"). Owned by the coordinator's loop.
 ///
-/// To such a member the group looks like one whose leader is somebody else: its generation is its
-/// member epoch, JoinGroup says what it has and lets it go on by one step ([ClassicJoinGroup]),
-/// SyncGroup hands it what it is to read, and Heartbeat sends it back to JoinGroup when it can go
-/// on. Nothing waits for the others.
+/// To such a member the group looks like a classic group with another leader. Its generation is its
+/// member epoch. JoinGroup reports its owned partitions and advances its reconciliation by one step
+/// ([ClassicJoinGroup]), SyncGroup returns its assignment, and Heartbeat makes it rejoin when it
+/// can advance again. No request waits for other members.
 public final class ClassicMembers {
   static final String CONSUMER = "consumer";
 
@@ -156,8 +156,8 @@ public final class ClassicMembers {
         || (name != null && !name.equals(classic.protocols().getFirst().name()));
   }
 
-  /// Why somebody does not speak for a member of the classic protocol in its generation; NONE if it
-  /// does.
+  /// Checks that a request comes from a classic member with the right generation: NONE, or the
+  /// error.
   private static ErrorCode refusal(
       String groupId,
       ConsumerGroup group,
@@ -203,7 +203,7 @@ public final class ClassicMembers {
         });
   }
 
-  /// @param left takes the member's id and why it leaves, if it does
+  /// @param left receives the member's id and reason, if it leaves
   private ErrorCode outcome(
       String groupId,
       ConsumerGroup group,

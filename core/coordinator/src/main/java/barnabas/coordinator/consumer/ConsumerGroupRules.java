@@ -14,16 +14,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of the consumer protocol: what a join, a heartbeat or a leave changes in its group.
-/// The group's epoch and target assignment follow the members, and a member goes one step towards
-/// its target. Pure.
+/// The rules of the consumer protocol: how a join, heartbeat or leave changes a group. They update
+/// the group epoch and the target assignment, and advance a member one step towards its target.
+/// Pure.
 public final class ConsumerGroupRules {
   private final TargetAssignments targets;
 
-  /// What a decision depends on beside the group.
+  /// The inputs of a decision other than the group.
   ///
-  /// @param topicsChanged whether topics may have changed since the group last looked
-  /// @param assignmentMs the shortest time between two assignments of a large group
+  /// @param topicsChanged whether topics may have changed since the group was last checked
+  /// @param assignmentMs the minimum interval between two assignments of a large group
   /// @param nowMs the wall clock
   public record Circumstances(boolean topicsChanged, int assignmentMs, long nowMs) {}
 
@@ -92,8 +92,8 @@ public final class ConsumerGroupRules {
         : null;
   }
 
-  /// Whether another may take a static member's place: it has said that it will be back, or speaks
-  /// the classic protocol, in which that can't be said.
+  /// Whether a static member may be replaced: it has left temporarily, or it uses the classic
+  /// protocol, which cannot announce that.
   public static boolean isReleased(ConsumerGroup group, String memberId) {
     ConsumerGroupMember member = group.members().get(memberId);
     return group.currentAssignment(memberId).epoch() == CurrentAssignment.AWAY
@@ -151,10 +151,9 @@ public final class ConsumerGroupRules {
             "Member " + memberId + " is not a member of group " + groupId + ".");
   }
 
-  /// Does what follows from a heartbeat that is not refused.
+  /// Applies a valid heartbeat.
   ///
-  /// @param owned what the member is known to read: what it says, or said last; null if it never
-  ///   did
+  /// @param owned the partitions that the member last reported as owned; null if it never did
   public void hear(
       Draft draft,
       MemberHeartbeat heartbeat,
@@ -204,9 +203,9 @@ public final class ConsumerGroupRules {
     }
   }
 
-  /// Does what follows when a member of the classic protocol joins, for the first time or again.
+  /// Applies the JoinGroup of a new or rejoining classic member.
   ///
-  /// @param owned what it reads; nobody else's partitions among them count
+  /// @param owned its owned partitions; those assigned to other members are ignored
   public void hearClassic(
       Draft draft,
       String id,
@@ -267,7 +266,7 @@ public final class ConsumerGroupRules {
     targets.raiseEpoch(draft, nowMs);
   }
 
-  /// A static member leaves for a while: it keeps its partitions until its session ends.
+  /// A static member leaves temporarily: it keeps its partitions until its session expires.
   public static void stepAside(Draft draft, String memberId) {
     store(draft, memberId, draft.group().currentAssignment(memberId).away());
   }

@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The groups of the consumer protocol of one coordinator that have members. Submits commands for
-/// them, and keeps sessions and timers in step with the stored state. Owned by the coordinator's
-/// loop.
+/// The live consumer-protocol groups of one coordinator. Submits their commands, and keeps sessions
+/// and timers consistent with the stored state. Owned by the coordinator's loop.
 public final class ConsumerGroups {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
 
@@ -73,12 +72,12 @@ public final class ConsumerGroups {
     return groups.size();
   }
 
-  /// Submits a command for a group, and updates sessions and timers after it.
+  /// Submits a command for a group, then updates sessions and timers.
   ///
-  /// @param answer hears once that is committed
-  /// @param refused makes the answer if there is none
-  /// @param note notes in the group's changes why it changes, before its line is logged
-  /// @return what came of it, perhaps not committed yet; null if the command was refused
+  /// @param answer called once the command is committed
+  /// @param refused builds the response if the command fails
+  /// @param note records the reason for the change, before it is logged
+  /// @return the result, possibly not committed yet; null if the command was rejected
   <A> @Nullable GroupChange<A> submit(
       LiveConsumerGroup group,
       GroupCommand<GroupChange<A>> command,
@@ -221,7 +220,7 @@ public final class ConsumerGroups {
     return MembershipChanges.name(memberId, member == null ? null : member.instanceId());
   }
 
-  /// Makes a group a classic one if nobody in it speaks the consumer protocol any more.
+  /// Downgrades a group if none of its members uses the consumer protocol any more.
   void goBackIfDue(LiveConsumerGroup group) {
     ConsumerGroup before = context.stored().consumer(group.id);
     if (downgrade.isDue(before)) {

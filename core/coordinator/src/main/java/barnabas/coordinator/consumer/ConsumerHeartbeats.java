@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Members of groups of the consumer protocol join, stay and leave: all by heartbeats (KIP-848).
-/// Owned by the coordinator's loop.
+/// Handles ConsumerGroupHeartbeat, with which members join, stay in and leave a consumer-protocol
+/// group (KIP-848). Owned by the coordinator's loop.
 public final class ConsumerHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerHeartbeats.class);
 
@@ -141,7 +141,7 @@ public final class ConsumerHeartbeats {
     int membersMax = context.settings().consumer().membersMax();
     Refusal refusal = groups.rules().refusal(group.id, draft.group(), heartbeat, membersMax);
     if (refusal == null && joins && !hasRoomFor(group.id, heartbeat)) {
-      refusal = new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The groups' memory is full.");
+      refusal = new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The coordinator's memory limit for groups has been reached.");
     }
     if (refusal != null) {
       return GroupChange.none(before, refused(refusal));
@@ -165,8 +165,8 @@ public final class ConsumerHeartbeats {
             || context.memory().hasRoomToStore(StoredSize.ofGroup(groupId)));
   }
 
-  /// What the member is known to read. That nothing has changed since it said so last counts only
-  /// after a while: it may have begun to read what it was handed meanwhile, and not said so yet.
+  /// The partitions that the member is known to own. Its last report is trusted only after a
+  /// heartbeat interval: it may have started on a new partition and not reported that yet.
   private @Nullable SortedSet<PartitionId> owned(
       LiveConsumerGroup group, MemberHeartbeat heartbeat) {
     LiveConsumer member = group.members.get(heartbeat.memberId());
@@ -190,7 +190,7 @@ public final class ConsumerHeartbeats {
       group.changes.joined(MembershipChanges.name(heartbeat.memberId(), heartbeat.instanceId()));
       group.changes.began("a member joined");
     } else if (is != null && !is.equals(was)) {
-      group.changes.began("a member wants something else");
+      group.changes.began("a member changed its subscription or settings");
     } else {
       group.changes.began("topics changed");
     }

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks heartbeat requests of the consumer protocol, and reads them.
+/// Validates and parses ConsumerGroupHeartbeat requests.
 final class ConsumerRequests {
   private static final int FIRST_WITH_OWN_MEMBER_ID = 1;
   private static final int LEAVES = -1;

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Timeouts of members of the consumer protocol: a member is removed if it is silent for too long,
-/// or does not revoke partitions in time. Owned by the coordinator's loop.
+/// The timeouts of members of consumer-protocol groups: a member is removed if its session expires
+/// or it does not revoke partitions in time. Owned by the coordinator's loop.
 final class ConsumerSessions {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerSessions.class);
 
-  /// When to try again what the log has refused.
+  /// The backoff after the log has rejected a removal.
   private static final int RETRY_MS = 1_000;
 
   private final CoordinatorContext context;
   private final Removal removal;
 
-  /// Removes a member that took too long.
+  /// Removes a member that has timed out.
   interface Removal {
     /// @param why what it did not do
     /// @param reason why the group changes
@@ -48,7 +48,7 @@ final class ConsumerSessions {
     } else if (member.duty == null) {
       member.dutySinceNanos = context.loop().nanos();
       int timeoutMs = rebalanceTimeoutMs(group, member.id);
-      log(group, member.id, "is to give up partitions within " + timeoutMs + " ms");
+      log(group, member.id, "must revoke partitions within " + timeoutMs + " ms");
       member.duty = context.loop().after(timeoutMs, () -> failed(group, member));
     }
   }
@@ -78,8 +78,8 @@ final class ConsumerSessions {
   private void failed(LiveConsumerGroup group, LiveConsumer member) {
     member.duty = null;
     int timeoutMs = rebalanceTimeoutMs(group, member.id);
-    String why = "did not do its part of a rebalance within " + timeoutMs + " ms";
-    String reason = name(group, member.id) + " held up a rebalance";
+    String why = "did not complete its rebalance within " + timeoutMs + " ms";
+    String reason = name(group, member.id) + " exceeded its rebalance timeout";
     if (!removal.remove(group, member, why, reason)) {
       member.duty = context.loop().after(RETRY_MS, () -> failed(group, member));
     }
@@ -131,7 +131,7 @@ final class ConsumerSessions {
     @Override
     public @Nullable String excuse() {
       return group.owed.any()
-          ? "is silent, but answers to the group wait for its log: it stays"
+          ? "is kept despite its session timeout: responses to the group are waiting for a commit"
           : null;
     }
 
@@ -143,8 +143,8 @@ final class ConsumerSessions {
     @Override
     public boolean expired() {
       LiveConsumer member = group.members.get(id);
-      String why = "silent for its session timeout of " + timeoutMs() + " ms";
-      String reason = "the session of " + name(group, id) + " ended";
+      String why = "no heartbeat within its session timeout of " + timeoutMs() + " ms";
+      String reason = "the session of " + name(group, id) + " expired";
       return member == null || removal.remove(group, member, why, reason);
     }
   }

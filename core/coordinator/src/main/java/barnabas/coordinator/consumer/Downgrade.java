@@ -20,9 +20,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes a group back to the classic protocol when the last member that uses the consumer protocol
-/// leaves (KIP-848, "Online migration"). Members keep their partitions. Owned by the coordinator's
-/// loop.
+/// Converts a group back to the classic protocol when its last consumer-protocol member leaves
+/// (KIP-848, "Online migration"). Members keep their partitions. Owned by the coordinator's loop.
 public final class Downgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Downgrade.class);
 
@@ -44,10 +43,10 @@ public final class Downgrade {
         && group.members().values().stream().allMatch(ConsumerGroupMember::isClassic);
   }
 
-  /// Makes a group a classic one in the generation of its epoch. It is stored without a leader, so
-  /// that the next coordinator knows of the rebalance that is due.
+  /// Converts a group to a classic one whose generation is the group epoch. It is stored without a
+  /// leader, so that the next coordinator knows that a rebalance is due.
   ///
-  /// @param remaining the group without those who go
+  /// @param remaining the group without the leaving members
   <A> Decision<GroupEvent, GroupChange<A>> decide(
       StoredGroups stored, String groupId, ConsumerGroup remaining, A answer) {
     ConsumerGroup before = stored.consumer(groupId);
@@ -94,7 +93,7 @@ public final class Downgrade {
   private static LiveMember member(String id, ConsumerGroupMember member) {
     ConsumerGroupMember.ClassicMember classic = member.classic();
     if (classic == null) {
-      throw new IllegalStateException("a member that does not speak the classic protocol");
+      throw new IllegalStateException("the member does not use the classic protocol");
     }
     return new LiveMember(
         id,
@@ -114,7 +113,7 @@ public final class Downgrade {
       MembershipChanges changes, String groupId, ConsumerGroup remaining, ClassicGroup stored) {
     int count = remaining.members().size();
     LOG.info(
-        "{}: group {} goes back to the classic protocol with {} members; {}",
+        "{}: group {} is downgraded to the classic protocol with {} members; {}",
         context.name(),
         MembershipChanges.printable(groupId),
         count,
@@ -126,13 +125,13 @@ public final class Downgrade {
             context.loop().wallMs(),
             stored.generation(),
             count,
-            "goes back to the classic protocol; " + changes.inWords());
+            "downgraded to the classic protocol; " + changes.inWords());
     LiveGroup classic = classicGroups.create(groupId, ClassicMembers.CONSUMER);
     for (LiveMember member : members(remaining)) {
       rebalances.add(classic, member);
       member.touch();
     }
     classic.assignedBytes(stored.assignedBytes());
-    rebalances.begin(classic, "the last member of the consumer protocol went");
+    rebalances.begin(classic, "the last member that used the consumer protocol left");
   }
 }

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a command for a group of the consumer protocol.
+/// The result of a command on a consumer-protocol group.
 ///
-/// @param events what happened to the group; none if it changed its protocol
-/// @param classic the group as one of the classic protocol, if it is one from now on
-/// @param answer what somebody is told once it is committed
+/// @param events the group's events; empty if it changed its protocol
+/// @param classic the classic group that replaces it, after a downgrade
+/// @param answer the response to send once the change is committed
 record GroupChange<A>(
     ConsumerGroup before,
     ConsumerGroup after,
@@ -32,7 +32,7 @@ record GroupChange<A>(
     return of(List.of(), groupId, draft, answer);
   }
 
-  /// The events of a draft happen, behind others.
+  /// The events of a draft, preceded by others.
   static <A> Decision<GroupEvent, GroupChange<A>> of(
       List<GroupEvent> first, String groupId, Draft draft, A answer) {
     List<GroupEvent> events = new ArrayList<>(first);

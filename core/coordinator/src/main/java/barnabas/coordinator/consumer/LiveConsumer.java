@@ -7,19 +7,20 @@ import barnabas.world.Loop;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a group of the consumer protocol with its session. Owned by its [LiveConsumerGroup].
+/// The in-memory state of a member of a consumer-protocol group: its session and rebalance timer.
+/// Owned by its [LiveConsumerGroup].
 final class LiveConsumer {
   final String id;
   final MemberSession session;
 
-  /// Fires when it has not done its part of a rebalance in time; null if it has nothing to do.
-  /// Written by [ConsumerSessions].
+  /// The rebalance timeout; null if the member has nothing to do. Written by [ConsumerSessions].
   Loop.@Nullable Timer duty;
 
   /// Since when it has partitions to give up, by the loop's monotonic clock.
   long dutySinceNanos;
 
-  /// What it said last that it reads; null if it has not said so since the groups were loaded.
+  /// The partitions that it last reported as owned; null if it has not done so since the groups
+  /// were loaded.
   @Nullable SortedSet<PartitionId> owned;
 
   LiveConsumer(String id, MemberSession session) {
@@ -27,7 +28,7 @@ final class LiveConsumer {
     this.session = session;
   }
 
-  /// Nobody waits for it any more.
+  /// Cancels its timers.
   void end() {
     session.end();
     Timers.cancel(duty);

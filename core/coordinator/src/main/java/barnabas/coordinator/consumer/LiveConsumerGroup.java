@@ -5,8 +5,8 @@ import barnabas.coordinator.membership.OwedAnswers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The part of a group of the consumer protocol that is not stored: its members' sessions and its
-/// latest changes. Owned by its coordinator's loop.
+/// The in-memory state of a consumer-protocol group: its members' sessions and its latest changes.
+/// Owned by its coordinator's loop.
 final class LiveConsumerGroup {
   final String id;
   final Map<String, LiveConsumer> members = new LinkedHashMap<>();

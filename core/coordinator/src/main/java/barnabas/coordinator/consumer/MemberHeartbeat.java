@@ -7,11 +7,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A heartbeat of a member. Null is what has not changed.
+/// A parsed ConsumerGroupHeartbeat request. Null fields are unchanged.
 ///
-/// @param epoch the member epoch that it holds; 0 to join
-/// @param rebalanceTimeoutMs −1 if it has not changed
-/// @param owned the partitions that it reads
+/// @param epoch the member epoch; 0 to join
+/// @param rebalanceTimeoutMs −1 if unchanged
+/// @param owned the partitions that the member owns
 public record MemberHeartbeat(
     String memberId,
     int epoch,

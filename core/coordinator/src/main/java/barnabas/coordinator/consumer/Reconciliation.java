@@ -9,21 +9,22 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A member's way to its target assignment (KIP-848, "Member epoch bump"). First it revokes the
-/// partitions that are not in its target. Once it has confirmed that, it gets the target epoch and
-/// those partitions of its target that are free. It gets the others as their owners revoke them.
+/// Reconciles a member with its target assignment (KIP-848, "Member epoch bump"). The member first
+/// revokes the partitions that are not in its target. Once it has acknowledged that, it gets the
+/// target epoch and the free partitions of its target. It gets the others as their owners revoke
+/// them.
 ///
-/// One thing is stricter than in Apache Kafka: a partition that was assigned to a member stays its
-/// own until the member confirms the revocation, even if its last heartbeat did not list the
-/// partition yet. The member could begin to read it while that heartbeat is under way.
+/// One rule is stricter than in Apache Kafka: an assigned partition belongs to the member until it
+/// acknowledges the revocation, even if its last heartbeat did not list the partition yet. The
+/// member could have started to read it while that heartbeat was in flight.
 final class Reconciliation {
   private Reconciliation() {}
 
-  /// The next step, possibly none.
+  /// Computes the next step, which may change nothing.
   ///
-  /// @param target what it is to read
-  /// @param free whether nobody else has a partition
-  /// @param owned what it says that it reads; null if it has never said so
+  /// @param target the member's target assignment
+  /// @param free whether a partition has no other owner
+  /// @param owned the partitions that the member reports as owned; null if it never has
   static CurrentAssignment step(
       CurrentAssignment now,
       int targetEpoch,

@@ -17,7 +17,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Target assignments: finds the topics that members subscribe to, and runs the group's assignor.
+/// Computes target assignments: resolves the members' subscriptions to topics, and runs the group's
+/// assignor.
 public final class TargetAssignments {
   private static final long HASH_SEED = 0xcbf29ce484222325L;
   private static final long HASH_FACTOR = 0x100000001b3L;

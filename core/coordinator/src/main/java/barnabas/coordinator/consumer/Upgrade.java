@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes a classic group to the consumer protocol when the first member that uses it joins
+/// Converts a classic group to the consumer protocol when the first member with that protocol joins
 /// (KIP-848, "Online migration"). Members keep their partitions. Owned by the coordinator's loop.
 final class Upgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
@@ -102,7 +102,7 @@ final class Upgrade {
   void follow(LiveGroup classic) {
     ConsumerGroup group = context.stored().consumer(classic.id);
     LOG.info(
-        "{}: group {} goes over to the consumer protocol with {} members of the classic one",
+        "{}: group {} is upgraded to the consumer protocol with {} classic members",
         context.name(),
         MembershipChanges.printable(classic.id),
         group.members().size() - 1);

@@ -1,17 +1,16 @@
-/// The consumer protocol of groups (KIP-848), and the way of a group from one protocol to the
-/// other.
+/// The consumer group protocol (KIP-848), and online migration between the two protocols.
 ///
-/// Three numbers carry the protocol. The *group epoch* grows when members, what they want to read,
-/// or the topics change. The *target epoch* says for which group epoch the assignor has decided who
-/// is to read what. The *member epoch* says how far a member has come on its way there. A member
-/// goes that way by itself ([Reconciliation]): it gives up what it is not to have, then takes what
-/// nobody else has any more. So a partition stands still only while it moves, and has one owner at
-/// most at any moment.
+/// Three epochs drive the protocol. The *group epoch* increases when members, subscriptions or
+/// topics change. The *target epoch* is the group epoch for which the assignor last computed the
+/// target assignment. The *member epoch* shows how far a member has converged on it. Each member
+/// converges independently ([Reconciliation]): it revokes the partitions that it must give up, then
+/// gets those that have no owner. So a partition pauses only while it moves, and never has more
+/// than one owner.
 ///
-/// [ConsumerGroupRules] decides what follows from a heartbeat. It is pure: it works on a draft of
-/// the group. [ConsumerGroups] has such decisions made on the newest state, and keeps sessions in
-/// step with it. [ConsumerHeartbeats] is the way in for members of this protocol,
-/// [ClassicJoinGroup] and [ClassicMembers] for those of the classic one. [Upgrade] and [Downgrade]
-/// change a group's protocol while it runs.
+/// Start with [ConsumerHeartbeats], the entry point for members of this protocol;
+/// [ClassicJoinGroup] and [ClassicMembers] serve classic members. [ConsumerGroupRules] decides the
+/// effect of a heartbeat; it is pure, and works on a draft of the group. [ConsumerGroups] submits
+/// these decisions on the latest state, and keeps sessions consistent with it. [Upgrade] and
+/// [Downgrade] change the protocol of a running group.
 @org.jspecify.annotations.NullMarked
 package barnabas.coordinator.consumer;

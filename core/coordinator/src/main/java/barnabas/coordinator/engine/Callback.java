@@ -3,15 +3,15 @@ package barnabas.coordinator.engine;
 import barnabas.wire.Refusal;
 import java.util.function.Consumer;
 
-/// Who waits for the answer to a command. Exactly one of the two is called, once, on the engine's
-/// loop, possibly before the call that handed the command in returns.
+/// Receives the result of a command. Exactly one method is called, once, on the engine's loop,
+/// possibly before the call that submitted the command returns.
 public interface Callback<A> {
 
   /// The command was decided, and all that the answer depends on is committed.
   void answered(A answer);
 
-  /// The command has no answer: it was not taken, or what it depended on was lost. In the second
-  /// case its events may still turn out to be committed.
+  /// The command was rejected, or the state that it depended on was lost. In the second case its
+  /// events may still turn out to be committed.
   void refused(Refusal refusal);
 
   /// A reply made of two functions.

@@ -5,39 +5,39 @@ import barnabas.wire.Refusal;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A coordinator of any kind, as the owner of its partition sees it. Owned by that partition's
-/// loop.
+/// The lifecycle of a group or transaction coordinator, driven by the owner of its partition. Owned
+/// by that partition's loop.
 public interface Coordinator {
-  /// Reads the state from the log. Meanwhile everything is refused with
-  /// COORDINATOR_LOAD_IN_PROGRESS.
+  /// Loads the state from the log. Meanwhile all requests get COORDINATOR_LOAD_IN_PROGRESS.
   ///
-  /// @param loaded hears null once requests are taken, or why not; nothing if [#lost] comes first
+  /// @param loaded called with null on success, or with the error; not called if [#lost] comes
+  ///     first
   void load(Consumer<@Nullable Refusal> loaded);
 
-  /// Whether the state is loaded and requests are taken.
+  /// Whether the state is loaded and requests are accepted.
   boolean isOpen();
 
-  /// Says that the log is committed up to `offset`: answers that waited for it leave.
+  /// Reports that the log is committed up to `offset`, which releases the responses that waited for
+  /// it.
   void committed(long offset);
 
   /// Says that a producer's marker was appended to the log, before `endOffset`.
   void marked(long producerId, boolean committed, long endOffset);
 
-  /// Says that this broker leads the partition no more, or that what was appended may be lost.
-  /// Everybody who waits is refused and all is forgotten, until [#load].
+  /// Reports that this broker no longer leads the partition, or that appended records may be lost.
+  /// All waiting requests fail and the state is dropped, until [#load].
   void lost(Refusal refusal);
 
-  /// The partition of an internal topic that a group or a transactional id belongs to. Tools
-  /// compute it too, so it is Kafka's: the absolute value of the name's hash, where the one that
-  /// has none is 0.
+  /// The partition of an internal topic for a group id or transactional id. Tools compute it too,
+  /// so it matches Kafka: the absolute value of the hash code, or 0 for `Integer.MIN_VALUE`.
   ///
-  /// @param partitions how many there are, 1 or more
+  /// @param partitions the partition count, 1 or more
   static int partitionFor(String key, int partitions) {
     int hash = key.hashCode();
     return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitions;
   }
 
-  /// The error code by which clients hear of a refusal by the log.
+  /// Maps an error of the log to the error code for clients.
   static ErrorCode errorOf(Refusal refusal) {
     return switch (refusal.code()) {
       case COORDINATOR_LOAD_IN_PROGRESS,
@@ -48,8 +48,7 @@ public interface Coordinator {
       case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, FENCED_LEADER_EPOCH ->
           ErrorCode.NOT_COORDINATOR;
       case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
-      // Everything else that a log may say passes: the client looks for its coordinator and
-      // retries.
+      // All other errors are transient: the client finds its coordinator again and retries.
       default -> ErrorCode.COORDINATOR_NOT_AVAILABLE;
     };
   }

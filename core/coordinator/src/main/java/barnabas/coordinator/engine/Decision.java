@@ -3,11 +3,12 @@ package barnabas.coordinator.engine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of a command.
+/// The result of deciding a command: events and a response.
 ///
-/// @param events what happens, in order, as one atomic batch; empty if nothing does
-/// @param answer what is answered once they are committed
-/// @param producer whose open transaction the events belong to; null if they count at once
+/// @param events appended in order as one atomic batch; empty if nothing changes
+/// @param answer the response to send once they are committed
+/// @param producer the producer whose open transaction the events belong to; null if not
+///     transactional
 public record Decision<E, A>(List<E> events, A answer, @Nullable ProducerIdentity producer) {
 
   public Decision {

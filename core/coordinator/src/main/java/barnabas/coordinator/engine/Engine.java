@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A [Machine] over an [EventLog]: decides each command on the newest state and holds its answer
-/// until that state is committed. Owned by the loop of its log; every method is called there.
+/// Runs a [Machine] over an [EventLog]: decides each command on the latest state, and holds its
+/// response until that state is committed. Owned by the loop of its log; every method is called
+/// there.
 ///
-/// A new engine knows nothing: [#load] it first. The owner of the log tells it how far the log is
-/// committed ([#committed]) and when what was appended is lost ([#lost]).
+/// Call [#load] first. The log's owner reports the high watermark ([#committed]) and the loss of
+/// appended records ([#lost]).
 ///
-/// @param <M> the machine
+/// @param <M> the state machine
 /// @param <E> its events
 public final class Engine<M extends Machine<E>, E> {
 
@@ -22,17 +23,17 @@ public final class Engine<M extends Machine<E>, E> {
       new Refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the state is being loaded");
 
   private static final Refusal LOST =
-      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the state was lost while deciding");
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the coordinator was unloaded while it processed the request");
 
   private static final Refusal CROWDED =
-      new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "too many answers wait to be committed");
+      new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "too many responses are waiting for a commit");
 
   private final M machine;
   private final EventLog<E> log;
   private final int heldMax;
   private final ArrayDeque<Held<?>> held = new ArrayDeque<>();
 
-  /// Why commands are refused; null while the state stands.
+  /// The error for all commands; null while the state is loaded.
   private @Nullable Refusal closed = LOADING;
 
   /// Counts losses and loads, so that what began before one is recognised as stale.
@@ -48,10 +49,10 @@ public final class Engine<M extends Machine<E>, E> {
     this.heldMax = heldMax;
   }
 
-  /// Rebuilds the state by reading the log from its start. Until that is done, commands are
-  /// refused.
+  /// Rebuilds the state by replaying the log from its start. Until then, commands are rejected.
   ///
-  /// @param loaded hears null once commands are taken, or why not; nothing if [#lost] comes first
+  /// @param loaded called with null on success, or with the error; not called if [#lost] comes
+  ///     first
   public void load(Consumer<@Nullable Refusal> loaded) {
     long began = ++term;
     refuseHeld(LOADING);
@@ -101,16 +102,16 @@ public final class Engine<M extends Machine<E>, E> {
         });
   }
 
-  /// The newest state, committed or not. Whoever tells somebody of it does so by [#submit].
+  /// The latest state, committed or not. Responses based on it must go through [#submit].
   public M state() {
     return machine;
   }
 
   /// Decides a command, appends its events and applies them, all before this call returns. The
-  /// callback hears the answer when everything that the state depended on is committed.
+  /// callback gets the response when all state that it depends on is committed.
   ///
-  /// @return the answer, perhaps not committed yet, for what is kept in step with the newest state;
-  ///   null if the command was refused, or its state lost before this call returned
+  /// @return the response, possibly not committed yet, for updating in-memory state; null if the
+  ///     command was rejected, or the state was lost before this call returned
   public <A> @Nullable A submit(
       MachineCommand<? super M, E, A> command, Callback<? super A> callback) {
     if (closed != null) {
@@ -134,14 +135,14 @@ public final class Engine<M extends Machine<E>, E> {
     return term == began ? decision.answer() : null;
   }
 
-  /// Says that the log is committed up to `offset`, which only rises, and releases the answers that
-  /// waited for it. While the state is not loaded nobody waits.
+  /// Reports that the log is committed up to `offset`, which never decreases, and releases the
+  /// responses that waited for it. Ignored while the state is not loaded.
   public void committed(long offset) {
     if (closed != null) {
       return;
     }
     if (offset < committedOffset) {
-      throw new IllegalStateException("committed up to " + offset + " after " + committedOffset);
+      throw new IllegalStateException("the committed offset went back to " + offset + " from " + committedOffset);
     }
     committedOffset = offset;
     while (!held.isEmpty() && held.getFirst().dependsOn() <= committedOffset) {
@@ -158,7 +159,7 @@ public final class Engine<M extends Machine<E>, E> {
     }
   }
 
-  /// The offset behind all that the newest state depends on.
+  /// The log end offset that the latest state depends on.
   public long endOffset() {
     return appendedOffset;
   }
@@ -172,7 +173,7 @@ public final class Engine<M extends Machine<E>, E> {
     refuseHeld(refusal);
   }
 
-  /// Whether commands are taken.
+  /// Whether commands are accepted.
   public boolean isOpen() {
     return closed == null;
   }
@@ -192,7 +193,7 @@ public final class Engine<M extends Machine<E>, E> {
         }
         if (endOffset <= appendedOffset) {
           throw new IllegalStateException(
-              "appended up to " + endOffset + " after " + appendedOffset);
+              "an append ended at offset " + endOffset + ", not after the previous end offset " + appendedOffset);
         }
         appendedOffset = endOffset;
         events.forEach(
@@ -223,7 +224,7 @@ public final class Engine<M extends Machine<E>, E> {
     refused.forEach(each -> each.callback().refused(refusal));
   }
 
-  /// An answer that waits until the log is committed up to `dependsOn`.
+  /// A response that waits until the log is committed up to `dependsOn`.
   private record Held<A>(long dependsOn, A answer, Callback<? super A> callback) {
     void release() {
       callback.answered(answer);

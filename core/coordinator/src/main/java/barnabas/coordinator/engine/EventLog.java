@@ -5,7 +5,7 @@ import barnabas.wire.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The log under an [Engine]. Owned by the engine's loop.
+/// The log to which an [Engine] appends its events. Owned by the engine's loop.
 public interface EventLog<E> {
 
   /// Appends events as one atomic batch: after a crash all of them are there or none.
@@ -23,7 +23,8 @@ public interface EventLog<E> {
     return false;
   }
 
-  /// Who hears a replay. Called on the engine's loop, possibly before [#replay] returns.
+  /// Receives the events of a replay. Called on the engine's loop, possibly before [#replay]
+  /// returns.
   interface Replay<E> {
 
     /// The next events, in order.
@@ -35,9 +36,9 @@ public interface EventLog<E> {
     /// The marker that ends a producer's transaction.
     void marked(long producerId, boolean committed);
 
-    /// All of them were given. Called once, last.
+    /// The replay is complete. Called once, last.
     ///
-    /// @param nextOffset the offset behind the last one
+    /// @param nextOffset the offset after the last event
     void done(long nextOffset);
 
     /// The log can't be read. Called once, last.

@@ -1,17 +1,18 @@
 package barnabas.coordinator.engine;
 
-/// The state that an [Engine] keeps. Owned by the engine; [MachineCommand]s read it and decide.
+/// The state machine that an [Engine] runs. Owned by the engine; [MachineCommand]s read it to make
+/// decisions.
 ///
-/// @param <E> what can happen to it; enough to rebuild the state
+/// @param <E> its events, from which the state can be rebuilt
 public interface Machine<E> {
 
   /// Changes the state by one event, live and at replay alike. Never refuses: an event happened.
   void apply(E event);
 
-  /// Takes an event of a producer's open transaction. It counts once [#marked] says so. Only a
-  /// machine whose commands name a producer gets any.
+  /// Applies an event of a producer's open transaction. It takes effect when [#marked] reports a
+  /// commit. Called only for machines whose commands name a producer.
   default void applyPending(long producerId, E event) {
-    throw new IllegalStateException("no event of this machine belongs to a transaction: " + event);
+    throw new IllegalStateException("this state machine has no transactional events: " + event);
   }
 
   /// Ends a producer's transaction: its pending events count from now on, or are dropped. It may

@@ -1,13 +1,13 @@
 package barnabas.coordinator.engine;
 
-/// What is asked of a [Machine]. It is decided where the newest state is, and nowhere else.
+/// A command for a [Machine]. It is decided only by the engine, on the latest state.
 ///
-/// @param <M> the machine that it is for
-/// @param <E> what may happen
-/// @param <A> what is answered
+/// @param <M> the state machine
+/// @param <E> its events
+/// @param <A> the response
 @FunctionalInterface
 public interface MachineCommand<M, E, A> {
 
-  /// Decides what comes of it on the machine as it is. Changes nothing.
+  /// Computes the events and the response from the current state. Changes nothing.
   Decision<E, A> decide(M machine);
 }

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A partition as the log of a state machine: each list of events is one batch. Owned by the
+/// An [EventLog] stored in a partition, with one record batch for each list of events. Owned by the
 /// partition's loop.
 public final class PartitionEvents<E> implements EventLog<E> {
   private static final int READ_BYTES_MAX = 1 << 20;
@@ -101,7 +101,7 @@ public final class PartitionEvents<E> implements EventLog<E> {
   }
 
   private static Refusal notLed(ErrorCode code) {
-    return new Refusal(code, "the partition is not led here");
+    return new Refusal(code, "this broker is not the partition's leader");
   }
 
   private void read(long offset, Replay<E> replay) {
@@ -111,7 +111,7 @@ public final class PartitionEvents<E> implements EventLog<E> {
           if (answer.error() != ErrorCode.NONE || answer.records().size() == 0) {
             answer.withoutRecords();
             replay.failed(
-                new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "nothing can be read at " + offset));
+                new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "cannot read the log at offset " + offset));
             return;
           }
           logs.load(
@@ -136,11 +136,11 @@ public final class PartitionEvents<E> implements EventLog<E> {
       replay.failed(
           new Refusal(
               ErrorCode.KAFKA_STORAGE_ERROR,
-              "behind offset " + next + ": " + unreadable.getMessage()));
+              "cannot parse the log from offset " + next + ": " + unreadable.getMessage()));
       return;
     }
     if (next == from) {
-      replay.failed(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "no whole batch at " + from));
+      replay.failed(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, "no complete batch at offset " + from));
     } else {
       replayFrom(next, replay);
     }

@@ -2,7 +2,7 @@ package barnabas.coordinator.engine;
 
 /// A producer id with its epoch.
 public record ProducerIdentity(long id, short epoch) {
-  /// What a producer has that has just started.
+  /// The identity of a producer that has none yet.
   public static final ProducerIdentity NONE = new ProducerIdentity(-1, (short) -1);
 
   @Override

@@ -5,7 +5,7 @@ import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// How the events of a state machine become records of its log, and come back from them.
+/// Converts the events of a state machine to and from log records.
 public interface RecordCodec<E> {
 
   /// An event as a record.
@@ -13,15 +13,15 @@ public interface RecordCodec<E> {
 
   /// The event that a record holds, or null if it is of a kind that is not known here.
   ///
-  /// @throws RuntimeException of the codec's own kind if the bytes make no sense
+  /// @throws RuntimeException of the codec's own kind if the bytes are malformed
   @Nullable E decode(ByteBuffer key, @Nullable ByteBuffer value);
 
-  /// A key or a value behind its version.
+  /// Encodes a key or value, prefixed with its version.
   static ByteBuffer bytes(short version, StoredRecord body) {
     return bytes(version, version, body);
   }
 
-  /// The same behind any number, such as the kind of a key.
+  /// Encodes it with another prefix, such as the type of a key.
   static ByteBuffer bytes(short prefix, short version, StoredRecord body) {
     Writer out = new Writer();
     out.int16(prefix);
@@ -29,6 +29,6 @@ public interface RecordCodec<E> {
     return out.toBuffer();
   }
 
-  /// A record's key and value; a null value takes away what the key names.
+  /// A record's key and value; a null value is a tombstone.
   record KeyValue(ByteBuffer key, @Nullable ByteBuffer value) {}
 }

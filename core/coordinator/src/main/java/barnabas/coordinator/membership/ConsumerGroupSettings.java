@@ -4,11 +4,11 @@ import barnabas.coordinator.assignment.Assignor;
 import java.util.List;
 import java.util.function.Function;
 
-/// The settings of groups of the consumer protocol, with Kafka's keys.
+/// The settings for consumer-protocol groups, with Kafka's keys.
 ///
-/// @param timeouts those of each group, as they are at that moment
+/// @param timeouts gives the current timeouts of a group
 /// @param membersMax `group.consumer.max.size`
-/// @param assignors `group.consumer.assignors`, the one that is taken without a preference first
+/// @param assignors `group.consumer.assignors`, the default first
 /// @param migration `group.consumer.migration.policy`
 public record ConsumerGroupSettings(
     Function<String, Timeouts> timeouts,
@@ -32,16 +32,15 @@ public record ConsumerGroupSettings(
     }
   }
 
-  /// How long members of a group may be silent, and how often they are assigned.
+  /// The session timeout and intervals of one group.
   ///
   /// @param sessionMs `consumer.session.timeout.ms`, or the broker's
-  ///   `group.consumer.session.timeout.ms`
+  ///     `group.consumer.session.timeout.ms`
   /// @param heartbeatMs `consumer.heartbeat.interval.ms`, or the broker's
-  ///   `group.consumer.heartbeat.interval.ms`: how often members that nothing changes for are heard
-  ///   of
+  ///     `group.consumer.heartbeat.interval.ms`: the heartbeat interval while the group is stable
   /// @param assignmentMs `consumer.assignment.interval.ms`, or the broker's
-  ///   `group.consumer.assignment.interval.ms`: the shortest time between two assignments of a
-  ///   large group
+  ///     `group.consumer.assignment.interval.ms`: the shortest time between two assignments of a
+  ///     large group
   public record Timeouts(int sessionMs, int heartbeatMs, int assignmentMs) {
     public static final Timeouts DEFAULT = new Timeouts(45_000, 5_000, 1_000);
 
@@ -52,7 +51,7 @@ public record ConsumerGroupSettings(
     }
   }
 
-  /// Which way a running group may go from one protocol to the other.
+  /// The directions in which a running group may change its protocol.
   public enum Migration {
     DISABLED,
     UPGRADE,

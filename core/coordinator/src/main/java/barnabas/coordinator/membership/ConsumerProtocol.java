@@ -20,14 +20,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Subscriptions and assignments in the bytes that consumers of the classic protocol exchange with
-/// each other. The broker reads and writes them where it has to know what consumers read.
+/// Parses and writes the subscriptions and assignments that consumers embed in the classic
+/// protocol. The broker does so only where it needs to know their topics or partitions.
 public final class ConsumerProtocol {
   private static final short VERSION_MAX = 3;
 
   private ConsumerProtocol() {}
 
-  /// A consumer's subscription; null if the bytes are none.
+  /// A consumer's subscription; null if the bytes cannot be parsed.
   public static @Nullable ConsumerProtocolSubscription subscription(ByteBuffer said) {
     try {
       Reader in = new Reader(said.duplicate());
@@ -115,9 +115,8 @@ public final class ConsumerProtocol {
     return !known || ones.equals(others);
   }
 
-  /// Adds the topics of one subscription; false if it is none. They are the beginning of every
-  /// version: the version as an int16, the number of topics as an int32, and for each its name
-  /// behind an int16 length.
+  /// Adds the topics of one subscription; false if it cannot be parsed. Every version starts with
+  /// an int16 version, an int32 topic count, and the names, each with an int16 length.
   public static boolean addTopics(ByteBuffer subscription, SortedSet<String> topics) {
     try {
       subscription.getShort();

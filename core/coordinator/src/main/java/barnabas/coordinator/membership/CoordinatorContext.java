@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What all parts of one group coordinator share: its stored groups behind their engine, its loop
-/// and its settings. Owned by that loop.
+/// The shared context of one group coordinator: the engine with its stored groups, the loop and the
+/// settings. Owned by that loop.
 ///
-/// @param name names the coordinator in logs
-/// @param history the rebalances that were logged lately
+/// @param name the coordinator's name in logs
+/// @param history its recent rebalances
 public record CoordinatorContext(
     String name,
     Loop loop,
@@ -31,16 +31,16 @@ public record CoordinatorContext(
 
   public static final long NANOS_PER_MS = 1_000_000;
 
-  /// The newest state, committed or not. What is answered from it goes through [#answer].
+  /// The latest state, committed or not. Responses based on it must go through [#answer].
   public StoredGroups stored() {
     return engine.state();
   }
 
-  /// Submits a command, which is decided on the newest state.
+  /// Submits a command, which is decided on the latest state.
   ///
-  /// @param answered hears the answer once it is committed
-  /// @param refused hears why there is none
-  /// @return the answer before it is committed; null if there is none
+  /// @param answered gets the response once it is committed
+  /// @param refused gets the error if the command fails
+  /// @return the response before it is committed; null if the command was rejected
   public <A> @Nullable A submit(
       GroupCommand<A> command, Consumer<? super A> answered, Consumer<ErrorCode> refused) {
     return engine.submit(

@@ -3,13 +3,13 @@ package barnabas.coordinator.membership;
 import barnabas.world.Loop;
 import org.jspecify.annotations.Nullable;
 
-/// A member's session: ends when the member is silent for too long. Owned by the member.
+/// A member's session, which expires if no heartbeat arrives in time. Owned by the member.
 ///
-/// It has one timer, which looks at the deadline when it fires and is set again; a sign of life
-/// only moves the deadline.
+/// A heartbeat only moves the deadline. The single timer checks the deadline when it fires, and
+/// reschedules itself.
 public final class MemberSession {
-  /// A look that comes this late shows that the broker itself had no time (a stopped process, a
-  /// paused machine), so that the member's silence says nothing: its heartbeats lie unread.
+  /// A timer that fires this late means that the broker was paused (a stopped process, a suspended
+  /// machine), so the member's heartbeats may be waiting unread.
   private static final long LATE_NANOS = 1_000 * CoordinatorContext.NANOS_PER_MS;
 
   /// When to try again if the member could not be removed.
@@ -20,18 +20,18 @@ public final class MemberSession {
   private long deadlineNanos;
   private Loop.@Nullable Timer timer;
 
-  /// Whose session it is.
+  /// The member that a session belongs to.
   public interface Owner {
 
-    /// How long the member may be silent.
+    /// The session timeout.
     int timeoutMs();
 
-    /// Why its silence says nothing at this moment, for the log; null if it does say something.
+    /// The reason not to expire the session right now, for the log; null if there is none.
     @Nullable String excuse();
 
-    /// The member stays although it was silent.
+    /// The member is kept despite the timeout.
     ///
-    /// @param why for the log, behind the member's name
+    /// @param why for the log, after the member's name
     void stays(String why);
 
     /// The member was silent for too long and is to be removed.
@@ -65,7 +65,7 @@ public final class MemberSession {
     }
   }
 
-  /// Nobody waits for the member any more.
+  /// Cancels the session's timer.
   public void end() {
     Timers.cancel(timer);
     timer = null;
@@ -80,7 +80,7 @@ public final class MemberSession {
     timer = null;
     long leftMs = Timers.untilMs(loop, deadlineNanos);
     if (loop.nanos() - dueNanos > LATE_NANOS) {
-      owner.stays("may be silent because this broker stood still; its session begins anew");
+      owner.stays("is kept because this broker was paused; its session timeout restarts");
       touch();
     } else if (leftMs > 0) {
       arm(Math.min(leftMs, owner.timeoutMs()));

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which members joined and left since a group's last generation, and why, for its line in the log.
-/// Owned by the live group. Bounded: the first few are named, the others counted.
+/// Collects the members that joined and left since a group's last generation, with the reasons, for
+/// the rebalance log line. Owned by the live group. Bounded: the first few are named, the rest are
+/// counted.
 public final class MembershipChanges {
   private static final int NAMED_MAX = 10;
   private static final int WORDS_MAX = 200;
@@ -38,7 +39,7 @@ public final class MembershipChanges {
   /// The changes as text.
   public String inWords() {
     return "began because "
-        + (reason.isEmpty() ? "of what was stored before" : printable(reason))
+        + (reason.isEmpty() ? "of state loaded from the log" : printable(reason))
         + joined.inWords()
         + left.inWords()
         + lost.inWords();
@@ -71,7 +72,7 @@ public final class MembershipChanges {
     return words.length() > WORDS_MAX ? clean.append('…').toString() : clean.toString();
   }
 
-  /// Names under one heading.
+  /// A bounded list of member names with a label, such as `joined`.
   private static final class Names {
     private final String heading;
     private final List<String> names = new ArrayList<>();

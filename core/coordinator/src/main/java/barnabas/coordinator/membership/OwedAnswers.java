@@ -2,8 +2,8 @@ package barnabas.coordinator.membership;
 
 import java.util.function.Consumer;
 
-/// Counts the answers to a group's members that wait for a commit. While there are any, no member's
-/// session ends, since it may be the one that waits. Owned by the live group.
+/// Counts the responses to a group's members that are waiting for a commit. While there are any, no
+/// session expires, since its member may be waiting for one. Owned by the live group.
 public final class OwedAnswers {
   private int count;
 

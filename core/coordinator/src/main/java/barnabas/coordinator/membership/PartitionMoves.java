@@ -15,12 +15,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Which partitions a rebalance moves, in words for the log. Bounded: the first few are named.
+/// Describes, for the log, which partitions a rebalance moves. Bounded: only the first few are
+/// named.
 ///
-/// @param moved as `topic-0..3,7 from one to other`
-/// @param count how many partitions there are
-/// @param unnamed how many of them `moved` leaves out
-/// @param of how many partitions the group reads
+/// @param moved in the form `topic-0..3,7 from one to other`
+/// @param count the number of moved partitions
+/// @param unnamed how many of them `moved` omits
+/// @param of the number of partitions assigned in the group
 public record PartitionMoves(List<String> moved, int count, int unnamed, int of) {
   private static final int NAMED_MAX = 10;
 
@@ -29,8 +30,8 @@ public record PartitionMoves(List<String> moved, int count, int unnamed, int of)
     return between(readers(before), readers(after), topics);
   }
 
-  /// @param had who read each partition, as logs name members
-  /// @param has who is to read it
+  /// @param had the previous owner of each partition, as logs name members
+  /// @param has the new owner
   public static PartitionMoves between(
       SortedMap<PartitionId, String> had,
       SortedMap<PartitionId, String> has,
@@ -85,16 +86,16 @@ public record PartitionMoves(List<String> moved, int count, int unnamed, int of)
 
   public String inWords() {
     if (count == 0) {
-      return "nothing moves";
+      return "no partitions moved";
     }
     String more = unnamed > 0 ? " and " + unnamed + " more" : "";
-    return "moves " + count + ", reads " + of + ": " + String.join(", ", moved) + more;
+    return "partitions moved " + count + ", assigned " + of + ": " + String.join(", ", moved) + more;
   }
 
-  /// Where partitions of a topic move from and to.
+  /// A topic with the old and the new owner of some of its partitions.
   private record Way(Uuid topicId, @Nullable String from, @Nullable String to) {}
 
-  /// Partitions that follow each other.
+  /// A range of consecutive partitions.
   private record Range(int first, int last) {
     String inWords() {
       return first == last ? "" + first : first + (last == first + 1 ? "," : "..") + last;

@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 
-/// The last rebalances of the groups of one coordinator, as they were logged. Owned by the
-/// coordinator's loop. Bounded: so many of each group, and so many characters of all together; the
-/// oldest go first. They are in memory only, and begin anew with the process.
+/// The recent rebalances of one coordinator's groups, as they were logged. Owned by the
+/// coordinator's loop. Bounded by a count per group and a total size, with the oldest evicted
+/// first. Kept in memory only, so a restart clears it.
 public final class RebalanceHistory {
   static final int OF_A_GROUP_MAX = 10;
   private static final int CHARS_MAX = 64 << 10;

@@ -1,4 +1,4 @@
-/// What the two protocols of groups share: settings, sessions, the answers that are owed to
-/// members, and what is logged of a rebalance.
+/// Code shared by both group protocols: settings, sessions, pending responses and rebalance
+/// logging. Start with [CoordinatorContext] and [MemberSession].
 @org.jspecify.annotations.NullMarked
 package barnabas.coordinator.membership;

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A group in one generation, as it is stored. Immutable.
+/// The stored state of a classic group in one generation. Immutable.
 ///
-/// @param protocolType what kind of members these are, such as `consumer`
-/// @param protocol what all members speak; null without members
-/// @param leader the member that assigns; null without members, and from a downgrade until its
-///   rebalance
-/// @param stateSinceMs the wall clock when it came to this state, −1 if unknown
+/// @param protocolType such as `consumer`
+/// @param protocol the selected protocol; null without members
+/// @param leader the member that computes the assignment; null without members, and between a
+///     downgrade and the next rebalance
+/// @param stateSinceMs wall-clock time of the last state change, −1 if unknown
 /// @param unassigned whether the leader has yet to assign
 public record ClassicGroup(
     String protocolType,
@@ -88,7 +88,7 @@ public record ClassicGroup(
     return unassigned ? GroupState.COMPLETING_REBALANCE : GroupState.STABLE;
   }
 
-  /// The generation behind `generation`: never negative.
+  /// The generation after `generation`; never negative.
   public static int next(int generation) {
     return generation == Integer.MAX_VALUE ? 1 : generation + 1;
   }

@@ -3,13 +3,13 @@ package barnabas.coordinator.state;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A member of one generation, as it is stored. The buffers are never moved; readers duplicate
-/// them.
+/// The stored state of a classic member in one generation. Readers duplicate the buffers, whose
+/// positions never change.
 ///
-/// @param id the name that the coordinator gave it
-/// @param instanceId the name that the user gave it, for a static member (KIP-345)
-/// @param subscription what it said to the assigner, in the protocol that was chosen
-/// @param assignment what the leader assigned to it; empty until then
+/// @param id the member id, chosen by the coordinator
+/// @param instanceId the `group.instance.id` of a static member (KIP-345)
+/// @param subscription its metadata for the selected protocol
+/// @param assignment its assignment from the leader; empty until then
 public record ClassicGroupMember(
     String id,
     @Nullable String instanceId,

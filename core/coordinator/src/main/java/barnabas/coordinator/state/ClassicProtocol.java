@@ -2,10 +2,10 @@ package barnabas.coordinator.state;
 
 import java.nio.ByteBuffer;
 
-/// A way of assigning partitions that a member supports.
+/// A protocol (assignment strategy) that a classic member supports.
 ///
 /// @param name such as `range`
-/// @param metadata what the member tells the assigner of that kind; never moved
+/// @param metadata the member's input to that assignor; its position never changes
 public record ClassicProtocol(String name, ByteBuffer metadata) {
 
   /// A copy that does not use the request's buffer.

@@ -2,14 +2,14 @@ package barnabas.coordinator.state;
 
 import barnabas.wire.Uuid;
 
-/// How far a group has read a partition.
+/// A group's committed offset for a partition.
 ///
 /// @param offset the next offset to read
-/// @param leaderEpoch the leader epoch of the record read last, −1 if unknown
-/// @param metadata whatever the consumer noted beside it
-/// @param committedMs the wall clock at the commit
-/// @param expiresMs when it expires if it says so itself, −1 if not: only commits of old have it
-/// @param topicId the topic that was meant, zero if unknown
+/// @param leaderEpoch the leader epoch of the last record read, −1 if unknown
+/// @param metadata the consumer's own metadata
+/// @param committedMs wall-clock time of the commit
+/// @param expiresMs an explicit expiry time, which only old clients set; otherwise −1
+/// @param topicId zero if unknown
 public record CommittedOffset(
     long offset, int leaderEpoch, String metadata, long committedMs, long expiresMs, Uuid topicId) {
 

@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What happened to a group of the consumer protocol: one record of `__consumer_offsets`.
+/// A change to a consumer-protocol group: one record of `__consumer_offsets`.
 public sealed interface ConsumerEvent {
 
-  /// The group's epoch was raised, or what it depends on noted.
+  /// The group epoch or metadata hash changed.
   ///
-  /// @param metadataHash tells apart what was known of the topics that it reads
-  /// @param emptySinceMs the wall clock when its last member went; −1 while it has members
+  /// @param metadataHash a hash of the metadata of the subscribed topics
+  /// @param emptySinceMs wall-clock time at which its last member left; −1 while it has members
   record GroupStored(int epoch, long metadataHash, long emptySinceMs) implements ConsumerEvent {}
 
   /// The group was removed.

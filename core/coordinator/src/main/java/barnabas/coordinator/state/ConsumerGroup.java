@@ -6,16 +6,17 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/// A group of the consumer protocol, as it is stored. Immutable; a change costs what changed.
+/// The stored state of a consumer-protocol group. Immutable; its persistent maps make updates
+/// cheap.
 ///
-/// @param epoch −1 if none is stored
-/// @param emptySinceMs the wall clock when its last member went; −1 while it has members
-/// @param targetEpoch the group epoch that the targets were decided for; −1 if none is stored
-/// @param targetMs the wall clock when they were decided
-/// @param targets what each member is to read
-/// @param currentAssignments how far each member has come
-/// @param owners who has each partition that anybody has: follows from `currentAssignments`
-/// @param instances the member behind each static member's name: follows from `members`
+/// @param epoch the group epoch; −1 if none is stored
+/// @param emptySinceMs wall-clock time at which its last member left; −1 while it has members
+/// @param targetEpoch the group epoch of the target assignment; −1 if none is stored
+/// @param targetMs wall-clock time at which the target assignment was computed
+/// @param targets the target assignment of each member
+/// @param currentAssignments the current assignment of each member
+/// @param owners the member id for each assigned partition, derived from `currentAssignments`
+/// @param instances the member id for each instance id, derived from `members`
 public record ConsumerGroup(
     int epoch,
     long metadataHash,
@@ -44,7 +45,7 @@ public record ConsumerGroup(
           TreePMap.empty(),
           TreePMap.empty());
 
-  /// What a group is doing.
+  /// The state of a consumer-protocol group.
   public enum State {
     /// It has no members.
     EMPTY("Empty"),
@@ -63,7 +64,8 @@ public record ConsumerGroup(
     }
   }
 
-  /// The group after an event. Takes any event in any state, since a compacted log leaves some out.
+  /// The group after an event. Accepts any event in any state, since a compacted log leaves some
+  /// out.
   public ConsumerGroup after(ConsumerEvent event) {
     return switch (event) {
       case ConsumerEvent.GroupStored stored ->
@@ -194,13 +196,13 @@ public record ConsumerGroup(
     return currentAssignments.getOrDefault(memberId, CurrentAssignment.NEW);
   }
 
-  /// Whether a member's commit of a partition is in order: nobody else got the partition behind the
-  /// epoch that it names, and the member is at that epoch, or has had the partition since then
+  /// Whether a member may commit an offset for a partition: no other member got the partition after
+  /// the given epoch, and the member is at that epoch or has owned the partition since then
   /// (KIP-1251).
   ///
-  /// The first is more than the KIPs ask for. A member that has something else to give up as soon
-  /// as it has given up a partition stays at its epoch, while another reads and commits that
-  /// partition: a commit that was held up would put the other back.
+  /// The first condition goes beyond the KIPs. A member that must revoke more partitions right
+  /// after revoking one stays at its epoch, while the new owner reads and commits that partition. A
+  /// delayed commit would then rewind the new owner's offset.
   public boolean mayCommit(String memberId, int epoch, PartitionId partition) {
     String owner = owners.get(partition);
     if (owner != null && !owner.equals(memberId)) {
@@ -212,7 +214,7 @@ public record ConsumerGroup(
     return currentAssignment(memberId).mayCommit(epoch, partition);
   }
 
-  /// What the group is doing.
+  /// The group's state.
   public State state() {
     if (members.isEmpty()) {
       return State.EMPTY;

@@ -6,16 +6,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a group of the consumer protocol, as it is stored.
+/// The stored state of a member of a consumer-protocol group.
 ///
-/// @param instanceId the name that the user gave it, for a static member
-/// @param topics the names of the topics that it wants to read
-/// @param regex for more of them; empty for none
-/// @param principal the expression matches only what this one may describe; empty for no limit
-/// @param rebalanceTimeoutMs how long it may take to give partitions up
-/// @param assignor the one that it prefers; null if it has no preference
-/// @param classic what a member that speaks the classic protocol said; null for one of this
-///   protocol
+/// @param instanceId the `group.instance.id` of a static member
+/// @param topics the subscribed topic names
+/// @param regex the subscribed regular expression; empty for none
+/// @param principal the expression matches only topics that this principal may describe; empty for
+///     no limit
+/// @param rebalanceTimeoutMs the time limit for revoking partitions
+/// @param assignor its preferred assignor, or null
+/// @param classic the extra state of a classic member; null for a consumer-protocol member
 public record ConsumerGroupMember(
     @Nullable String instanceId,
     @Nullable String rackId,
@@ -58,7 +58,7 @@ public record ConsumerGroupMember(
     return bytes + (classic == null ? 0 : classic.bytes());
   }
 
-  /// What is known only of members that use the classic protocol.
+  /// The extra state of a member that uses the classic protocol.
   ///
   /// @param protocols in its order of preference
   public record ClassicMember(int sessionTimeoutMs, List<ClassicProtocol> protocols) {

@@ -8,13 +8,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A member's epoch and the partitions that it has: its way to its target assignment. Immutable.
+/// A member's epoch and owned partitions, on the way to its target assignment. Immutable.
 ///
-/// @param epoch the target epoch that it has come to; 0 if none yet, [#AWAY] for a static member
-///   that said it would be back
-/// @param previousEpoch the epoch before: what a member holds whose last answer was lost
-/// @param assigned the partitions that it reads, each with the member epoch at which it got it
-/// @param revoking the partitions that it is to give up; they are its own until it says so
+/// @param epoch the member epoch; 0 if none yet, [#AWAY] for a static member that left temporarily
+/// @param previousEpoch the epoch that the member still has if the last response was lost
+/// @param assigned its partitions, each with the member epoch at which it was assigned
+/// @param revoking the partitions pending revocation, which it owns until it acknowledges that
 public record CurrentAssignment(
     int epoch,
     int previousEpoch,
@@ -43,7 +42,7 @@ public record CurrentAssignment(
     assigned = Collections.unmodifiableSortedMap(assigned);
     revoking = Collections.unmodifiableSortedMap(revoking);
     if (epoch != AWAY && (state == State.UNREVOKED) == revoking.isEmpty()) {
-      throw new IllegalArgumentException(state + " with " + revoking.size() + " to give up");
+      throw new IllegalArgumentException(state + " member with " + revoking.size() + " partitions pending revocation");
     }
   }
 
@@ -82,8 +81,8 @@ public record CurrentAssignment(
     return new CurrentAssignment(AWAY, epoch, State.STABLE, assigned, revoking);
   }
 
-  /// Whether a commit of `partition` by one that holds `theirs` as its epoch is still in order: it
-  /// has had the partition since then (KIP-1251).
+  /// Whether a commit of `partition` with the epoch `theirs` is valid: the member has owned the
+  /// partition since that epoch (KIP-1251).
   boolean mayCommit(int theirs, PartitionId partition) {
     Integer since = since(partition);
     return theirs == epoch || (theirs < epoch && since != null && since <= theirs);

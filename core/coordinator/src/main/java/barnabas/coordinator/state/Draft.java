@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Collects the events of a decision, and shows the group as they leave it. Owned by the caller
-/// that decides.
+/// Collects the events of one decision on a [ConsumerGroup], and provides the group with those
+/// events applied. Owned by the deciding code.
 public final class Draft {
   private final Map<Subject, ConsumerEvent> events = new LinkedHashMap<>();
   private ConsumerGroup before;
@@ -17,8 +17,8 @@ public final class Draft {
     this.group = group;
   }
 
-  /// Makes the group as it is now the one to compare with: what was added so far only rewrites in
-  /// other records what was stored already.
+  /// Makes the current group the baseline, since the events so far only convert stored state to
+  /// other records.
   public void beginsHere() {
     before = group;
   }
@@ -56,7 +56,7 @@ public final class Draft {
           case ConsumerEvent.CurrentAssignmentRemoved _ -> true;
         };
     if (!rises) {
-      throw new IllegalStateException("an epoch went back: " + event);
+      throw new IllegalStateException("an epoch would decrease: " + event);
     }
   }
 
@@ -91,7 +91,7 @@ public final class Draft {
     add(new ConsumerEvent.GroupRemoved());
   }
 
-  /// What an event is about: the key of its record.
+  /// The record key of an event.
   private record Subject(Kind kind, String memberId) {}
 
   private enum Kind {

@@ -2,8 +2,8 @@ package barnabas.coordinator.state;
 
 import barnabas.coordinator.engine.MachineCommand;
 
-/// What is asked of the [StoredGroups] of one partition. Each protocol has commands of its own.
+/// A command on the [StoredGroups] of one partition. Each group protocol defines its own commands.
 ///
-/// @param <A> what is answered
+/// @param <A> the response
 @FunctionalInterface
 public interface GroupCommand<A> extends MachineCommand<StoredGroups, GroupEvent, A> {}

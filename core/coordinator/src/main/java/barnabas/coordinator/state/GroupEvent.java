@@ -1,13 +1,13 @@
 package barnabas.coordinator.state;
 
-/// What happened to a group: one record of `__consumer_offsets`. Opaque outside this room; see
-/// [GroupRecordCodec] for its bytes.
+/// A change to a group or its offsets: one record of `__consumer_offsets`. Opaque outside this
+/// module; [GroupRecordCodec] encodes it.
 public sealed interface GroupEvent {
 
   /// The group that it happened to.
   String groupId();
 
-  /// A group is as given from now on.
+  /// A classic group was created or replaced.
   record GroupStored(String groupId, ClassicGroup group) implements GroupEvent {}
 
   /// A group was removed. Its offsets are removed one by one.
@@ -20,6 +20,6 @@ public sealed interface GroupEvent {
   /// An offset was removed.
   record OffsetRemoved(String groupId, String topic, int partition) implements GroupEvent {}
 
-  /// Something happened to a group of the consumer protocol.
+  /// A consumer-protocol group changed.
   record ConsumerChanged(String groupId, ConsumerEvent event) implements GroupEvent {}
 }

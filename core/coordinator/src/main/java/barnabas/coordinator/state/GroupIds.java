@@ -2,7 +2,7 @@ package barnabas.coordinator.state;
 
 import java.nio.charset.StandardCharsets;
 
-/// Which names a group can have.
+/// Validates group ids.
 public final class GroupIds {
   /// The longest name of a group, as keys of `__consumer_offsets` can hold it.
   private static final int BYTES_MAX = Short.MAX_VALUE;

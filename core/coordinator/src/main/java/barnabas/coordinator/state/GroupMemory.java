@@ -3,11 +3,11 @@ package barnabas.coordinator.state;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What groups may occupy in memory, over all groups of a loop: their members' subscriptions and
-/// assignments, and what is stored of them, offsets above all. Owned by that loop.
+/// Limits the memory of all groups on a loop: their members' subscriptions and assignments, and
+/// their stored state, mainly offsets. Owned by that loop.
 ///
-/// The size of one group has its own bound; this one is for many groups, since anybody can make
-/// them.
+/// The size of a single group has its own limit. This one bounds the total, since clients can
+/// create any number of groups.
 public final class GroupMemory {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMemory.class);
 
@@ -15,11 +15,11 @@ public final class GroupMemory {
   private final Share stored;
 
   public GroupMemory(long memberBytesMax, long storedBytesMax) {
-    members = new Share("members of groups", "joins", memberBytesMax);
+    members = new Share("group members", "joins", memberBytesMax);
     stored = new Share("groups and committed offsets", "new groups and offsets", storedBytesMax);
   }
 
-  /// Whether there is room for so many more bytes of members.
+  /// Whether that many more bytes of members fit.
   public boolean hasRoomFor(long more) {
     return members.hasRoom(more);
   }
@@ -29,13 +29,13 @@ public final class GroupMemory {
     members.bytes += more;
   }
 
-  /// Whether there is room to store so many more bytes. Zero or less always fits.
+  /// Whether that many more stored bytes fit. Zero or less always fits.
   public boolean hasRoomToStore(long more) {
     return stored.hasRoom(more);
   }
 
-  /// Whether there is room for offsets of an open transaction. They may exceed the limit by an
-  /// eighth, so that groups which exist go on when it is reached.
+  /// Whether pending transactional offsets fit. They may exceed the limit by an eighth, so that
+  /// existing groups keep working when it is reached.
   public boolean hasRoomForPending(long more) {
     return stored.bytes + more - stored.bytesMax / 8 <= stored.bytesMax || stored.hasRoom(more);
   }
@@ -45,7 +45,7 @@ public final class GroupMemory {
     stored.bytes += more;
   }
 
-  /// One kind of memory. Says in the log when it is full, and again only once it had room.
+  /// One memory budget. Logs a warning when it is full, and again only after usage has dropped.
   private static final class Share {
     private final String what;
     private final String refused;
@@ -67,8 +67,8 @@ public final class GroupMemory {
       if (!full) {
         full = true;
         LOG.warn(
-            "{} take {} of the {} bytes of memory that this loop has for them: {} are refused with"
-                + " COORDINATOR_NOT_AVAILABLE until there is room; a larger heap has more",
+            "{} use {} of this network thread's limit of {} bytes: {} are rejected with"
+                + " COORDINATOR_NOT_AVAILABLE until memory is freed; a larger heap raises the limit",
             what,
             bytes,
             bytesMax,

@@ -1,6 +1,6 @@
 package barnabas.coordinator.state;
 
-/// What a group is doing, with Kafka's names.
+/// The state of a group, with Kafka's names.
 public enum GroupState {
   /// No members; perhaps offsets.
   EMPTY("Empty"),

@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The offsets that open transactions have committed. Owned by its [StoredGroups].
+/// The offsets committed in open transactions. Owned by its [StoredGroups].
 ///
-/// Of several records for one partition, the last in the log that counts wins, in whatever order
-/// their markers come. Compaction keeps the same one.
+/// Of several committed records for one partition, the last in the log wins, regardless of the
+/// order of their markers. Compaction keeps the same record.
 public final class PendingOffsets {
   private static final Comparator<RemoveStored.Offset> ORDER =
       Comparator.comparing(RemoveStored.Offset::groupId)
@@ -33,7 +33,7 @@ public final class PendingOffsets {
   private final Map<Long, Set<RemoveStored.Offset>> byProducer = new HashMap<>();
   private final LongConsumer grown;
 
-  /// @param grown hears by how many bytes the memory in use changes
+  /// @param grown receives each change in memory use, in bytes
   PendingOffsets(LongConsumer grown) {
     this.grown = grown;
   }
@@ -72,7 +72,7 @@ public final class PendingOffsets {
 
   /// Ends a producer's transaction.
   ///
-  /// @return the offsets that count from now on
+  /// @return the offsets that now take effect
   List<GroupEvent.OffsetStored> end(long producerId, boolean committed) {
     List<GroupEvent.OffsetStored> counting = new ArrayList<>();
     for (RemoveStored.Offset key :

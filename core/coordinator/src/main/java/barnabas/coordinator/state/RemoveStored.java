@@ -4,11 +4,11 @@ import barnabas.coordinator.engine.Decision;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Removes offsets and groups, as far as they still exist. A group that has members stays. The
-/// answer is the number of records that were written.
+/// A command that removes offsets and groups, if they still exist. A group that has members is
+/// kept. The result is the number of records written.
 public record RemoveStored(List<Key> keys) implements GroupCommand<Integer> {
 
-  /// What is to be removed.
+  /// An offset or group to remove.
   public sealed interface Key {
     String groupId();
   }
@@ -16,7 +16,7 @@ public record RemoveStored(List<Key> keys) implements GroupCommand<Integer> {
   /// The offset that a group committed for a partition.
   public record Offset(String groupId, String topic, int partition) implements Key {}
 
-  /// All that is stored of a group but its offsets.
+  /// The stored state of a group, except for its offsets.
   public record Group(String groupId) implements Key {}
 
   public RemoveStored {

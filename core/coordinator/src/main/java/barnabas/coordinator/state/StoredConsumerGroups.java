@@ -6,8 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedSet;
 
-/// The groups of the consumer protocol, as far as they are stored, and what they occupy. Owned by
-/// its [StoredGroups].
+/// The stored consumer-protocol groups, with their memory accounting. Owned by its [StoredGroups].
 final class StoredConsumerGroups {
   private static final long PARTITION_BYTES = 150;
 

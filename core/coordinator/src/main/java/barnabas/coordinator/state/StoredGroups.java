@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The groups and offsets of one `__consumer_offsets` partition, as far as they are stored. Owned
-/// by the coordinator's engine: it changes by events only. [GroupCommand]s decide on it.
+/// The state machine of one `__consumer_offsets` partition: its stored groups and offsets. Owned by
+/// the coordinator's engine, and changed only by events. [GroupCommand]s read it to make decisions.
 public final class StoredGroups implements Machine<GroupEvent> {
   private static final StoredOffsets NO_OFFSETS = new StoredOffsets();
 
@@ -70,7 +70,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
   @Override
   public void applyPending(long producerId, GroupEvent event) {
     if (!(event instanceof GroupEvent.OffsetStored stored)) {
-      throw new IllegalStateException("only offsets belong to transactions, not " + event);
+      throw new IllegalStateException("only offsets can be transactional, not " + event);
     }
     pending.add(producerId, stored);
   }
@@ -188,7 +188,7 @@ public final class StoredGroups implements Machine<GroupEvent> {
         Collections.unmodifiableMap(groups), Collections.unmodifiableMap(offsets), consumers.all());
   }
 
-  /// What a machine knows. Equal to another's if both know the same; a view, not a copy.
+  /// A view of the whole state, for comparing two state machines.
   public record State(
       Map<String, ClassicGroup> groups,
       Map<String, StoredOffsets> offsets,

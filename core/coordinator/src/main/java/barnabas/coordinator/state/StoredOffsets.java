@@ -41,7 +41,7 @@ public final class StoredOffsets {
         : Collections.unmodifiableSortedMap(partitions);
   }
 
-  /// What takes away the offsets of some topics.
+  /// The keys for removing the offsets of some topics.
   public List<RemoveStored.Key> removals(String groupId, List<String> of) {
     List<RemoveStored.Key> removals = new ArrayList<>();
     for (String topic : of) {

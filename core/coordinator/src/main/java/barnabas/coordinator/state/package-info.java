@@ -1,8 +1,8 @@
-/// What `__consumer_offsets` holds of groups, as values, and the events that change it. Pure.
+/// The state of groups that `__consumer_offsets` stores, and the events that change it. Pure.
 ///
-/// [StoredGroups] is the state of one partition: a group is a [ClassicGroup] or a [ConsumerGroup],
-/// and may have [StoredOffsets]. It changes by [GroupEvent]s only, which are records of the
-/// partition. Whoever wants a change hands in a [GroupCommand], which is decided on the newest
+/// Start with [StoredGroups], the state of one partition: each group is a [ClassicGroup] or a
+/// [ConsumerGroup], and may have [StoredOffsets]. It is changed only by [GroupEvent]s, which are
+/// the partition's records. To change it, submit a [GroupCommand], which is decided on the latest
 /// state.
 @org.jspecify.annotations.NullMarked
 package barnabas.coordinator.state;

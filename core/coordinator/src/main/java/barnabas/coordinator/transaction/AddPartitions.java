@@ -5,7 +5,8 @@ import barnabas.coordinator.engine.MachineCommand;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// Decides on a [Verification]. The first partition that is added begins a transaction.
+/// The command for a [Verification]: checks that partitions are in a transaction, or adds them.
+/// Adding the first partition begins the transaction.
 record AddPartitions(Verification wanted, long nowMs)
     implements MachineCommand<StoredTransactions, TransactionEvent, ErrorCode> {
   @Override

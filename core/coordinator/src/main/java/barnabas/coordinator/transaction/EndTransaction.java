@@ -6,10 +6,10 @@ import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// Decides the outcome of a transaction as its producer asks. A repeated request gets the same
-/// answer.
+/// The command for EndTxn: commits or aborts a transaction. A retried request gets the same
+/// response.
 ///
-/// @param raisesEpoch whether the client speaks transaction.version 2
+/// @param raisesEpoch whether the client uses transaction.version 2
 /// @param spareId an unused producer id, needed if the epochs are exhausted
 record EndTransaction(
     String transactionalId,
@@ -45,8 +45,8 @@ record EndTransaction(
     return committed ? refuse(ErrorCode.INVALID_TXN_STATE) : prepare(known);
   }
 
-  /// The client has missed the answer, or its transaction has timed out. Only an answer of
-  /// transaction.version 2 can tell it the epoch to go on with after an abort.
+  /// The client missed the response, or its transaction timed out. After an abort, only a
+  /// transaction.version 2 response can give it the next epoch.
   private Decision<TransactionEvent, ProducerAnswer> withPreviousEpoch(Transaction known) {
     boolean mayRepeat =
         known.state().isDecided(true)

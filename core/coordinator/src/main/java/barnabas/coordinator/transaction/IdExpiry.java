@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes transactional ids that have no open transaction and were not used for long. Owned by the
-/// coordinator's loop.
+/// Expires transactional ids that have no open transaction and have been unused for a long time.
+/// Owned by the coordinator's loop.
 final class IdExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(IdExpiry.class);
 
@@ -43,13 +43,13 @@ final class IdExpiry {
     Timers.cancel(timer);
   }
 
-  /// Removes some of the longest unused ids before their time.
+  /// Expires some of the least recently used ids early.
   void makeRoom() {
     int removed =
         remove(all().takeWhile(unusedFor(Math.min(KEPT_MS_MIN, settings.idExpirationMs()))));
     if (removed > 0) {
       LOG.info(
-          "{}: {} transactional ids expire early to make room for new ones",
+          "{}: expired {} transactional ids early to free memory for new ones",
           context.name(),
           removed);
     }

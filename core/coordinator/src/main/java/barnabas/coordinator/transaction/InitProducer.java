@@ -6,10 +6,11 @@ import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// Gives a producer the next epoch of its transactional id, and so fences all before it. An ongoing
-/// transaction is aborted first: the answer is then CONCURRENT_TRANSACTIONS.
+/// The command for InitProducerId: bumps the epoch of a transactional id, which fences all earlier
+/// producers. An ongoing transaction is aborted first, and the response is then
+/// CONCURRENT_TRANSACTIONS.
 ///
-/// @param claimed what the producer has had so far (KIP-360); NONE if it has just started
+/// @param claimed the producer's current id and epoch (KIP-360); NONE if it has just started
 /// @param spareId an unused producer id, needed for a new or exhausted transactional id
 record InitProducer(
     String transactionalId, ProducerIdentity claimed, int timeoutMs, long spareId, long nowMs)

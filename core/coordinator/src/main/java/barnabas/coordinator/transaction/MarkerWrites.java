@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings the outcome of each prepared transaction to its partitions, then completes it. Owned by
-/// the coordinator's loop.
+/// Writes the markers of each prepared transaction to its partitions, then completes the
+/// transaction. Owned by the coordinator's loop.
 ///
-/// Markers leave once the outcome is committed, and are repeated until each partition has answered:
-/// after a while, and at once when it gets a new leader. The record that completes a transaction
-/// waits a moment, so that it shares a sync with the producer's next one.
+/// Markers are sent once the prepare record is committed. They are resent until each partition has
+/// responded: after a backoff, and immediately when it gets a new leader. The completion record is
+/// delayed briefly, so that it shares a sync with the producer's next record.
 final class MarkerWrites {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerWrites.class);
 
@@ -38,7 +38,7 @@ final class MarkerWrites {
   private static final long REPEAT_MS_MAX = 8_000;
   private static final long COMPLETE_MS = 20;
 
-  /// How soon, and how often, a marker is repeated that came before its leader had taken the lead.
+  /// The backoff and retry limit for a marker that arrived before its broker became the leader.
   private static final long EARLY_REPEAT_MS = 10;
 
   private static final int EARLY_REPEATS_MAX = 20;
@@ -113,7 +113,7 @@ final class MarkerWrites {
     return aborted;
   }
 
-  /// Gives everything up, because the state is lost. Whoever waits goes on.
+  /// Abandons all markers because the state is lost, and releases the waiting requests.
   void drop() {
     List<Write> dropped = List.copyOf(writes.values());
     writes.clear();
@@ -166,7 +166,7 @@ final class MarkerWrites {
       if (repeatMs == REPEAT_MS_MAX && !warned) {
         warned = true;
         LOG.warn(
-            "{}: {} markers of its transaction are not written yet, and are tried again: {} in {}",
+            "{}: {} transaction markers are still unwritten; retrying after {} for {}",
             context.nameOf(id),
             unmarked.size(),
             lastError,
@@ -206,8 +206,8 @@ final class MarkerWrites {
       finishIfMarked();
     }
 
-    /// A former leader's answer does not count. The next transaction could begin there, and be
-    /// ended by the copy that is on its way to the new leader.
+    /// A former leader's response is ignored. Otherwise the next transaction could begin there, and
+    /// be ended by the copy of the marker that is in flight to the new leader.
     private void answered(PartitionName partition, Destination from, ErrorCode answer) {
       if (!isFinal(answer)) {
         lastError = answer;
@@ -246,7 +246,7 @@ final class MarkerWrites {
         aborted++;
       }
       if (warned) {
-        LOG.info("{}: all markers of its transaction are written", context.nameOf(id));
+        LOG.info("{}: all transaction markers are now written", context.nameOf(id));
       }
       schedule(COMPLETE_MS, this::complete);
       release();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A partition as transactions store it: by its topic's name.
+/// A partition identified by topic name, as the transaction log stores it.
 public record PartitionName(String topic, int index) implements Comparable<PartitionName> {
   /// The indexes of partitions by their topics.
   public static SortedMap<String, List<Integer>> byTopic(Collection<PartitionName> partitions) {

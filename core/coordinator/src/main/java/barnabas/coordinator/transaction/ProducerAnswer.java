@@ -3,9 +3,9 @@ package barnabas.coordinator.transaction;
 import barnabas.coordinator.engine.ProducerIdentity;
 import barnabas.wire.ErrorCode;
 
-/// The coordinator's answer to a producer.
+/// The coordinator's response to a producer.
 ///
-/// @param producer the identity that it goes on with; NONE with an error
+/// @param producer the id and epoch to use from now on; NONE on error
 public record ProducerAnswer(ErrorCode error, ProducerIdentity producer) {
   public static ProducerAnswer of(ProducerIdentity producer) {
     return new ProducerAnswer(ErrorCode.NONE, producer);

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The transactional ids of one `__transaction_state` partition. Owned by the coordinator's engine:
-/// it changes by events only.
+/// The state machine of one `__transaction_state` partition: its transactional ids. Owned by the
+/// coordinator's engine, and changed only by events.
 final class StoredTransactions implements Machine<TransactionEvent> {
   /// The map's entry, the string, a [Transaction] and its two identities.
   private static final int ID_BYTES = 208;
@@ -19,7 +19,7 @@ final class StoredTransactions implements Machine<TransactionEvent> {
   /// Mostly what the partition remembers of the producer, which nothing else bounds.
   private static final int PARTITION_BYTES = 600;
 
-  /// The longest unchanged first.
+  /// Least recently updated first.
   private final SequencedMap<String, Transaction> transactions = new LinkedHashMap<>();
 
   private final TransactionMemory memory;
@@ -33,7 +33,7 @@ final class StoredTransactions implements Machine<TransactionEvent> {
     return transactions.get(transactionalId);
   }
 
-  /// All ids, the longest unchanged first. A view.
+  /// A view of all ids, least recently updated first.
   Map<String, Transaction> all() {
     return Collections.unmodifiableMap(transactions);
   }
@@ -56,7 +56,7 @@ final class StoredTransactions implements Machine<TransactionEvent> {
         && next != null
         && before.producer().id() == next.producer().id()
         && before.producer().epoch() > next.producer().epoch()) {
-      throw new IllegalStateException("the epoch goes back from " + before + " to " + next);
+      throw new IllegalStateException("the producer epoch would decrease from " + before + " to " + next);
     }
   }
 

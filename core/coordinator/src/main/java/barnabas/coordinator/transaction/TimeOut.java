@@ -5,8 +5,8 @@ import barnabas.coordinator.engine.MachineCommand;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 
-/// Aborts a transaction whose time is over, unless it has ended meanwhile. Its producer may recover
-/// with a new epoch.
+/// The command that aborts a timed-out transaction, unless it has ended meanwhile. Its producer may
+/// recover with a new epoch.
 ///
 /// @param begun the transaction as it was when its timer was set
 /// @param spareId an unused producer id, needed if the epochs are exhausted

@@ -7,16 +7,17 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What is stored of a transactional id: its producer and its last transaction.
+/// The stored state of a transactional id: its producer and its latest transaction.
 ///
-/// @param producer who may write; while the transaction is prepared, what its markers carry
-/// @param previous what the same client had before its epoch was raised, so that it may repeat its
-///   request or recover from a timeout; NONE if another client has fenced it, and once the next
-///   transaction begins
-/// @param nextProducerId takes over after the markers, if they use the last epoch; else -1
-/// @param partitions in order; none unless the state is open
+/// @param producer the current id and epoch; while the transaction is prepared, those of its
+///     markers
+/// @param previous the same client's id and epoch before the last bump, so that it can retry its
+///     request or recover from a timeout; NONE if another client has fenced it, and once the next
+///     transaction begins
+/// @param nextProducerId the id to use after the markers, if they take the last epoch; otherwise -1
+/// @param partitions sorted; empty unless the transaction is open
 /// @param startMs when the transaction began, -1 if none has
-/// @param raisesEpoch whether the client speaks transaction.version 2
+/// @param raisesEpoch whether the client uses transaction.version 2
 record Transaction(
     ProducerIdentity producer,
     ProducerIdentity previous,
@@ -50,7 +51,7 @@ record Transaction(
     return new ProducerIdentity(producer.id(), (short) (producer.epoch() + 1));
   }
 
-  /// Who may write the next transaction.
+  /// The id and epoch for the next transaction.
   ProducerIdentity successor() {
     return nextProducerId == NO_ID ? producer : new ProducerIdentity(nextProducerId, (short) 0);
   }
@@ -116,9 +117,9 @@ record Transaction(
         raising);
   }
 
-  /// With the next epoch, so that the markers shut out all that was sent with this one.
+  /// With the next epoch, so that the markers fence everything sent with the current one.
   ///
-  /// @param client who may go on with the new epoch, or NONE
+  /// @param client the client that may continue with the new epoch, or NONE
   /// @param spareId an unused producer id, needed if the epochs are exhausted
   Transaction withRaisedEpoch(ProducerIdentity client, long spareId) {
     require(state.isPrepared() && (spareId != NO_ID || !isExhausted()));
@@ -150,7 +151,7 @@ record Transaction(
 
   private void require(boolean holds) {
     if (!holds) {
-      throw new IllegalStateException("no such step from " + this);
+      throw new IllegalStateException("invalid state transition from " + this);
     }
   }
 }

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// What the parts of one transaction coordinator share. Owned by its loop.
+/// The shared context of one transaction coordinator. Owned by its loop.
 ///
-/// @param name names the coordinator in logs
+/// @param name the coordinator's name in logs
 record TransactionContext(
     String name, Loop loop, Engine<StoredTransactions, TransactionEvent> engine) {
   /// The newest state, committed or not.
@@ -24,8 +24,8 @@ record TransactionContext(
 
   /// Submits a command.
   ///
-  /// @param refused makes the answer if the command is not taken, or its events may be lost
-  /// @param answer hears once, when all that the answer depends on is committed
+  /// @param refused builds the response if the command is rejected, or its events may be lost
+  /// @param answer called once, when all state that the response depends on is committed
   <A> void submit(
       MachineCommand<StoredTransactions, TransactionEvent, A> command,
       Function<ErrorCode, A> refused,
@@ -36,10 +36,10 @@ record TransactionContext(
             answer, refusal -> answer.accept(refused.apply(Coordinator.errorOf(refusal)))));
   }
 
-  /// Appends and applies events that nobody waits for. If they are lost, the next load finds their
-  /// work undone.
+  /// Appends and applies events that no request waits for. If they are lost, the work is redone
+  /// after the next load.
   ///
-  /// @return false if the log takes none now
+  /// @return false if the log rejects them
   boolean store(List<TransactionEvent> events) {
     return engine.submit(_ -> Decision.of(events, true), Callback.<Boolean>of(_ -> {}, _ -> {}))
         != null;

@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The coordinator of the transactional ids of one `__transaction_state` partition. Owned by that
-/// partition's loop; every method is called there.
+/// The transaction coordinator of one `__transaction_state` partition. Owned by that partition's
+/// loop; every method is called there.
 ///
-/// Every answer comes once, on the loop, possibly before the call returns. A request that meets
-/// markers under way waits for them, which is quicker than the client's retry. Who may do what, and
-/// whether partitions exist, is for the caller to know.
+/// Every response is delivered once, on the loop, possibly before the call returns. A request that
+/// arrives while markers are in flight waits for them, which is faster than a client retry. The
+/// caller checks authorization and that partitions exist.
 public final class TransactionCoordinator implements Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
 
-  /// Answers that wait to be committed, at most; what is asked beyond is refused.
+  /// The limit on responses that wait for a commit; further requests are rejected.
   private static final int HELD_MAX = 100_000;
 
   private static final long ABORT_AGAIN_MS = 1_000;
@@ -57,7 +57,7 @@ public final class TransactionCoordinator implements Coordinator {
   /// again, so the next must not follow at once.
   private boolean abortUnconfirmed;
 
-  /// What all coordinators of a loop share.
+  /// The dependencies shared by all transaction coordinators of a loop.
   public record Shared(
       TransactionSettings settings,
       TransactionMemory memory,
@@ -92,7 +92,7 @@ public final class TransactionCoordinator implements Coordinator {
           if (refusal == null) {
             resume();
           } else {
-            LOG.warn("{}: can't load its transactions: {}", context.name(), refusal.reason());
+            LOG.warn("{}: failed to load transactions: {}", context.name(), refusal.reason());
           }
           loaded.accept(refusal);
         });
@@ -153,9 +153,10 @@ public final class TransactionCoordinator implements Coordinator {
     markers.followLeaders();
   }
 
-  /// Gives a producer its identity, and fences all before it. Their open transaction is aborted.
+  /// Gives a producer its id and epoch, fences all earlier producers, and aborts their open
+  /// transaction.
   ///
-  /// @param claimed what the producer has had so far; NONE if it has just started
+  /// @param claimed the producer's current id and epoch; NONE if it has just started
   public void initProducer(
       String id, ProducerIdentity claimed, int timeoutMs, Consumer<ProducerAnswer> answer) {
     if (timeoutMs <= 0 || timeoutMs > shared.settings().timeoutMaxMs()) {
@@ -175,7 +176,7 @@ public final class TransactionCoordinator implements Coordinator {
               && before.state() == TransactionState.ONGOING
               && first.error() == ErrorCode.CONCURRENT_TRANSACTIONS) {
             LOG.info(
-                "{}: a producer starts with it, so the open transaction of {} is aborted",
+                "{}: a new producer has initialized it; aborting the open transaction of {}",
                 context.nameOf(id),
                 before.producer());
             loop.atTurnEnd(() -> init(id, claimed, timeoutMs, answer));
@@ -224,15 +225,15 @@ public final class TransactionCoordinator implements Coordinator {
     return new Verified(new Refusal(error, reason), -1);
   }
 
-  /// An error that ends a producer's attempt, in words; null for one that a retry may cure.
+  /// The message for an error that retrying cannot fix; null for a retriable one.
   public static @Nullable String fault(ErrorCode error) {
     return switch (error) {
       case PRODUCER_FENCED ->
           "the transaction has ended or timed out, or a newer producer has its transactional id";
       case INVALID_PRODUCER_ID_MAPPING ->
-          "the transactional id has expired, or is another producer's";
+          "the transactional id has expired, or belongs to another producer";
       case TRANSACTION_ABORTABLE -> "the partition was not added to the transaction";
-      case INVALID_TXN_STATE -> "there is no transaction that could end this way";
+      case INVALID_TXN_STATE -> "there is no open transaction, or it has already ended with the opposite result";
       case INVALID_TRANSACTION_TIMEOUT ->
           "transaction.timeout.ms is not between 1 and transaction.max.timeout.ms";
       default -> null;
@@ -266,7 +267,7 @@ public final class TransactionCoordinator implements Coordinator {
     return descriptions;
   }
 
-  /// How the transactions stand, committed or not.
+  /// A snapshot of the transactions, including uncommitted changes.
   public TransactionSurvey survey() {
     List<String> ids = new ArrayList<>(timeouts.keySet());
     ids.addAll(markers.ids());
@@ -352,9 +353,8 @@ public final class TransactionCoordinator implements Coordinator {
     return decision.answer() == ErrorCode.NONE ? decision : confirmed(decision);
   }
 
-  /// Makes an answer wait for a commit even if nothing changes. A coordinator that is deposed and
-  /// does not know it would else fence the rightful producer, or take a new commit for a repeated
-  /// one.
+  /// Makes a response wait for a commit even if nothing changes. Otherwise a deposed coordinator
+  /// that does not know it yet could fence the valid producer, or mistake a new commit for a retry.
   private <A> Decision<TransactionEvent, A> confirmed(Decision<TransactionEvent, A> decision) {
     return decision.events().isEmpty() && log.isReplicated()
         ? Decision.of(List.of(TransactionEvent.NOTHING), decision.answer())
@@ -377,7 +377,7 @@ public final class TransactionCoordinator implements Coordinator {
     follow(id);
   }
 
-  /// Sees to it that an ongoing transaction has a timer, and that a prepared one gets its markers.
+  /// Ensures that an ongoing transaction has a timer, and that a prepared one gets its markers.
   private void follow(String id) {
     Transaction known = find(id);
     if (known != null && known.state().isPrepared()) {
@@ -408,8 +408,8 @@ public final class TransactionCoordinator implements Coordinator {
             abortUnconfirmed = false;
             timedOut++;
             LOG.warn(
-                "{}: the transaction of {} is aborted: it was open for longer than its"
-                    + " transaction.timeout.ms of {}",
+                "{}: aborted the transaction of {}: it exceeded its transaction.timeout.ms"
+                    + " of {}",
                 context.nameOf(id),
                 begun.producer(),
                 begun.timeoutMs());

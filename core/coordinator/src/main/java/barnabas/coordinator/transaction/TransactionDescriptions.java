@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Describes and lists transactional ids (KIP-664). An answer waits until what it tells is
-/// committed. Owned by the coordinator's loop.
+/// Handles DescribeTransactions and ListTransactions (KIP-664). A response waits until the state
+/// that it shows is committed. Owned by the coordinator's loop.
 public final class TransactionDescriptions {
   private final TransactionContext context;
   private final MarkerWrites markers;

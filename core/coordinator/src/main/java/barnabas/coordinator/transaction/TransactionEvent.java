@@ -2,7 +2,7 @@ package barnabas.coordinator.transaction;
 
 import org.jspecify.annotations.Nullable;
 
-/// One record of `__transaction_state`: a transactional id is as given from now on.
+/// One record of `__transaction_state`: the new state of a transactional id.
 ///
 /// @param transaction null if the id is removed
 public record TransactionEvent(String transactionalId, @Nullable Transaction transaction) {

@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which transactional ids a ListTransactions request asks for. Immutable.
+/// The filters of a ListTransactions request. Immutable.
 public final class TransactionFilter {
   private static final int PATTERN_CHARS_MAX = 4_096;
 

@@ -5,15 +5,16 @@ import barnabas.replica.Verified;
 import barnabas.wire.ErrorCode;
 import java.util.function.Consumer;
 
-/// The way between partitions and the coordinators of transactions, wherever these are. One for
-/// each loop; called and answered there.
+/// Carries verifications and markers between partitions and transaction coordinators, on the same
+/// or another broker. One for each loop; calls and callbacks run there.
 ///
-/// A message or its answer may be late, doubled or lost. Senders repeat it until an answer comes.
+/// A request or its response may be delayed, duplicated or lost. Senders retry until they get a
+/// response.
 public interface TransactionLink {
-  /// Brings a partition's question to the coordinator.
+  /// Sends a partition's verification to the coordinator.
   void verify(Verification verification, Consumer<Verified> answer);
 
-  /// Brings the outcome of a transaction to a partition.
+  /// Sends a transaction marker to a partition.
   ///
   /// @param answer as that of `Partition.appendMarker`
   void mark(Destination destination, Marker marker, Consumer<ErrorCode> answer);

@@ -3,7 +3,7 @@ package barnabas.coordinator.transaction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What transactional ids occupy in memory, over all coordinators of a loop. Owned by that loop.
+/// Limits the memory of the transactional ids of all coordinators on a loop. Owned by that loop.
 public final class TransactionMemory {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionMemory.class);
 
@@ -15,7 +15,7 @@ public final class TransactionMemory {
     this.bytesMax = bytesMax;
   }
 
-  /// New ids leave a sixteenth to the transactions of those that there are.
+  /// New ids must leave a sixteenth of the limit for the transactions of existing ids.
   boolean hasRoomForId() {
     return bytes < bytesMax - bytesMax / 16;
   }
@@ -32,10 +32,9 @@ public final class TransactionMemory {
     if (!warned && !hasRoomForId()) {
       warned = true;
       LOG.warn(
-          "transactional ids and open transactions take {} of the {} bytes of memory that this"
-              + " loop has for them: new ids"
-              + " replace those unused for an hour, or get COORDINATOR_NOT_AVAILABLE; a larger heap"
-              + " has more",
+          "transactional ids and open transactions use {} of this network thread's limit"
+              + " of {} bytes: new ids replace those unused for an hour, or get"
+              + " COORDINATOR_NOT_AVAILABLE; a larger heap raises the limit",
           bytes,
           bytesMax);
     }

@@ -14,7 +14,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Events as records of `__transaction_state`, in Kafka's own formats (see `Transactions.data`).
+/// Converts transaction events to and from `__transaction_state` records, in Kafka's formats (see
+/// `Transactions.data`).
 public final class TransactionRecordCodec implements RecordCodec<TransactionEvent> {
   private static final short KEY_VERSION = 0;
   private static final short VALUE_VERSION = 1;

@@ -2,7 +2,7 @@ package barnabas.coordinator.transaction;
 
 import barnabas.wire.MalformedMessageException;
 
-/// How the last transaction of a transactional id stands.
+/// The state of a transactional id's latest transaction.
 enum TransactionState {
   /// There was none since the producer started.
   EMPTY(0, "Empty"),
@@ -31,7 +31,7 @@ enum TransactionState {
         return state;
       }
     }
-    throw new MalformedMessageException("no transaction has the state " + code);
+    throw new MalformedMessageException("unknown transaction state " + code);
   }
 
   boolean isPrepared() {

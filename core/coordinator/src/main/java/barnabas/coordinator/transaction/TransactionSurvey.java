@@ -2,16 +2,16 @@ package barnabas.coordinator.transaction;
 
 import java.util.List;
 
-/// How the transactions of some coordinators stand, for metrics and warnings.
+/// A snapshot of the transactions of one or more coordinators, for metrics and warnings.
 ///
-/// @param ids how many transactional ids they know
-/// @param committed transactions since the process started
-/// @param aborted the same, those that timed out included
+/// @param ids the number of transactional ids
+/// @param committed transactions committed since the process started
+/// @param aborted transactions aborted since then, including those that timed out
 public record TransactionSurvey(
     int ids, long committed, long aborted, long timedOut, List<Open> open) {
-  /// A transaction that may hold readers back.
+  /// An open transaction, which may block `read_committed` consumers.
   ///
-  /// @param state Kafka's name for it
+  /// @param state Kafka's name for its state
   /// @param startMs by the wall clock
   public record Open(
       String transactionalId, long producerId, String state, long startMs, int timeoutMs) {}

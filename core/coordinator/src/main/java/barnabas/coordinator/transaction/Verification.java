@@ -3,14 +3,15 @@ package barnabas.coordinator.transaction;
 import barnabas.coordinator.engine.ProducerIdentity;
 import java.util.List;
 
-/// Asks the coordinator to confirm that partitions belong to a producer's ongoing transaction.
+/// A request to the coordinator to confirm that partitions belong to a producer's ongoing
+/// transaction.
 public record Verification(
     String transactionalId, ProducerIdentity producer, Kind kind, List<PartitionName> partitions) {
   public Verification {
     partitions = List.copyOf(partitions);
   }
 
-  /// What becomes of a partition that does not belong to it yet.
+  /// The action for a partition that is not in the transaction yet.
   public enum Kind {
     /// It is refused: a client of the older protocol should have added it.
     VERIFY,

@@ -127,7 +127,7 @@ class EngineTest {
         > put a 1 u
         appended [u:a+1] to 4
         > put a 1 v
-        put a 1 v refused: too many answers wait to be committed
+        put a 1 v refused: too many responses are waiting for a commit
         > commit 4
         put a 1 r -> a=1
         put a 1 s -> a=2

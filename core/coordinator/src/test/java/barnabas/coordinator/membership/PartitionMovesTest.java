@@ -27,7 +27,7 @@ class PartitionMovesTest {
     had.remove(new PartitionId(a, 5));
 
     assertThat(words())
-        .isEqualTo("moves 6, reads 8: a-0..2,6 from old to new, a-4 from old to third, a-5 to old");
+        .isEqualTo("partitions moved 6, assigned 8: a-0..2,6 from old to new, a-4 from old to third, a-5 to old");
   }
 
   @Test
@@ -36,7 +36,7 @@ class PartitionMovesTest {
     had.put(new PartitionId(a, 0), "gone");
     had.put(new PartitionId(a, 1), "gone");
 
-    assertThat(words()).isEqualTo("moves 2, reads 0: a-0,1 from gone");
+    assertThat(words()).isEqualTo("partitions moved 2, assigned 0: a-0,1 from gone");
   }
 
   @Test
@@ -47,7 +47,7 @@ class PartitionMovesTest {
     }
 
     assertThat(words())
-        .isEqualTo("moves 100, reads 100: a-0,2,4,6,8 to even, a-1,3,5,7,9 to odd and 90 more");
+        .isEqualTo("partitions moved 100, assigned 100: a-0,2,4,6,8 to even, a-1,3,5,7,9 to odd and 90 more");
   }
 
   @Test
@@ -56,7 +56,7 @@ class PartitionMovesTest {
     had.put(new PartitionId(a, 0), "same");
     has.putAll(had);
 
-    assertThat(words()).isEqualTo("nothing moves");
+    assertThat(words()).isEqualTo("no partitions moved");
   }
 
   private Uuid topic(String name, int partitions) {
