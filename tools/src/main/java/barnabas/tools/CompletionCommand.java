@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/// Prints what teaches a shell to complete commands, options, and names of topics and groups.
+/// Prints a shell completion script for commands, options, topic names and group names.
 @Command(
     name = "completion",
     description = {
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {
 
-  /// Beside what picocli makes: where that has nothing to offer, this program is asked for names.
+  /// Appended to picocli's script: where that has no candidates, it runs this program to get names.
   private static final String NAMES =
       """
 
@@ -70,7 +70,7 @@ final class CompletionCommand implements Callable<Integer> {
     return 0;
   }
 
-  /// Commands of the launcher, and words that [OtherTools] turns into options.
+  /// Commands that the launcher script implements, and words that [OtherTools] turns into options.
   private static Map<String, CommandSpec> ofLauncher() {
     var commands = new TreeMap<String, CommandSpec>();
     for (String name : List.of("build", "test", "sim", "help", "version")) {

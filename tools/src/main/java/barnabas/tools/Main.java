@@ -52,7 +52,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The commands that work with a broker.
+/// Entry point of the command line. Registers the commands, runs one, and turns failures into exit
+/// codes.
 @Command(
     name = "./barnabas",
     description = "Works with a Barnabas broker, or any other that speaks the Kafka protocol.",
@@ -84,17 +85,17 @@ public final class Main {
           "completion",
           "start");
 
-  /// Wide enough for every example: what is broken in two can't be copied.
+  /// Wide enough for every example, since a wrapped example cannot be copied.
   private static final int HELP_COLUMNS = 110;
 
-  /// What Java puts in the place of bytes that are not UTF-8. Passed on, they would be another
-  /// text.
+  /// Java's replacement for bytes that are not UTF-8. An argument that contains it is rejected,
+  /// since it is not the text that the user typed.
   private static final char UNREADABLE = '\uFFFD';
 
   private static final String VERSION = "Barnabas " + Release.RUNNING.name();
 
   public static void main(String[] args) {
-    // What a command has to say it says itself; the rooms beneath it speak up only in need.
+    // Commands print their own messages; the modules below them log only errors.
     System.setProperty("barnabas.logging.level", "error");
     System.exit(run(Terminal.standard(), args));
   }
@@ -123,13 +124,14 @@ public final class Main {
     return code;
   }
 
-  /// All commands, speaking to a terminal.
+  /// Builds all commands for a terminal.
   static CommandLine commands(Terminal terminal) {
     return commands(terminal, NAMES);
   }
 
-  /// Reading the annotations of all commands takes longer than most of them run. A line in the
-  /// words of other tools, such as `topics consume`, may need more than its first.
+  /// The commands to build for these arguments. Reading the annotations of all commands takes
+  /// longer than running most of them. Another tool's syntax, such as `topics consume`, may need
+  /// several.
   private static List<String> needed(String... args) {
     boolean plain =
         args.length > 0

@@ -22,14 +22,14 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// What a shell offers for the last word of a line that is being typed, where that is the name of a
-/// topic, a group or a transactional id: those of the broker that the line means. A broker that
-/// does not answer soon has none.
+/// Completes topic names, group names and transactional ids for a shell, by querying the broker
+/// that the unfinished command line refers to. Offers nothing if the broker does not answer
+/// quickly.
 final class NameCompletion {
 
   private static final long PATIENCE_MS = 700;
 
-  /// What needs no quotes in any shell.
+  /// Names that need no quotes in any shell.
   private static final Pattern PLAIN = Pattern.compile("[a-zA-Z0-9._-]+");
 
   private CommandSpec command;

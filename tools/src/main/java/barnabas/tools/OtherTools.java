@@ -12,13 +12,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Reads command lines as hands write them that know Kafka's own scripts, kcat or rpk: what means
-/// the same works, and for what does not a hint names our way. An option of ours always means ours.
+/// Translates command lines in the syntax of Kafka's scripts, kcat and rpk. Equivalent options are
+/// accepted; the others produce a hint. Barnabas's own options always take precedence.
 final class OtherTools {
 
-  /// A command, an option of others, and what it is here: `%s` stands for its value, an empty text
-  /// for what happens anyway, and a hint begins with an exclamation mark. An option with a hint has
-  /// no value to look at. The first row that fits counts.
+  /// Columns: command, the other tool's option, and its translation. `%s` stands for the option's
+  /// value, an empty translation for the default behaviour, and a leading `!` marks a hint, whose
+  /// option's value is not read. The first matching row applies.
   private static final String TABLE =
       """
       barnabas          | -C                      | !kcat's -C is './barnabas consume TOPIC'
@@ -85,7 +85,7 @@ final class OtherTools {
       barnabas          | --producer.config       | --command-config=%s
       """;
 
-  /// What others call a command.
+  /// Other tools' names for commands.
   private static final Map<String, String> COMMANDS =
       Map.ofEntries(
           Map.entry("topic", "topics"),
@@ -112,9 +112,9 @@ final class OtherTools {
     this.left = new ArrayList<>(Arrays.asList(args));
   }
 
-  /// The same command line in our words.
+  /// Translates a command line to Barnabas's syntax.
   ///
-  /// @throws CommandLine.ParameterException with a hint where there is no such word
+  /// @throws CommandLine.ParameterException with a hint if there is no equivalent
   static String[] inOurWords(CommandLine main, String... args) {
     var line = new OtherTools(main, args);
     while (!line.left.isEmpty()) {
@@ -145,7 +145,7 @@ final class OtherTools {
       return;
     }
     if (word.equals("-f") && !left.isEmpty() && left.getFirst().indexOf('%') >= 0) {
-      // To kcat that is a format; to us, without one, to follow.
+      // With a format string, this is kcat's option; otherwise it means --follow.
       ours.add("--format=" + left.removeFirst());
       return;
     }
@@ -192,7 +192,7 @@ final class OtherTools {
         .anyMatch(word -> word.equals(option) || word.startsWith(option + "="));
   }
 
-  /// Kafka's scripts say what to do by an option, which may stand anywhere.
+  /// Kafka's scripts select the action with an option, which may be in any position.
   private void enter(CommandLine entered) {
     command = entered;
     Map<String, CommandLine> deeper = entered.getSubcommands();
@@ -219,7 +219,7 @@ final class OtherTools {
     }
   }
 
-  /// Whether a word is an option of a subcommand, and none of the command itself.
+  /// Whether a word is an option of a subcommand but not of the command itself.
   private boolean isOptionOf(CommandLine subcommand, String word) {
     String name = word.replaceFirst("=.*", "");
     return subcommand.getCommandSpec().optionsMap().containsKey(name)

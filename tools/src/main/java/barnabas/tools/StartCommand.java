@@ -8,8 +8,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Runs a broker. The launcher begins that without this class, so that a broker's start does not
-/// pay for a command line library; here the command has its place in lists, help and completion.
+/// Runs a broker. The launcher bypasses this class, so that broker start-up does not load the
+/// command-line library; it exists so that the command appears in lists, help and completion.
 @Command(
     name = "start",
     description = "Runs a broker, on 127.0.0.1:9092 unless told otherwise, until Ctrl-C.",
@@ -71,7 +71,7 @@ final class StartCommand implements Callable<Integer> {
     if (check) {
       return 0;
     }
-    // The broker has threads of its own, and ends the process when it is stopped.
+    // The broker runs on its own threads, and ends the process when it stops.
     Thread.currentThread().join();
     return 0;
   }

@@ -7,8 +7,8 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// A broker and its tools, once through their parts in one process: what the launcher runs at build
-/// time to have the JVM write down which classes a start needs and how they link.
+/// Training run for the JVM's ahead-of-time cache. At build time, the launcher runs a broker and
+/// some commands in one process, and the JVM records which classes are loaded and linked.
 public final class TrainingRun {
 
   private static final List<String> COMMANDS =
@@ -21,7 +21,7 @@ public final class TrainingRun {
           "groups list",
           "cluster describe");
 
-  /// Arguments: a folder for the data, which the broker makes.
+  /// Takes one argument: the data directory, which the broker creates.
   public static void main(String[] args) throws IOException {
     int port;
     try (var free = new ServerSocket(0)) {

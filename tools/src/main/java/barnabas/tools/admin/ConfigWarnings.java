@@ -29,7 +29,7 @@ final class ConfigWarnings {
 
   private final ConfigCatalogue catalogue;
 
-  /// The keys that have a value on one broker. A secret's value is empty.
+  /// The configs that have a value on one broker. Secret values are empty.
   private final Map<String, String> configs;
 
   private ConfigWarnings(ConfigCatalogue catalogue, Map<String, String> configs) {
@@ -62,7 +62,7 @@ final class ConfigWarnings {
       List<ConfigWarnings> brokers =
           ofListeners.isEmpty() ? List.of() : describe(admin, catalogue, resource, stored);
       for (String key : ofListeners) {
-        // A key for all brokers is of use if one of them applies it.
+        // A cluster-wide key is effective if at least one broker applies it.
         List<String> each = brokers.stream().map(broker -> broker.warning(key)).toList();
         if (!each.isEmpty() && !each.contains("")) {
           lines.add(each.getFirst());
@@ -74,7 +74,7 @@ final class ConfigWarnings {
     return lines;
   }
 
-  /// @param stored counts in any case, since a broker learns of a change a moment later
+  /// @param stored overrides the described values, since a broker learns of a change with a delay
   private static List<ConfigWarnings> describe(
       Administering admin,
       ConfigCatalogue catalogue,
@@ -157,7 +157,7 @@ final class ConfigWarnings {
         .map(own -> configs.containsKey(own) ? own : inherited);
   }
 
-  /// Whether a listener's protocol has a use for a key; true if the protocol is unknown.
+  /// Whether a key applies to a listener's protocol; true if the protocol is unknown.
   private boolean uses(String listener, String name) {
     String protocol = protocol(listener);
     return protocol == null
@@ -178,7 +178,7 @@ final class ConfigWarnings {
     return elements(configs.containsKey(own) ? own : MECHANISMS).toList();
   }
 
-  /// A broker that is no controller has settings for the controllers' listener too.
+  /// A broker that is not a controller also has settings for the controller listener.
   private boolean isOnlyDialled(String listener) {
     return elements("listeners").noneMatch(address -> address.startsWith(listener + ":"));
   }

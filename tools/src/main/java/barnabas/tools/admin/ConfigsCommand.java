@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class ConfigsCommand {
 
-  /// Sources above this one are what the broker was started with, and defaults.
+  /// Higher source codes are static configuration and defaults.
   private static final byte LAST_DYNAMIC = 3;
 
   private static final byte LOGGER = 6;
@@ -56,7 +56,7 @@ public final class ConfigsCommand {
     this.terminal = terminal;
   }
 
-  /// Whose configuration; one of them.
+  /// The resource whose configuration is meant; exactly one option is given.
   static final class Whose {
     @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic's.")
     @Nullable String topic;
@@ -176,7 +176,7 @@ public final class ConfigsCommand {
     }
   }
 
-  /// New values by their keys; null takes one back.
+  /// New values by key; null deletes a value.
   static SortedMap<String, @Nullable String> changes(
       @Nullable Map<String, String> set, @Nullable List<String> deleted) {
     var changes = new TreeMap<String, @Nullable String>();
@@ -189,7 +189,7 @@ public final class ConfigsCommand {
     return changes;
   }
 
-  /// Changes them and says so.
+  /// Applies the changes and prints the result.
   static void alter(
       Terminal terminal,
       Administering admin,
@@ -231,9 +231,9 @@ public final class ConfigsCommand {
     }
   }
 
-  /// What a resource's configuration changes, or all of it.
+  /// A resource's overridden configs, or all of them.
   ///
-  /// @param source where a value comes from that counts as changed
+  /// @param source the config source that counts as an override
   static Table table(Administering admin, ConfigAdmin.Resource resource, boolean all, byte source) {
     var table = new Table("CONFIG", "VALUE", "SOURCE");
     for (DescribeConfigsResponse.DescribeConfigsResourceResult one : configs(admin, resource)) {
@@ -262,7 +262,7 @@ public final class ConfigsCommand {
     return source >= 1 && source <= LAST_DYNAMIC || source == GROUP_CONFIG || source == LOGGER;
   }
 
-  /// What would hold without the value, and then without that: Kafka's synonyms.
+  /// The fallback values in order of precedence: Kafka's synonyms.
   private static @Nullable Object otherwise(
       DescribeConfigsResponse.DescribeConfigsResourceResult one, boolean json) {
     var table = new Table("CONFIG", "VALUE", "SOURCE");

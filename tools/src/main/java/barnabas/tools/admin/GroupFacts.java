@@ -15,11 +15,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A group with its members, whichever protocol it has: the classic one, or the consumer protocol
+/// Description of a group and its members, for both the classic protocol and the consumer protocol
 /// of KIP-848.
 ///
 /// @param state such as `Stable`, `Empty` or `Assigning`
-/// @param assignor who deals the partitions out; empty if nobody does
+/// @param assignor the partition assignor; empty if there is none
 /// @param rebalances the last ones that the coordinator remembers, oldest first; none from brokers
 ///   other than Barnabas
 record GroupFacts(
@@ -31,8 +31,8 @@ record GroupFacts(
 
   private static final String NO_GROUP = "Dead";
 
-  /// @param epoch the group's epoch that it has come to; null in the classic protocol
-  /// @param parts what it reads
+  /// @param epoch the member epoch; null in the classic protocol
+  /// @param parts its assigned partitions
   record Member(
       String id,
       @Nullable String instance,
@@ -50,7 +50,7 @@ record GroupFacts(
     return facts;
   }
 
-  /// The group, without members and `Dead` if there is none.
+  /// Describes a group. An unknown group is `Dead` and has no members.
   static GroupFacts of(Administering admin, String group) {
     DescribeGroupsResponse.DescribedGroup classic =
         admin.ask((one, reply) -> one.groups().describe(group, reply));
@@ -85,7 +85,7 @@ record GroupFacts(
         parts(member));
   }
 
-  /// Nothing for members of groups whose protocol is not the consumers'.
+  /// Empty if the group does not use the consumer protocol type.
   private static SortedSet<TopicPartition> parts(
       DescribeGroupsResponse.DescribedGroupMember member) {
     try {

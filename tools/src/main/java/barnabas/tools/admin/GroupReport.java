@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What `groups describe` shows: how far a group has read, how far it is behind and where that
-/// leads, and who is in it.
+/// The output of `groups describe`: a group's committed offsets, lag, lag trend and members.
 final class GroupReport {
 
   private final Administering admin;
@@ -40,7 +39,7 @@ final class GroupReport {
     look();
   }
 
-  /// Asks where the group and the ends of its partitions are now.
+  /// Fetches the committed offsets and the end offsets.
   void look() {
     committed = GroupsCommand.committed(admin, group);
     rows.addAll(committed.keySet());
@@ -66,8 +65,8 @@ final class GroupReport {
     return looks;
   }
 
-  /// How many records the group is behind in all its partitions. Where it is behind in none, how
-  /// far its offsets lie beyond the ends, as a number below 0.
+  /// The total lag in records. If no partition lags, the distance by which the committed offsets
+  /// exceed the end offsets, as a negative number.
   long lag() {
     long behind = 0;
     long beyond = 0;
@@ -78,7 +77,7 @@ final class GroupReport {
     return behind > 0 ? behind : beyond;
   }
 
-  /// Partitions that the group has committed an offset of which they have not come to.
+  /// Partitions whose committed offset is beyond the end offset.
   List<TopicPartition> beyondEnd() {
     return looks().entrySet().stream()
         .filter(one -> one.getValue().lag() < 0)
@@ -139,10 +138,10 @@ final class GroupReport {
     return table;
   }
 
-  /// A row for each partition with both looks' difference.
+  /// A row for each partition, with the change between two samples.
   ///
-  /// @param before what was seen at the first look
-  /// @param json numbers as they are, not as people read them
+  /// @param before the first sample
+  /// @param json whether to keep numbers unformatted
   Table trend(SortedMap<TopicPartition, LagTrend.Look> before, double seconds, boolean json) {
     var table =
         new Table(
@@ -192,7 +191,7 @@ final class GroupReport {
 
   /// A row for each of the last rebalances.
   ///
-  /// @param json times as they are, not as people read them
+  /// @param json whether to keep times unformatted
   Table rebalances(boolean json) {
     var table = new Table("REBALANCED", "EPOCH", "MEMBERS", "WHAT HAPPENED");
     for (GroupRebalances.Rebalance one : facts.rebalances()) {
@@ -202,7 +201,7 @@ final class GroupReport {
     return table;
   }
 
-  /// All of it for programs.
+  /// The whole report, for `--json`.
   Map<String, @Nullable Object> object() {
     var object = new LinkedHashMap<String, @Nullable Object>();
     object.put("group", group);
@@ -216,18 +215,18 @@ final class GroupReport {
     return object;
   }
 
-  /// Where a trend leads, for people.
+  /// The formatted time until the lag is gone.
   static @Nullable String left(LagTrend trend) {
     Double seconds = trend.secondsLeft();
     return seconds == null || trend.lag() == 0 ? null : Durations.words(seconds);
   }
 
-  /// To a tenth: more would be said than is known.
+  /// Rounded to a tenth, which is the precision of the measurement.
   private static double rate(double perSecond) {
     return Math.round(perSecond * 10) / 10.0;
   }
 
-  /// Nothing for a topic that is gone: the group's offsets outlive it for a while.
+  /// Empty for a deleted topic, whose committed offsets remain for a while.
   private SortedMap<TopicPartition, Long> endsOf(String name) {
     Topology.Topic topic =
         admin.<Topology>ask((one, reply) -> one.describe(List.of(name), reply)).topic(name);

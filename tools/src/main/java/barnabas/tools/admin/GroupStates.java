@@ -4,7 +4,7 @@ import barnabas.tools.output.ToolFailure;
 import java.util.Iterator;
 import java.util.List;
 
-/// The states of groups, as Kafka names them.
+/// The names of Kafka's group states, for validation and shell completion.
 final class GroupStates implements Iterable<String> {
 
   private static final List<String> ALL =
@@ -22,7 +22,7 @@ final class GroupStates implements Iterable<String> {
     return ALL.iterator();
   }
 
-  /// @throws ToolFailure if `state` is none of them, in whatever case
+  /// @throws ToolFailure if `state` is not a group state, ignoring case
   static void check(String state) {
     if (ALL.stream().noneMatch(state::equalsIgnoreCase)) {
       throw ToolFailure.usage("--state: '" + state + "' is none of " + String.join(", ", ALL));

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Lists and describes groups, and takes groups, offsets and members away.
+/// Lists and describes groups, and deletes groups, offsets and members.
 @Command(
     name = "groups",
     description = "Lists and describes consumer groups and moves their offsets.",
@@ -185,7 +185,7 @@ public final class GroupsCommand {
     }
   }
 
-  /// How far a group has read.
+  /// A group's committed offsets.
   static SortedMap<TopicPartition, Long> committed(Administering admin, String group) {
     SortedMap<TopicPartition, CommittedOffset> found =
         admin.ask((one, reply) -> one.groups().committed(group, reply));
@@ -282,7 +282,7 @@ public final class GroupsCommand {
     }
   }
 
-  /// Who is to leave.
+  /// The members to remove.
   static final class Whom {
     @Option(names = "--member", paramLabel = "ID", description = "This member; repeatable.")
     @Nullable List<String> members;

@@ -2,18 +2,17 @@ package barnabas.tools.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/// How the lag of a partition, or of all of a group's, moves: two looks some time apart.
+/// The change in lag of a partition or a whole group, computed from two samples.
 ///
-/// @param lag how many records it is behind at the second look; less than 0 if it has committed an
-///   offset beyond the end
+/// @param lag in records, at the second sample; negative if the committed offset is beyond the end
 /// @param writtenPerSecond how fast the end moves
 /// @param readPerSecond how fast the committed offset moves
 record LagTrend(long lag, double writtenPerSecond, double readPerSecond) {
 
-  /// Movement below this is none: a record in ten seconds.
+  /// Rates below one record in ten seconds count as zero.
   private static final double STILL = 0.1;
 
-  /// What was seen at one time.
+  /// One sample of the offsets.
   ///
   /// @param offset the committed one
   /// @param end the partition's end
@@ -32,13 +31,13 @@ record LagTrend(long lag, double writtenPerSecond, double readPerSecond) {
     return between(first, second, seconds, second.lag());
   }
 
-  /// @param lag the one to tell, where that is not the difference of sums
+  /// @param lag the lag to report, which may differ from the difference of the sums
   static LagTrend between(Look first, Look second, double seconds, long lag) {
     return new LagTrend(
         lag, (second.end() - first.end()) / seconds, (second.offset() - first.offset()) / seconds);
   }
 
-  /// Which way the lag goes, in one word or two.
+  /// The direction of the trend, as text.
   String words() {
     double growth = writtenPerSecond - readPerSecond;
     if (lag == 0) {
@@ -56,7 +55,7 @@ record LagTrend(long lag, double writtenPerSecond, double readPerSecond) {
     return readPerSecond < STILL ? "stands still" : "steady";
   }
 
-  /// In how many seconds there is no lag any more if all goes on like this; null for never.
+  /// Seconds until the lag is zero at the current rates; null for never.
   @Nullable Double secondsLeft() {
     double closing = readPerSecond - writtenPerSecond;
     if (lag == 0) {

@@ -4,7 +4,7 @@ import barnabas.tools.output.Times;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Where to move an offset; one of them.
+/// Mutually exclusive options that name a target offset.
 final class OffsetTarget {
   @Option(names = "--to-earliest", description = "The first record that is still there.")
   boolean earliest;

@@ -7,11 +7,12 @@ import barnabas.tools.connection.Administering;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Where `groups reset` and `topics trim` lead, always within what the partitions hold.
+/// Resolves an [OffsetTarget] for `groups reset` and `topics trim`, clamped to each partition's
+/// offset range.
 final class OffsetTargets {
 
   /// @param timeMs the target's time, if it has one
-  /// @param before where the partitions are now; one that is nowhere is not shifted
+  /// @param before the current offsets; a partition without one is not shifted
   static SortedMap<TopicPartition, Long> of(
       Administering admin,
       Topology.Topic topic,

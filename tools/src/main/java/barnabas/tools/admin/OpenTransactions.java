@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where transactions are open, what they hold up there, and whether a coordinator will end
-/// them. Owned by one command.
+/// Finds open transactions, the records and groups that they block, and whether a coordinator will
+/// end them. Owned by one command.
 final class OpenTransactions {
 
   static final String OFFSETS_TOPIC = "__consumer_offsets";
@@ -50,7 +50,7 @@ final class OpenTransactions {
     return topology.leader(partition) != Topology.NO_LEADER;
   }
 
-  /// What its coordinator says of an id; null if there is no such id.
+  /// The coordinator's description of a transactional id; null if there is no such id.
   @Nullable TransactionState describe(String id) {
     // Asking for a coordinator would create the topic.
     if (topology.topic(STATE_TOPIC) == null && list(List.of(), List.of()).isEmpty()) {
@@ -84,7 +84,7 @@ final class OpenTransactions {
         .toList();
   }
 
-  /// What is open in those of these partitions that have a leader.
+  /// The open transactions in these partitions, skipping those without a leader.
   List<Open> in(Collection<TopicPartition> partitions) {
     List<TopicPartition> led = partitions.stream().filter(this::isLed).toList();
     SortedMap<TopicPartition, List<ProducerState>> producers =
@@ -103,8 +103,8 @@ final class OpenTransactions {
     return open;
   }
 
-  /// Those that no coordinator will end. The partitions are asked again after the coordinators, so
-  /// that a transaction which has ended in between is not taken for one.
+  /// The transactions that no coordinator will end. The partitions are queried again after the
+  /// coordinators, so that a transaction that ended in between is not reported as hanging.
   List<Open> hanging(List<Open> candidates) {
     List<Open> orphans = candidates.stream().filter(open -> owner(open) == null).toList();
     return in(orphans.stream().map(Open::partition).distinct().toList()).stream()
@@ -167,7 +167,7 @@ final class OpenTransactions {
       return producer.currentTxnStartOffset();
     }
 
-    /// How many offsets read_committed consumers can't pass, whoever wrote them.
+    /// The number of offsets that read_committed consumers cannot read, from any producer.
     long held() {
       return Math.max(0, end - firstOffset());
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows which producers a topic's partitions remember.
+/// Shows the producer state of a topic's partitions.
 @Command(
     name = "producers",
     description = "Shows the idempotent producers that a topic's partitions remember.",

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows and changes what clients are limited to.
+/// Shows and changes client quotas.
 @Command(
     name = "quotas",
     description = {
@@ -46,7 +46,7 @@ public final class QuotasCommand {
     this.terminal = terminal;
   }
 
-  /// Whose quotas.
+  /// Options that select the quota entity.
   static final class Whose {
     @Option(names = "--client", paramLabel = "ID", description = "The clients of this client.id.")
     @Nullable String client;

@@ -60,7 +60,7 @@ public final class ResetCommand implements Callable<Integer> {
   @Option(names = "--json", description = "As a JSON list.")
   boolean json;
 
-  /// Which partitions to move.
+  /// The topics whose offsets are reset.
   static final class Scope {
     @Option(names = "--topic", paramLabel = "TOPIC", description = "This topic's; repeatable.")
     @Nullable List<String> topics;

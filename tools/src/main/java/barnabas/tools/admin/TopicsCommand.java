@@ -302,8 +302,8 @@ public final class TopicsCommand {
     }
   }
 
-  /// Says that a list is incomplete if partitions of the internal topic behind it are offline: no
-  /// broker answers for those.
+  /// Warns that a list is incomplete if its internal topic has offline partitions, which no broker
+  /// answers for.
   static void warnIfOffline(Administering admin, String name, Terminal terminal) {
     Topology.Topic topic = known(admin, name);
     if (topic != null && !online(topic).equals(topic)) {
@@ -311,7 +311,7 @@ public final class TopicsCommand {
     }
   }
 
-  /// The topic without its offline partitions, for commands that show what they can.
+  /// The topic without its offline partitions, for commands that show partial results.
   static Topology.Topic online(Topology.Topic topic) {
     List<Topology.Partition> led =
         topic.partitions().stream().filter(one -> one.leaderId() != Topology.NO_LEADER).toList();

@@ -5,12 +5,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The states of transactional ids, as Kafka names them.
+/// The names of Kafka's transaction states, for validation and shell completion.
 final class TransactionStates implements Iterable<String> {
 
   static final String ONGOING = "Ongoing";
 
-  /// Those in which partitions still wait for a marker.
+  /// The states in which partitions still wait for a marker.
   static final List<String> OPEN =
       List.of(ONGOING, "PrepareCommit", "PrepareAbort", "PrepareEpochFence");
 
@@ -24,7 +24,7 @@ final class TransactionStates implements Iterable<String> {
 
   /// The state as brokers spell it.
   ///
-  /// @throws ToolFailure if it is none of them, in whatever case
+  /// @throws ToolFailure if it is not a transaction state, ignoring case
   static String named(String state) {
     return ALL.stream()
         .filter(state::equalsIgnoreCase)

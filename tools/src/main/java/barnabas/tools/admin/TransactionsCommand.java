@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows transactions with what they hold up, and aborts them.
+/// Shows transactions with the records and groups that they block, and aborts them.
 @Command(
     name = "transactions",
     description = "Shows transactions and what they hold up, and aborts them.",

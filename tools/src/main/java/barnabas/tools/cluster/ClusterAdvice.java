@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// What is wrong with a cluster and what to do about it, the worst first. Owned by one command.
+/// Diagnoses cluster faults and suggests remedies, most severe first. Owned by one command.
 final class ClusterAdvice {
   private final ClusterFacts cluster;
   private final QuorumFacts quorum;
@@ -21,7 +21,7 @@ final class ClusterAdvice {
     this.quorum = cluster.quorum();
   }
 
-  /// Nothing if all is well.
+  /// Empty if the cluster is healthy.
   static List<String> on(ClusterFacts cluster) {
     var advice = new ClusterAdvice(cluster);
     if (cluster.quorum().hasLeader()) {

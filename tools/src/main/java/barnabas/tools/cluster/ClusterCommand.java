@@ -26,8 +26,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows brokers, the controller and what lies on their disks, and changes who belongs to the
-/// cluster.
+/// Describes brokers, log directories, APIs, features and the quorum, and changes cluster
+/// membership.
 @Command(
     name = "cluster",
     description = "Shows how the cluster is and what to do; moves replicas, changes nodes.",

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Has leaders elected: the preferred ones, or any where there is none.
+/// Triggers preferred or unclean leader elections.
 @Command(
     name = "elect",
     description = "Gives partitions back to their preferred leaders, or elects unclean ones.",

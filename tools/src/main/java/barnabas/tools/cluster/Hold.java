@@ -6,11 +6,11 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.output.ToolFailure;
 import java.util.function.Supplier;
 
-/// Waits until a cluster is well, and says why it waits. Owned by one command.
+/// Polls until a health check passes, and prints why it is waiting. Owned by one command.
 final class Hold {
   private static final long LOOK_MS = 250;
 
-  /// A node that is back sooner is not worth a line.
+  /// Shorter waits are not reported.
   private static final long QUIET_MS = 2_000;
 
   private static final long LINE_PAUSE_MS = 5_000;
@@ -25,11 +25,11 @@ final class Hold {
     this.limitMs = limitMs;
   }
 
-  /// Looks again and again, until nothing was wrong for some time.
+  /// Polls until the check has passed continuously for `steadyMs`.
   ///
   /// @param look throws a [ToolFailure] that says what is wrong
-  /// @return what it saw last
-  /// @throws ToolFailure if something is still wrong at the limit
+  /// @return the last result of the check
+  /// @throws ToolFailure if the check still fails at the time limit
   <T> T until(long steadyMs, Supplier<T> look) {
     long beganMs = nowMs();
     long troubleMs = beganMs;

@@ -19,10 +19,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
-/// What could be better about where replicas are, and which command helps. Unlike [ClusterAdvice],
-/// none of it is a fault. Owned by one command.
+/// Suggests commands that would improve replica placement. Unlike [ClusterAdvice], it reports no
+/// faults. Owned by one command.
 final class LayoutAdvice {
-  /// A broker that has this much of the average is not worth a line.
+  /// A broker with at least this fraction of the average load is not reported.
   private static final double ENOUGH = 0.8;
 
   private final ClusterFacts cluster;
@@ -106,7 +106,7 @@ final class LayoutAdvice {
     }
   }
 
-  /// The brokers that have little of something, and could get more.
+  /// The brokers that are well below average by some measure and would gain from balancing.
   private static List<Integer> lacking(
       List<Plan.Change> brokers, ToLongFunction<Share> measure, long tolerated) {
     double average =

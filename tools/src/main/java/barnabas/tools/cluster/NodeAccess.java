@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The clients by which a command asks each node itself. A node that is no broker has only
-/// controller listeners, whose TLS and login may differ from the brokers'. Owned by one command.
+/// Admin clients for querying individual nodes. A controller-only node has only controller
+/// listeners, whose TLS and SASL settings may differ from the brokers'. Owned by one command.
 final class NodeAccess implements AutoCloseable {
 
   private static final String CONFIG = "--controller-config";
@@ -69,7 +69,7 @@ final class NodeAccess implements AutoCloseable {
     }
   }
 
-  /// How brokers and controllers are reached.
+  /// Connection options for brokers and controllers.
   static final class Options {
     @Mixin Connecting connecting = new Connecting();
 

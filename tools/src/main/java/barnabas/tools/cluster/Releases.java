@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The releases that the nodes of a cluster run.
 ///
-/// @param nodes those that answer
-/// @param troubles why the others don't, a line for each
+/// @param nodes the nodes that answered
+/// @param troubles one error message for each other node
 record Releases(List<NodeFacts> nodes, List<String> troubles) {
 
   static Releases of(NodeAccess access) {
@@ -36,12 +36,12 @@ record Releases(List<NodeFacts> nodes, List<String> troubles) {
     return nodes.stream().mapToInt(NodeFacts::level).max().orElse(0);
   }
 
-  /// The highest level that any node knows.
+  /// The highest level that any node supports.
   int levelMax() {
     return nodes.stream().mapToInt(NodeFacts::levelMax).max().orElse(0);
   }
 
-  /// Why the cluster can't be brought to [#levelMax]; null if it can, or is there.
+  /// Why the cluster cannot be raised to [#levelMax]; null if it can, or already is.
   @Nullable String obstacle() {
     if (!troubles.isEmpty()) {
       return String.join("; ", troubles);

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Shows how far an upgrade has come.
+/// Shows each node's release and feature level, to track an upgrade.
 @Command(
     name = "releases",
     description = "Shows the release of each node, and the levels that it knows.",

@@ -4,7 +4,7 @@ import barnabas.tools.output.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Restarts nodes, whatever release they run.
+/// Performs a rolling restart, whichever release the nodes run.
 @Command(
     name = "restart",
     description = "Restarts the nodes one at a time, while clients go on.",

@@ -12,10 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// When a node of this cluster may be stopped, and which one first.
+/// Rules of a rolling restart: when a node may be stopped, and in which order.
 record RestartRules(ClusterFacts cluster) {
 
-  /// A voter that works has all that is committed much more often than this.
+  /// A healthy voter catches up much more often than this.
   private static final long BEHIND_MS_MAX = 2_000;
 
   /// The controller comes last, so that it changes only once.
@@ -27,7 +27,7 @@ record RestartRules(ClusterFacts cluster) {
         .toList();
   }
 
-  /// What is not well, so that no node may be stopped now; null if all is.
+  /// Why no node may be stopped now; null if the cluster is healthy.
   @Nullable String trouble() {
     if (!cluster.quorum().hasLeader()) {
       return "there is no quorum";
@@ -48,7 +48,7 @@ record RestartRules(ClusterFacts cluster) {
     return lagging.isEmpty() ? null : "a replica is not in sync in " + named(lagging);
   }
 
-  /// What the stop of a node costs even when all is well; null if nothing.
+  /// What becomes unavailable if this node of a healthy cluster stops; null if nothing does.
   @Nullable String downtime(int nodeId) {
     List<String> costs = new ArrayList<>();
     QuorumFacts quorum = cluster.quorum();

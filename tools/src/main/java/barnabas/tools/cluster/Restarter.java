@@ -11,16 +11,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The means by which a node is stopped and started again. What can't be done is a [ToolFailure].
+/// A method of restarting a node. Failures are thrown as [ToolFailure].
 sealed interface Restarter {
 
-  /// The release that an upgrade is to bring a node to. Changes nothing.
+  /// The release that the node will run after the restart. Changes nothing.
   String target(NodeFacts node);
 
-  /// Returns once the node is sure to stop, or has done so.
+  /// Returns once the node is certain to stop, or has stopped.
   void restart(NodeFacts node);
 
-  /// The node does it, and starts the release that is installed on its host.
+  /// The node restarts itself into the release that is installed on its host.
   record Itself() implements Restarter {
     @Override
     public String target(NodeFacts node) {
@@ -37,7 +37,7 @@ sealed interface Restarter {
       if (!node.tellsOfItself()) {
         throw new ToolFailure(refusal + "its release is too old for that; use --run COMMAND");
       }
-      // A node that stops may take its answer with it. The time of its start will tell.
+      // A node may stop before its response is sent. Its start time shows whether it restarted.
       List<ErrorCode> harmless = validateOnly ? List.of() : List.of(ErrorCode.NETWORK_EXCEPTION);
       try {
         return node.admin()
@@ -54,8 +54,8 @@ sealed interface Restarter {
     }
   }
 
-  /// The operator's command does it. What that installs can't be known, and is taken to be the
-  /// release of this tool.
+  /// The operator's shell command restarts the node. The release that it installs is unknown, and
+  /// is assumed to be this tool's.
   record ByCommand(String command, long timeoutMs) implements Restarter {
     @Override
     public String target(NodeFacts node) {
@@ -86,7 +86,7 @@ sealed interface Restarter {
       }
     }
 
-    /// It comes from the network, and must not become an option or a second word of the command.
+    /// The host name comes from the network, and must not become an option or a second shell word.
     private static String host(NodeFacts node) {
       String host = node.address().host();
       if (!host.matches("[\\w:][\\w.:%-]*")) {

@@ -22,8 +22,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Restarts nodes one at a time, each when all is well. It stores nothing, so it may be interrupted
-/// anywhere. Owned by one command.
+/// Restarts nodes one at a time, waiting for a healthy cluster before each. It stores no state, so
+/// it may be interrupted at any point. Owned by one command.
 final class RollingRestart {
   private final NodeAccess nodes;
   private final Administering admin;
@@ -34,11 +34,11 @@ final class RollingRestart {
   private final Hold hold;
   private final long pauseMs;
 
-  /// What a node must have afterwards.
+  /// The goal of the restart.
   enum Aim {
     /// A new process.
     RESTART,
-    /// A new release. Nodes that run it are left alone.
+    /// A new release. Nodes that already run it are skipped.
     UPGRADE
   }
 
@@ -81,7 +81,7 @@ final class RollingRestart {
 
   /// Checks all chosen nodes before any is stopped, and shows them.
   ///
-  /// @return those that are to be restarted
+  /// @return the nodes to restart
   private List<Integer> plan(ClusterFacts cluster) {
     var rules = new RestartRules(cluster);
     var table = new Table("NODE", "RUNS", "WILL RUN", "STEP", "INTERRUPTS");
@@ -144,7 +144,7 @@ final class RollingRestart {
     }
   }
 
-  /// @return a line that says how it went
+  /// @return a message with the outcome
   private String restart(NodeFacts before) {
     long beganNanos = System.nanoTime();
     restarter.restart(before);
@@ -157,8 +157,8 @@ final class RollingRestart {
         .formatted(before.id(), release, Durations.words((System.nanoTime() - beganNanos) / 1e9));
   }
 
-  /// The node's next process, if all is well with it. Only what is seen after its answer counts:
-  /// before, the last process may still be listed as in sync.
+  /// Describes the node's new process, if the cluster is healthy. Health is checked again after the
+  /// node answers: before that, the old process may still be listed as in sync.
   private NodeFacts successor(NodeFacts before) {
     NodeFacts now = nodes.facts(wellCluster(), before.id());
     if (before.tellsOfItself() && now.startedMs() == before.startedMs()) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Shows on one screen how a cluster is, and what to do.
+/// Shows cluster health on one screen, with suggested actions.
 @Command(
     name = "status",
     description = {
@@ -162,7 +162,7 @@ public final class StatusCommand implements Callable<Integer> {
     return table;
   }
 
-  /// The worst first, and among equals the users' own topics.
+  /// Most severe first; among equals, user topics before internal ones.
   private static List<Partition> troubled(ClusterFacts cluster) {
     return cluster.partitions(one -> one.isOffline() || one.isUnderReplicated()).stream()
         .sorted(

@@ -68,7 +68,7 @@ public final class UpgradeCommand implements Runnable {
     }
   }
 
-  /// @return a line that says what holds now
+  /// @return a message with the new level
   static String changeLevel(Administering admin, String feature, short level, boolean lower) {
     admin.<UpdateFeaturesResponse>change(
         (one, reply) -> one.brokers().updateFeature(feature, level, lower, reply));

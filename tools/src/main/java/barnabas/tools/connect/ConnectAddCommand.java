@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Goes from Maven coordinates to a running connector.
+/// Installs a plugin by its Maven coordinates, and creates a connector from it.
 @Command(
     name = "add",
     description = "Installs a plugin, checks the settings of its connector, and starts that.",
@@ -78,7 +78,7 @@ public final class ConnectAddCommand implements Runnable {
       if (chosen.type().equals("sink")) {
         ConnectorSettings.addDeadLetters(settings, connector);
       } else if (chosen.name().startsWith("io.debezium.")) {
-        // With Debezium's 500 ms, a change may take over a second to its topic.
+        // With Debezium's default of 500 ms, a change may take over a second to reach its topic.
         settings.putIfAbsent("poll.interval.ms", "50");
       }
       if (options.check(rest, settings, terminal)) {

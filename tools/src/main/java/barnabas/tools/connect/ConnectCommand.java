@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows and steers connectors.
+/// Lists, describes, pauses, resumes, restarts and removes connectors.
 @Command(
     name = "connect",
     synopsisSubcommandLabel = "COMMAND",
@@ -160,7 +160,7 @@ public final class ConnectCommand {
     }
   }
 
-  /// @param left states that the action ends
+  /// @param left the states that the action should end
   private void steer(
       Connecting here, String method, String name, String action, String done, String... left) {
     try (var workers = new ConnectWorkers(here, terminal)) {

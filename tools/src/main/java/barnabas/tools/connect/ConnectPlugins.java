@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Changes the cluster's `connect.plugins`, and waits for the brokers to follow.
+/// Changes the cluster's `connect.plugins`, and waits for the brokers to apply the change.
 final class ConnectPlugins {
   private static final String KEY = "connect.plugins";
   private static final long INSTALL_MS_MAX = 30 * 60_000;
@@ -23,23 +23,23 @@ final class ConnectPlugins {
   private final ConnectWorkers workers;
   private final Terminal terminal;
 
-  /// A connector's class that the workers have.
+  /// A connector class that is available on the workers.
   ///
   /// @param type `source` or `sink`
-  /// @param version as the class tells it
+  /// @param version as reported by the class
   /// @param plugin empty if it is from the operator's `plugin.path`
   record ConnectorClass(String name, String type, String version, String plugin) {
     String simpleName() {
       return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /// Connect takes the simple name too, also without `Connector`.
+    /// Connect also accepts the simple name, with or without `Connector`.
     boolean isCalled(String text) {
       return Stream.of(name, simpleName(), simpleName().replaceFirst("Connector$", ""))
           .anyMatch(text::equalsIgnoreCase);
     }
 
-    /// Kafka's own connectors tell the version of Connect, which changes with Barnabas.
+    /// Kafka's own connectors report the version of Connect, which changes with Barnabas releases.
     boolean tellsItsVersion() {
       return !name.startsWith("org.apache.kafka.")
           && !plugin.isEmpty()
@@ -68,9 +68,9 @@ final class ConnectPlugins {
         .toList();
   }
 
-  /// Returns once all workers run with it. If it can't be installed, all stays as it was.
+  /// Returns once all workers run with the plugin. A failed installation changes nothing.
   ///
-  /// @param wanted without libraries of its own, it is satisfied by any that has its coordinates
+  /// @param wanted if it names no libraries, any installed plugin with its coordinates satisfies it
   void install(Plugin wanted) {
     List<String> others =
         workers.enabled().stream()
@@ -96,14 +96,14 @@ final class ConnectPlugins {
       }
       throw new ToolFailure(plugin + " can't be installed; " + fault);
     }
-    // Also those that failed: they would be tried for ever.
+    // Also remove entries that failed to install, which would be retried forever.
     listed(wanted.main()).stream()
         .filter(one -> !one.equals(plugin))
         .forEach(one -> alter(one, false));
     workers.awaitRunning();
   }
 
-  /// Returns once no worker has it.
+  /// Returns once no worker has the plugin.
   void uninstall(Coordinates main) {
     List<String> listed = listed(main);
     if (listed.isEmpty()) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows and changes which plugins the workers have.
+/// Lists, installs and removes connector plugins.
 @Command(
     name = "plugins",
     synopsisSubcommandLabel = "COMMAND",

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
-/// Connect's REST API at one broker, with the trust and the password of the client's properties.
+/// Client for the REST API of one Connect worker.
 final class ConnectRest {
   private static final int CONNECT_MS_MAX = 5_000;
   private static final int ANSWER_MS_MAX = 110_000;
@@ -41,7 +41,7 @@ final class ConnectRest {
       return body.at("message").text();
     }
 
-    /// Nothing was changed, and the cause passes.
+    /// Whether the error is transient and nothing was changed, so that a retry is safe.
     boolean isTooEarly(String method) {
       return status == HttpURLConnection.HTTP_UNAVAILABLE
           || (status == HttpURLConnection.HTTP_BAD_GATEWAY && method.equals("GET"))
@@ -74,9 +74,9 @@ final class ConnectRest {
     return send("GET", path, null);
   }
 
-  /// Rides out a rebalance or a restart of the worker.
+  /// Retries during a rebalance or a restart of the worker.
   ///
-  /// @throws ToolFailure with Connect's words
+  /// @throws ToolFailure with Connect's error message
   JsonValue send(String method, String path, @Nullable Map<String, ?> body) {
     Answer answer = once(method, path, body);
     for (int attempt = 1; answer.isTooEarly(method) && attempt < ATTEMPTS_MAX; attempt++) {
@@ -96,7 +96,7 @@ final class ConnectRest {
         });
   }
 
-  /// A reference that leads nowhere is the user's slip, though Connect answers it with 500.
+  /// An unresolvable config reference is a user error, although Connect answers it with 500.
   static String words(int status, String message) {
     return message.startsWith(BAD_SETTING)
         ? message.substring(BAD_SETTING.length())

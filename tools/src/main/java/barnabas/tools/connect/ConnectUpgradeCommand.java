@@ -61,7 +61,7 @@ public final class ConnectUpgradeCommand implements Runnable {
     }
   }
 
-  /// It keeps the libraries of the present one, unless others are named.
+  /// Keeps the current plugin's libraries, unless others are given.
   private Plugin next(List<ConnectorClass> classes, Map<String, String> settings) {
     Optional<Plugin> present =
         ConnectorSettings.classOf(settings, classes)

@@ -17,11 +17,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The Connect workers of a cluster, as their brokers tell of them.
+/// Finds a cluster's Connect workers through their brokers, and waits for them to change state.
 final class ConnectWorkers implements AutoCloseable {
   private static final long LOOK_MS = 100;
 
-  /// Enough for a worker that can't reach its brokers to say so.
+  /// Long enough for a worker that cannot reach its brokers to report that.
   private static final long START_MS_MAX = 200_000;
 
   private final Connecting connecting;
@@ -49,13 +49,13 @@ final class ConnectWorkers implements AutoCloseable {
     return admin;
   }
 
-  /// Of each broker that is up.
+  /// The workers of all running brokers.
   List<Worker> all() {
     Topology cluster = admin.ask((one, reply) -> one.describe(List.of(), reply));
     return cluster.brokers().values().stream().map(this::ask).toList();
   }
 
-  /// Those that may run.
+  /// The workers that are not disabled.
   ///
   /// @throws ToolFailure if there is none
   List<Worker> enabled() {
@@ -95,7 +95,7 @@ final class ConnectWorkers implements AutoCloseable {
     return running.getFirst();
   }
 
-  /// Waits until all workers that may run are as wanted.
+  /// Waits until all enabled workers satisfy the condition.
   List<Worker> awaitAll(String what, long msMax, Predicate<Worker> wanted) {
     return await(
         what,
@@ -106,15 +106,15 @@ final class ConnectWorkers implements AutoCloseable {
         });
   }
 
-  /// Waits until all run, with the plugins that they have installed.
+  /// Waits until all workers run with their installed plugins.
   void awaitRunning() {
     Predicate<Worker> settled = one -> one.is(WorkerState.RUNNING) || one.is(WorkerState.FAILED);
     requireNoFailure(awaitAll("the workers start", START_MS_MAX, settled));
   }
 
-  /// Looks until there is a result.
+  /// Polls until there is a result.
   ///
-  /// @param what goes on meanwhile
+  /// @param what the activity being waited for, for messages
   <T> T await(String what, long msMax, Supplier<@Nullable T> look) {
     long begunNanos = System.nanoTime();
     try (Progress progress = terminal.progress()) {

@@ -10,7 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How a connector is, put together from the reports of all workers: each counts what runs on it.
+/// A connector's status, merged from the reports of all workers. Each worker counts only the tasks
+/// that it runs.
 ///
 /// @param reports at least one
 record ConnectorFacts(List<JsonValue> reports) {
@@ -20,7 +21,7 @@ record ConnectorFacts(List<JsonValue> reports) {
   /// The connector itself, which only plans the tasks, or one of its tasks.
   ///
   /// @param task -1 for the connector
-  /// @param reason empty unless it has failed, or can't work
+  /// @param reason empty unless it has failed or cannot make progress
   record Part(
       int task,
       String state,
@@ -73,7 +74,7 @@ record ConnectorFacts(List<JsonValue> reports) {
     return parts().stream().filter(part -> part.task() >= 0).toList();
   }
 
-  /// The worst of its parts.
+  /// The worst state among the connector and its tasks.
   String state() {
     List<String> states = parts().stream().map(Part::state).toList();
     return Stream.of(FAILED, "RESTARTING", "UNASSIGNED")
@@ -82,7 +83,7 @@ record ConnectorFacts(List<JsonValue> reports) {
         .orElse(states.getFirst());
   }
 
-  /// Of its first failure; empty if there is none.
+  /// The reason for the first failure; empty if there is none.
   String reason() {
     return parts().stream().map(Part::reason).filter(one -> !one.isEmpty()).findFirst().orElse("");
   }
@@ -103,7 +104,7 @@ record ConnectorFacts(List<JsonValue> reports) {
         (long) total(task, "restarts"));
   }
 
-  /// Only the worker of a task knows why it can't work while it runs.
+  /// Only a task's own worker knows why a running task cannot make progress.
   private String reason(String task) {
     return views(task)
         .map(part -> part.at("reason").text())

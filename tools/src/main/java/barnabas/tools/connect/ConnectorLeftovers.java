@@ -3,7 +3,7 @@ package barnabas.tools.connect;
 import java.util.List;
 import java.util.Map;
 
-/// Names what a removed connector leaves behind in another system, where that does harm.
+/// Warns about harmful resources that a removed connector leaves in an external system.
 final class ConnectorLeftovers {
   private ConnectorLeftovers() {}
 

@@ -31,9 +31,10 @@ final class ConnectorSettings {
 
   private ConnectorSettings() {}
 
-  /// Reads properties, or JSON as Connect's REST API takes it, with or without `config` around.
+  /// Reads a properties file, or JSON in the form of Connect's REST API, with or without the
+  /// `config` wrapper.
   ///
-  /// @param warnings gets a line for whatever was ignored or removed
+  /// @param warnings receives a line for everything that was ignored or removed
   static SortedMap<String, String> read(Path file, List<String> warnings) {
     try {
       PropertiesText content = PropertiesText.of(file);
@@ -59,7 +60,7 @@ final class ConnectorSettings {
     return settings;
   }
 
-  /// @throws ToolFailure if a secret stands in the settings themselves
+  /// @throws ToolFailure if a setting contains a literal secret
   static void refuseSecrets(Map<String, String> settings) {
     settings.forEach(
         (key, value) -> {
@@ -73,7 +74,7 @@ final class ConnectorSettings {
         });
   }
 
-  /// Connect would make such a connector, and then refuse every path with its name.
+  /// Connect would create such a connector, and then reject every path with its name.
   static void requireReachable(String name) {
     if (name.matches("(?s).*[/\\\\%].*")) {
       throw ToolFailure.usage(
@@ -81,7 +82,8 @@ final class ConnectorSettings {
     }
   }
 
-  /// Names the class, and ties the connector to its version: a newer one may be installed later.
+  /// Sets the class and pins the connector to its version, since a newer one may be installed
+  /// later.
   static void bind(Map<String, String> settings, ConnectorClass chosen) {
     settings.put(CLASS, chosen.name());
     if (chosen.tellsItsVersion()) {
@@ -103,7 +105,7 @@ final class ConnectorSettings {
         .findFirst();
   }
 
-  /// Gives a sink a dead-letter topic, unless the user has said what becomes of errors.
+  /// Gives a sink a dead-letter topic, unless the user has configured error handling differently.
   static void addDeadLetters(Map<String, String> settings, String name) {
     if (settings.getOrDefault("errors.tolerance", "all").equalsIgnoreCase("all")
         && !"".equals(settings.get(DEAD_LETTERS + "topic.name"))) {
@@ -114,7 +116,7 @@ final class ConnectorSettings {
     }
   }
 
-  /// Has the connector check its settings, which may connect to its database.
+  /// Runs the connector's own validation, which may connect to its database.
   ///
   /// @throws ToolFailure after a line for each setting that is wrong
   static void check(ConnectRest rest, Map<String, String> settings, Terminal terminal) {
@@ -142,7 +144,7 @@ final class ConnectorSettings {
     shown(settings).forEach((key, value) -> terminal.out().println(key + "=" + value));
   }
 
-  /// Settings that came by the REST API may have secrets in them.
+  /// Masks secrets, which settings created through the REST API may contain.
   static SortedMap<String, String> shown(Map<String, String> settings) {
     SortedMap<String, String> shown = new TreeMap<>(settings);
     shown.replaceAll(SecretKeys::shown);

@@ -6,16 +6,16 @@ import barnabas.tools.output.ToolFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Waits until a connector has started, and says how that went.
+/// Waits until a connector's state is stable after a change, and reports the result.
 final class ConnectorStart {
   private static final long START_MS_MAX = 120_000;
 
-  /// A state counts once it has lasted so long. Just after a change it is still that of the old
-  /// tasks, and a task that can't reach its database runs for a moment.
+  /// A state is stable after this time. Just after a change, the state is still that of the old
+  /// tasks, and a task that cannot reach its database runs briefly.
   private static final long SETTLE_NANOS = 1_000_000_000L;
 
-  /// For states that may be outdated for longer: no tasks yet, a failure from before a change, or
-  /// one that the connector was told to leave.
+  /// The longer wait for states that may be stale: no tasks yet, a failure from before the change,
+  /// or a state that the connector should be leaving.
   private static final long DOUBT_NANOS = 10_000_000_000L;
 
   private final List<String> left;
@@ -23,7 +23,7 @@ final class ConnectorStart {
   private long sinceNanos;
   private boolean failedThroughout = true;
 
-  /// @param left states that the connector and its tasks were told to leave
+  /// @param left states that the connector and its tasks should be leaving
   ConnectorStart(String... left) {
     this.left = List.of(left);
   }
@@ -47,7 +47,7 @@ final class ConnectorStart {
                 .formatted(done, name, facts.state(), tasks, tasks == 1 ? "" : "s"));
   }
 
-  /// Waits until its state lasts.
+  /// Waits until the connector's state is stable.
   static ConnectorFacts settled(ConnectWorkers workers, String name, String... left) {
     List<ConnectRest> rests = workers.running();
     var start = new ConnectorStart(left);
@@ -57,7 +57,7 @@ final class ConnectorStart {
         () -> start.lasting(ConnectorFacts.of(rests, name), System.nanoTime()));
   }
 
-  /// The same facts if they count; else null.
+  /// Returns `facts` if the state is stable, else null.
   @Nullable ConnectorFacts lasting(@Nullable ConnectorFacts facts, long nowNanos) {
     List<String> states =
         facts == null ? List.of() : facts.parts().stream().map(Part::state).toList();

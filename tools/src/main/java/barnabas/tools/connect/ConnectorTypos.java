@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Finds what looks mistyped in the settings of a connector. These are only doubts: connectors take
-/// keys that they don't list, and the operator may have further config providers.
+/// Finds likely typos in connector settings. The results are only warnings: connectors accept keys
+/// that they do not declare, and the operator may have added config providers.
 final class ConnectorTypos {
   private static final List<String> PROVIDERS = List.of("file", "directory", "env");
   private static final Pattern PROVIDER = Pattern.compile("\\$\\{(\\w+):[^}]*}");
 
   private ConnectorTypos() {}
 
-  /// A line for each.
+  /// One warning for each likely typo.
   ///
   /// @param known the keys that the connector lists
   static List<String> in(Map<String, String> settings, Set<String> known) {
@@ -38,7 +38,7 @@ final class ConnectorTypos {
     return question.isEmpty() ? NearName.question(known, key) : question;
   }
 
-  /// Connect passes a reference to an unknown provider on as it stands, say as the password.
+  /// Connect uses a reference to an unknown provider literally, for example as the password.
   private static List<String> inReferences(String key, String value) {
     return PROVIDER
         .matcher(value)

@@ -6,19 +6,20 @@ import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
 
-/// Makes a sink's dead-letter topic before Connect does. A dead letter is a record and a stack
-/// trace, so it may exceed the usual limit, and Connect drops one that its topic refuses.
+/// Creates a sink's dead-letter topic before Connect does, with a higher size limit. A dead letter
+/// is a record plus a stack trace, so it may exceed the default limit, and Connect drops dead
+/// letters that the topic rejects.
 final class DeadLetterTopic {
   private static final String KEY = "errors.deadletterqueue.topic.";
 
-  /// The most that a worker's producer sends.
+  /// The maximum size that a worker's producer sends.
   private static final Map<String, String> CONFIGS = Map.of("max.message.bytes", "33554432");
 
   private DeadLetterTopic() {}
 
-  /// A topic that is there stays as it is. One that this user may not make is left to Connect.
+  /// An existing topic is not changed. If this user may not create it, that is left to Connect.
   ///
-  /// @param settings of a connector, checked
+  /// @param settings validated settings of a connector
   static void create(Administering admin, Map<String, String> settings) {
     String name = settings.getOrDefault(KEY + "name", "").strip();
     String replicas = settings.getOrDefault(KEY + "replication.factor", "").strip();

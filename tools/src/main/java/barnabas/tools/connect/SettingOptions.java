@@ -39,9 +39,9 @@ final class SettingOptions {
     return given;
   }
 
-  /// Checks the settings of a connector that is there, and brings them into force.
+  /// Validates and applies new settings for an existing connector.
   ///
-  /// @param done what that is called afterwards
+  /// @param done the verb for the result message
   void replace(
       ConnectWorkers workers,
       String name,
@@ -58,7 +58,7 @@ final class SettingOptions {
     }
   }
 
-  /// @return whether they are to be stored
+  /// @return whether the settings should be stored
   boolean check(ConnectRest rest, Map<String, String> all, Terminal terminal) {
     ConnectorSettings.check(rest, all, terminal);
     if (dryRun) {

@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An admin client that the main thread can wait for.
+/// Blocking wrapper around the admin client, for a command's main thread.
 public final class Administering implements AutoCloseable {
 
   private static final long LOOK_MS = 100;
@@ -30,17 +30,17 @@ public final class Administering implements AutoCloseable {
   private final Admin admin;
   private final boolean patient;
 
-  /// Finds its broker, or fails soon.
+  /// Connects to a broker, or fails quickly.
   public Administering(Connecting connecting) {
     this(connecting, false, connecting::reach);
   }
 
-  /// For long work: once it has found a broker, it rides out nodes that fail.
+  /// For long operations: once connected, it keeps retrying when nodes fail.
   public static Administering patient(Connecting connecting) {
     return new Administering(connecting, true, connecting::reach);
   }
 
-  /// Only to [#probe] nodes by their addresses: it looks for no broker.
+  /// Only for calling [#probe] on nodes by address: it does not contact a bootstrap server.
   public static Administering forSingleNodes(Connecting connecting) {
     return new Administering(connecting, false, _ -> {});
   }
@@ -66,13 +66,13 @@ public final class Administering implements AutoCloseable {
     return patient;
   }
 
-  /// Whether it logs in with this user's password.
+  /// Whether the client authenticates with this user's password.
   public boolean logsInAs(String user) {
     PlainClient own = passwordLogin();
     return own != null && own.user().equals(user);
   }
 
-  /// Its name and password; null if it logs in by other means, or not at all.
+  /// The client's user name and password; null if it authenticates by other means or not at all.
   public @Nullable PlainClient passwordLogin() {
     Connector.Credentials own = loop.connector().credentials();
     if (own != null && own.mechanism() instanceof ScramClient scram) {
@@ -81,27 +81,27 @@ public final class Administering implements AutoCloseable {
     return own != null && own.mechanism() instanceof PlainClient plain ? plain : null;
   }
 
-  /// The mechanism that it logs in with, if that is SCRAM.
+  /// The client's SASL mechanism, if that is SCRAM.
   public @Nullable Scram scram() {
     Connector.Credentials own = loop.connector().credentials();
     return own == null ? null : Scram.named(own.mechanism().name());
   }
 
-  /// Asks and waits.
+  /// Sends a request and waits for the response.
   ///
-  /// @throws ToolFailure with the broker's words if it refuses, or soon if it can't be reached
+  /// @throws ToolFailure with the broker's error, or quickly if the broker is unreachable
   public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
     return await(question, "");
   }
 
-  /// Has something changed, and waits.
+  /// Sends a request that changes something, and waits for the response.
   ///
-  /// @throws ToolFailure as [#ask]; it says so where the change may have been made nevertheless
+  /// @throws ToolFailure as [#ask]; the message says so if the change may have been applied anyway
   public <R> R change(BiConsumer<Admin, Reply<R>> request) {
     return await(request, "; it may have been done nevertheless: look before trying again");
   }
 
-  /// Asks brokers that may well be out of reach, with a time limit of the question's own.
+  /// Queries brokers that may be unreachable. Only the request's own timeout applies.
   public <R> R probe(BiConsumer<Admin, Reply<R>> question) {
     return loop.await(promise -> question.accept(admin, keeping(promise, "")));
   }
@@ -138,7 +138,7 @@ public final class Administering implements AutoCloseable {
         });
   }
 
-  /// Gives up early if the broker that has to answer can't be reached: a person waits.
+  /// Fails early if the target broker is unreachable, since a user is waiting.
   private void watch(CompletableFuture<?> answer, long wellNanos, String doubt) {
     if (answer.isDone()) {
       return;
@@ -154,7 +154,7 @@ public final class Administering implements AutoCloseable {
     }
   }
 
-  /// Asks and waits; a refusal with one of these codes is `instead`.
+  /// As [#ask], but returns `instead` for these error codes.
   public <R> R askUnless(List<ErrorCode> codes, R instead, BiConsumer<Admin, Reply<R>> question) {
     return ask(unless(codes, instead, question));
   }
@@ -186,7 +186,7 @@ public final class Administering implements AutoCloseable {
     loop.<Boolean>await(promise -> loop.loop().after(ms, () -> promise.complete(true)));
   }
 
-  /// What a refusal means to a person, and what to do about it.
+  /// The user-facing message for an error, with advice.
   public static String line(ErrorCode code, String words) {
     String said = words.contains(code.name()) ? words : words + " (" + code + ")";
     return switch (code) {
@@ -199,7 +199,7 @@ public final class Administering implements AutoCloseable {
       case GROUP_SUBSCRIBED_TO_TOPIC ->
           "a member of the group reads that topic; './barnabas groups describe' names it";
       case POLICY_VIOLATION ->
-          // DeleteRecords alone has no room for the broker's own reason.
+          // Only the DeleteRecords response has no field for the broker's error message.
           words.contains(code.name())
               ? words + "; a topic with cleanup.policy=compact alone can't be trimmed"
               : said;

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The file with which a SCRAM user connects, by Kafka's Java client or by our tools.
+/// Generates a SCRAM user's properties file, for Kafka's Java client and for these tools.
 public final class ClientProperties {
 
-  /// What says where the cluster is and how to recognise it, and not who somebody is.
+  /// Prefixes of the settings that locate and verify the cluster, and contain no credentials.
   private static final List<String> SHARED =
       List.of(Connecting.SERVERS, "ssl.truststore.", "ssl.endpoint.", "config.providers");
 
@@ -26,7 +26,7 @@ public final class ClientProperties {
     return PropertiesFile.lines(settings);
   }
 
-  /// Whether a file has no settings, or this user's. Any other may be the only copy of a password.
+  /// Whether a file is empty or belongs to this user. Any other may hold a password's only copy.
   public static boolean mayReplace(Path file, String user) {
     Map<String, String> settings = PropertiesFile.read(file);
     return settings.isEmpty()

@@ -19,16 +19,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options by which every command finds its broker.
+/// Connection options that all commands share, and the client settings built from them.
 public final class Connecting {
 
-  /// A person waits: a broker that is silent is told of soon.
+  /// Short, so that the user quickly learns of an unresponsive broker.
   private static final String REACH_MS = "2000";
 
-  /// With TLS or a login: a new JVM is slow at cryptography, and may have to fetch a token.
+  /// With TLS or SASL: a new JVM is slow at cryptography, and may have to fetch a token.
   private static final String SECURED_REACH_MS = "10000";
 
-  /// And sooner still one that is not there, though one that is about to start is waited for.
+  /// How long a refused connection is retried, in case the broker is about to start.
   private static final String TRY_AGAIN_MS = "1000";
 
   /// The option that names brokers.
@@ -77,7 +77,7 @@ public final class Connecting {
     return settings(Map.of(), ToolLoop::new, _ -> List.of());
   }
 
-  /// What the user has set by file, options and environment.
+  /// The settings that the user gave by file, options and environment.
   public SortedMap<String, String> given() {
     return given(Map.of());
   }
@@ -108,11 +108,11 @@ public final class Connecting {
     return isSecured() ? SECURED_REACH_MS : REACH_MS;
   }
 
-  /// The client's settings, with what the command needs above the file and beneath `-X`. The file
-  /// may have keys for other clients.
+  /// Builds client settings. `-X` overrides `ofCommand`, which overrides the file. The file may
+  /// have keys for other clients.
   ///
-  /// @param parse makes settings of them, or refuses
-  /// @param unknown the keys that `parse` has no use for
+  /// @param parse validates and converts the settings
+  /// @param unknown returns the keys that `parse` does not use
   public <S> S settings(
       Map<String, String> ofCommand,
       Function<Map<String, String>, S> parse,
@@ -123,7 +123,7 @@ public final class Connecting {
     settings.put("request.timeout.ms", "10000");
     settings.put("connection.silence.ms", isSecured() ? SECURED_REACH_MS : "1000");
     if (servers().contains(",")) {
-      // Another may answer.
+      // Another bootstrap server may answer.
       settings.put("socket.connection.setup.timeout.ms", reachMs());
     }
     settings.putAll(given(ofCommand));
@@ -156,7 +156,7 @@ public final class Connecting {
         : file.explain(message);
   }
 
-  /// Kafka's console tools have properties for what is an option here.
+  /// Kafka's console tools use properties for some things that are options here.
   private static String advice(List<String> strange) {
     return switch (strange.getFirst()) {
       case "parse.key", "key.separator" ->
@@ -171,13 +171,13 @@ public final class Connecting {
     };
   }
 
-  /// Makes sure that a broker answers, so that no command fails late or in strange words. All
-  /// addresses are tried at once: one whose machine is gone would use up the time.
+  /// Checks that a broker answers, so that commands fail early and with a clear message. All
+  /// addresses are tried at once, since a dead host would use up the timeout.
   void reach(ToolLoop loop) {
     reach(loop, List.of());
   }
 
-  /// The same, with the first answer about these topics. Asking creates no topic.
+  /// The same, and returns the first metadata response for these topics. Creates no topic.
   public Topology reach(ToolLoop loop, List<String> topics) {
     Map<String, String> hurried =
         Map.of("default.api.timeout.ms", TRY_AGAIN_MS, "request.timeout.ms", reachMs());

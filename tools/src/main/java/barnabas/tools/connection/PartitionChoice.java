@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Which of a topic's partitions a command is about: all, unless some are named.
+/// The `--partition` option, which limits a command to some partitions. The default is all.
 public final class PartitionChoice {
   @Option(
       names = "--partition",

@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 
-/// Where passwords come from. Never from arguments, which every user of a machine can see.
+/// Reads, prompts for and generates passwords. They are never accepted as arguments, which other
+/// users of the machine can see.
 public final class Passwords {
 
   private static final int BYTES_MAX = 1_024;
@@ -40,7 +41,7 @@ public final class Passwords {
     }
   }
 
-  /// Asks the person at the keyboard, or reads standard input.
+  /// Prompts on the console, or reads standard input.
   public static Secret ask(Terminal terminal, String user) throws IOException {
     if (!terminal.screens().in()) {
       return read(terminal.in());

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 
-/// Reads and writes settings as Kafka's clients take them.
+/// Reads and writes Kafka client properties files.
 public final class PropertiesFile {
   private final Path file;
   private final SortedMap<String, String> settings;

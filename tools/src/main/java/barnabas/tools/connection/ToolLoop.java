@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
-/// The loop that a command's clients live on, and the way for the main thread to wait for them.
+/// The event loop of a command's clients, with a way for the main thread to wait for their results.
 public final class ToolLoop implements AutoCloseable {
 
   private final ClientThread thread = new ClientThread();
@@ -40,7 +40,7 @@ public final class ToolLoop implements AutoCloseable {
 
   /// Runs `task` on the loop and waits until it has completed the promise that it is given.
   ///
-  /// @throws ToolFailure that the promise was failed with
+  /// @throws ToolFailure if the promise failed with one
   public <T> T await(Consumer<CompletableFuture<T>> task) {
     try {
       return thread.ask(task).get();

@@ -39,7 +39,7 @@ public final class TopicNames {
 
   /// The topics to suggest from; none if the broker refuses or is slow.
   ///
-  /// @param admin lives on `loop`
+  /// @param admin runs on `loop`
   static List<String> candidates(ToolLoop loop, Admin admin) {
     return loop.<List<String>>await(
         promise -> {

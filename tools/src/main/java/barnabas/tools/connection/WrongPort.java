@@ -15,8 +15,8 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/// Guesses what listens at a URL that was taken for the SQL server's, by the first byte of its
-/// answer to plain HTTP.
+/// Diagnoses a wrong SQL server URL: identifies the service on that port by the first byte of its
+/// response to a plain HTTP request.
 public final class WrongPort {
   private static final int WAIT_MS_MAX = 2_000;
   private static final int PORT_MAX = 65_535;
@@ -30,7 +30,7 @@ public final class WrongPort {
 
   /// A line for the user; null if nothing is known.
   ///
-  /// @param problem of a request before which none was answered
+  /// @param problem the failure of a request, before the server had answered any
   public static @Nullable String explain(String url, IOException problem) {
     URI place = URI.create(url);
     if (place.getPort() < 0

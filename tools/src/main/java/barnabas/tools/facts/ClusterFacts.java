@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes and partitions of a cluster, the internal ones too.
+/// Snapshot of a cluster's nodes and partitions, including internal topics.
 ///
 /// @param brokers all that are registered, by their ids
 /// @param silent brokers that are not fenced, but don't answer this client
@@ -31,12 +31,12 @@ public record ClusterFacts(
 
   private static final long ANSWER_MS_MAX = 2_000;
 
-  /// As far as some broker knows, also without a quorum.
+  /// From any broker's metadata, which is available even without a quorum.
   public static ClusterFacts of(Administering admin, QuorumFacts quorum) {
     return of(admin, quorum, false);
   }
 
-  /// With all changes of partitions that the controller has made.
+  /// Includes every partition change that the controller has made.
   public static ClusterFacts current(Administering admin) {
     return of(admin, QuorumFacts.withLeader(admin), true);
   }
@@ -76,7 +76,7 @@ public record ClusterFacts(
     return new ClusterFacts(cluster.clusterId(), quorum, brokers, silent, partitions);
   }
 
-  /// Brokers, voters, observers that run, and whoever else should have a replica.
+  /// Brokers, voters, running observers, and any other node with an assigned replica.
   public SortedSet<Integer> nodeIds() {
     SortedSet<Integer> ids = new TreeSet<>(brokers.keySet());
     ids.addAll(quorum.voterIds());
@@ -107,23 +107,23 @@ public record ClusterFacts(
     return partitions.stream().filter(which).toList();
   }
 
-  /// Whether there is a quorum and every partition takes writes with acks=all.
+  /// Whether there is a quorum and every partition accepts writes with acks=all.
   public boolean isAvailable() {
     return quorum.hasLeader() && partitions(one -> one.isOffline() || one.isUnderMin()).isEmpty();
   }
 
-  /// How a node is.
+  /// A node's liveness.
   public enum State {
     UP,
-    /// Fenced by the controller or, if it is no broker, not heard by it.
+    /// Fenced or, if it is not a broker, no longer fetching from the controller.
     DOWN,
     /// Not fenced, but it does not answer this client.
     UNREACHABLE,
-    /// No broker, and there is no controller that would know.
+    /// Not a broker, and there is no active controller to ask.
     UNKNOWN
   }
 
-  /// @param inSyncMin `min.insync.replicas`, but no more than it has replicas
+  /// @param inSyncMin `min.insync.replicas`, capped at the replication factor
   public record Partition(
       TopicPartition name,
       int leader,
@@ -132,12 +132,12 @@ public record ClusterFacts(
       int inSyncMin,
       @Nullable Reassignment move) {
 
-    /// Its replicas once it does not move any more.
+    /// The replicas after any current reassignment completes.
     public List<Integer> target() {
       return move == null ? replicas : move.target();
     }
 
-    /// Whether a replica should be in sync and is not. One that a move adds needs its time.
+    /// Whether a replica should be in sync but is not. Replicas being added do not count.
     public boolean misses(int brokerId) {
       return replicas.contains(brokerId)
           && !inSync.contains(brokerId)
@@ -152,7 +152,7 @@ public record ClusterFacts(
       return !isOffline() && replicas.stream().anyMatch(this::misses);
     }
 
-    /// One that has all its replicas does not count: nothing about it can be mended.
+    /// A fully replicated partition does not count, since there is nothing to repair.
     public boolean isAtMin() {
       return isUnderReplicated() && inSync.size() == inSyncMin;
     }
@@ -161,7 +161,7 @@ public record ClusterFacts(
       return !isOffline() && inSync.size() < inSyncMin;
     }
 
-    /// Whether its first replica could lead it, but does not.
+    /// Whether the preferred replica could be the leader but is not.
     public boolean canPreferredLead() {
       return !isOffline()
           && move == null

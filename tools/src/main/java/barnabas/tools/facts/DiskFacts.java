@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// The sizes of replicas, the free space and the cordons of those brokers that answer.
+/// Snapshot of replica sizes, free space and cordoned directories on the brokers that answer.
 public final class DiskFacts {
   private static final long ANSWER_MS_MAX = 5_000;
 
-  /// Of a broker's free space; the rest is for what producers write meanwhile.
+  /// The usable share of a broker's free space; the rest is reserved for ongoing writes.
   private static final int ROOM_PERCENT = 90;
 
   /// Below this, a few batches fill the rest.
@@ -68,12 +68,12 @@ public final class DiskFacts {
     return online.containsKey(brokerId);
   }
 
-  /// Whether all its directories are.
+  /// Whether all of a broker's directories are cordoned.
   public boolean isCordoned(int brokerId) {
     return isOnline(brokerId) && directories(brokerId).allMatch(DescribeLogDirsResult::isCordoned);
   }
 
-  /// How much may be copied to a broker; to a cordoned one, once it is not any more.
+  /// How many bytes may be copied to a broker; for a cordoned broker, after it is uncordoned.
   public long roomBytes(int brokerId) {
     if (directories(brokerId).anyMatch(one -> one.usableBytes() < 0)) {
       return Long.MAX_VALUE;
@@ -93,12 +93,12 @@ public final class DiskFacts {
     return sizes.getOrDefault(partition, Map.of()).values().stream().reduce(0L, Math::max);
   }
 
-  /// What a move has yet to copy.
+  /// The bytes that a move has yet to copy.
   public long lackingBytes(Move move) {
     return move.adding().stream().mapToLong(id -> lackingBytes(id, move)).sum();
   }
 
-  /// What a move has yet to copy to one broker.
+  /// The bytes that a move has yet to copy to one broker.
   public long lackingBytes(int brokerId, Move move) {
     long there = sizes.getOrDefault(move.partition(), Map.of()).getOrDefault(brokerId, 0L);
     return move.adding().contains(brokerId) ? bytes(move.partition()) - there : 0;

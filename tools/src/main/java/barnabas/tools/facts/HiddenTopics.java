@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Brokers leave out, without a word, the topics that a user may not describe. A command that
-/// drains or stops a node would take them not to exist.
+/// Detects whether ACLs may hide topics from this user. Brokers silently omit such topics, so a
+/// command that drains or stops a node would overlook their replicas.
 public final class HiddenTopics {
 
   public static final String WORDS =
       "ACLs may hide topics from this user; it needs describe and describe-configs on all topics";
 
-  /// @throws ToolFailure if there may be any
+  /// @throws ToolFailure if topics may be hidden
   public static void requireNone(Administering admin) {
     if (arePossible(admin)) {
       throw new ToolFailure(WORDS);
     }
   }
 
-  /// Asks for each name that an ACL has, and for `*`, which stands for all others.
+  /// Describes each topic name that occurs in an ACL, and `*`, which stands for all others.
   public static boolean arePossible(Administering admin) {
     SortedSet<String> names =
         admin.<SortedSet<String>>askUnless(

@@ -6,13 +6,13 @@ import barnabas.metadata.config.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A change of one partition's replicas, or just of their order.
+/// A partition reassignment: a change of its replicas, or only of their order.
 ///
 /// @param replicaBytes the size of one replica
 public record Move(
     TopicPartition partition, List<Integer> from, List<Integer> to, long replicaBytes) {
 
-  /// One that is under way.
+  /// A move in progress.
   public static Move of(TopicPartition partition, Reassignment reassignment, long replicaBytes) {
     return new Move(partition, reassignment.origin(), reassignment.target(), replicaBytes);
   }
@@ -32,12 +32,13 @@ public record Move(
     return to.stream().filter(id -> !from.contains(id)).toList();
   }
 
-  /// What they copy together.
+  /// The total bytes to copy.
   public long bytes() {
     return replicaBytes * adding().size();
   }
 
-  /// Whether that is still its target. An internal partition may grow onto new brokers meanwhile.
+  /// Whether `target` is still this move's target. An internal partition may gain replicas on new
+  /// brokers meanwhile.
   public boolean leadsTo(List<Integer> target) {
     boolean grows = TopicNames.internal(partition.topic());
     return to.equals(

@@ -17,8 +17,8 @@ import barnabas.world.Network;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// Changes who belongs to a cluster, by nothing but a node's id: the quorum knows its directory and
-/// its address. Each change gives a line that says what holds afterwards. Owned by one command.
+/// Adds and removes voters and unregisters brokers, given only a node id: the quorum supplies the
+/// directory id and address. Each method returns a message with the result. Owned by one command.
 public final class NodeChanges {
   private final Administering admin;
   private final QuorumFacts quorum;
@@ -102,12 +102,13 @@ public final class NodeChanges {
     return "broker " + brokerId + " is unregistered";
   }
 
-  /// @param done what a repeated request hears if only the answer to the first was lost
+  /// @param done the error that a retry gets if the first request succeeded but its response was
+  ///   lost
   private <R> void change(ErrorCode done, R instead, BiConsumer<Admin, Reply<R>> request) {
     admin.change(Administering.unless(List.of(done), instead, request));
   }
 
-  /// Whether most of these voters run.
+  /// Whether a majority of these voters is running.
   public static boolean areQuorum(ClusterFacts cluster, List<Integer> voters) {
     return voters.stream().filter(id -> cluster.state(id) != State.DOWN).count()
         > voters.size() / 2;

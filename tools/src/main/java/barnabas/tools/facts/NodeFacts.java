@@ -10,13 +10,13 @@ import barnabas.wire.ErrorCode;
 import barnabas.world.Network;
 import java.util.List;
 
-/// What a running node says of itself.
+/// A running node's release, start time and feature levels, as reported by the node.
 ///
-/// @param admin the client that it has answered
-/// @param release empty if it tells none
-/// @param startedMs differs after each start; -1 if it does not tell
-/// @param level of `barnabas.version` in the cluster, as far as the node has heard
-/// @param levelMax the highest that its release knows
+/// @param admin the client that reached it
+/// @param release empty if it reports none
+/// @param startedMs differs after each start; -1 if not reported
+/// @param level the cluster's `barnabas.version`, as known to this node
+/// @param levelMax the highest level that its release supports
 public record NodeFacts(
     int id,
     Network.Address address,
@@ -58,7 +58,7 @@ public record NodeFacts(
     return release.isEmpty() ? "an unnamed release" : release;
   }
 
-  /// Where clients reach it or, if it is no broker, its controller listener.
+  /// The node's client address or, if it is not a broker, its controller listener.
   private static Network.Address address(ClusterFacts cluster, int id) {
     var broker = cluster.brokers().get(id);
     if (broker != null) {

@@ -12,10 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata quorum as its leader sees it or, if there is none, the broker that was asked.
+/// Snapshot of the metadata quorum, from its leader or, if there is none, from the queried broker.
 public record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> nodes) {
 
-  /// A member that runs is heard much more often than this.
+  /// A running member fetches much more often than this.
   private static final long SILENT_MS_MAX = 2_000;
 
   private static final int ELECTION_LOOKS_MAX = 40;
@@ -32,7 +32,7 @@ public record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> n
     return new QuorumFacts(code == ErrorCode.NONE ? log : log.withLeaderId(-1), response.nodes());
   }
 
-  /// @throws ToolFailure if nothing can be changed now
+  /// @throws ToolFailure if the quorum has no leader
   public static QuorumFacts withLeader(Administering admin) {
     QuorumFacts quorum = of(admin);
     for (int i = 0; i < ELECTION_LOOKS_MAX && admin.isPatient() && !quorum.hasLeader(); i++) {
@@ -65,7 +65,7 @@ public record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> n
     return latest(log.observers(), nodeId);
   }
 
-  /// Whether the leader has heard from a member lately, by the leader's own clock.
+  /// Whether a member has fetched recently, by the leader's clock.
   public boolean isHeard(@Nullable ReplicaState member) {
     ReplicaState leader = voter(log.leaderId());
     return leader != null
@@ -73,7 +73,7 @@ public record QuorumFacts(PartitionData log, List<DescribeQuorumResponse.Node> n
         && leader.lastFetchTimestamp() - member.lastFetchTimestamp() < SILENT_MS_MAX;
   }
 
-  /// Whether a node is a controller that runs and has no vote.
+  /// Whether a node is a running controller that is not a voter.
   public boolean couldVote(int nodeId) {
     return isHeard(observer(nodeId)) && listener(nodeId) != null;
   }

@@ -2,7 +2,7 @@ package barnabas.tools.output;
 
 import java.util.Locale;
 
-/// How long something takes, as people say it.
+/// Formats durations for display.
 public final class Durations {
 
   private static final int MINUTE = 60;

@@ -7,9 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An output of a command, in UTF-8 whatever the locale. Names and messages come from other users,
-/// so `println` prints exactly one line and `printf` escapes its arguments, see [PrintableText].
-/// `print` and `write` escape nothing: they are for constants and for the bytes of records.
+/// A command's output stream, which writes UTF-8 in any locale and escapes control characters.
+/// Names and messages come from other users, so `println` prints exactly one line and `printf`
+/// escapes its arguments, see [PrintableText]. `print` and `write` escape nothing: they are for
+/// constants and record bytes.
 public sealed class EscapingStream extends PrintStream permits Results, Words.Messages {
 
   EscapingStream(OutputStream out, boolean autoFlush) {

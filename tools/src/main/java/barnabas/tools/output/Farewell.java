@@ -2,7 +2,7 @@ package barnabas.tools.output;
 
 import java.util.concurrent.locks.LockSupport;
 
-/// What a command still does when Ctrl-C or SIGTERM ends it before its time.
+/// Shutdown hook that runs a command's cleanup when Ctrl-C or SIGTERM interrupts it.
 public final class Farewell implements AutoCloseable {
 
   private final Thread hook;
@@ -13,9 +13,9 @@ public final class Farewell implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  /// The command is done by itself. Does not return if Ctrl-C was faster, as it is where the
-  /// input's writer ends by it, too: the task needs what the command would close, and has the last
-  /// word.
+  /// Removes the hook. Blocks forever if shutdown has already begun, as when Ctrl-C also ends the
+  /// writer of the input: the task needs the resources that the command would close, and prints the
+  /// final message.
   @Override
   public void close() {
     try {

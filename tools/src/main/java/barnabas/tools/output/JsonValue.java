@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A way into what [JsonText] has read. What is missing, or of another type, is empty.
+/// Null-safe navigation of parsed JSON. A missing value, or one of another type, reads as empty.
 public record JsonValue(@Nullable Object value) {
 
   public static JsonValue of(String text) {
@@ -21,7 +21,7 @@ public record JsonValue(@Nullable Object value) {
     return value instanceof List<?> list ? list.stream().map(JsonValue::new).toList() : List.of();
   }
 
-  /// The fields of an object, but those that are null.
+  /// An object's non-null fields, as text.
   public SortedMap<String, String> texts() {
     SortedMap<String, String> texts = new TreeMap<>();
     if (value instanceof Map<?, ?> object) {

@@ -4,8 +4,8 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/// A line about long work that is written anew in its place while the work goes on, and gone when
-/// it ends. Work that takes less than a second shows none, nor does work that nobody looks at.
+/// A progress line that is redrawn in place and erased at the end. It appears only after one
+/// second, and only on a terminal.
 public final class Progress implements AutoCloseable {
 
   private static final long FIRST_NANOS = 1_000_000_000L;
@@ -19,7 +19,7 @@ public final class Progress implements AutoCloseable {
   private long nextNanos;
   private boolean standing;
 
-  /// @param shown whether the stream ends at a screen
+  /// @param shown whether the stream is a terminal
   public Progress(PrintStream screen, boolean shown, LongSupplier nanos) {
     this.screen = screen;
     this.shown = shown;
@@ -28,16 +28,16 @@ public final class Progress implements AutoCloseable {
     this.nextNanos = begunNanos + FIRST_NANOS;
   }
 
-  /// Whether there is somebody to tell, and something after the last time.
+  /// Whether the line is shown and it is time to redraw it.
   public boolean due() {
     return shown && nanos.getAsLong() - nextNanos >= 0;
   }
 
-  /// Tells how far the work is.
+  /// Reports progress, if an update is due.
   ///
   /// @param done how much is done
-  /// @param what of what, such as `records`
-  /// @param part how much of the whole that is, from 0 to 1, or less than 0 if nobody knows
+  /// @param what the unit, such as `records`
+  /// @param part the completed fraction, from 0 to 1; negative if unknown
   public void tell(long done, String what, double part) {
     if (!due()) {
       return;
@@ -55,7 +55,7 @@ public final class Progress implements AutoCloseable {
     show(String.format(Locale.ROOT, "%,d %s, %,.0f a second%s", done, what, done / seconds, whole));
   }
 
-  /// Tells it in other words, once that is [#due].
+  /// Shows a custom line. Call it when an update is [#due].
   public void show(String line) {
     nextNanos = nanos.getAsLong() + NEXT_NANOS;
     standing = true;

@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Where a command's results go, as UTF-8 whatever the locale. What can't be written ends the
-/// command: without a word if the reader has gone, as in `consume … | head`, else with the reason.
+/// A command's buffered standard output, in UTF-8 in any locale. A write error ends the command:
+/// silently for a broken pipe, as in `consume … | head`, otherwise with the reason.
 public final class Results extends EscapingStream {
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -24,18 +24,18 @@ public final class Results extends EscapingStream {
     this.target = target;
   }
 
-  /// Writes what is still held; whether nobody takes any more.
+  /// Flushes, and returns whether writing has failed.
   public boolean closed() {
     return checkError();
   }
 
-  /// Why results were lost that somebody waits for; null if none were.
+  /// The write error, unless it was a broken pipe; null if there was none.
   public @Nullable String trouble() {
     boolean lost = closed() && !target.why.toLowerCase(Locale.ROOT).contains("broken pipe");
     return lost ? target.why : null;
   }
 
-  /// Takes no more after a failure: it is not tried again for every record.
+  /// Discards output after the first failure, so that the write is not retried for every record.
   private static final class Target extends FilterOutputStream {
     private boolean broken;
     private String why = "";

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Amounts of bytes, as people write them.
+/// Formats byte counts, and parses byte rates.
 public final class Sizes {
   private static final String PREFIXES = "KMGTPE";
   private static final Pattern RATE =
@@ -20,7 +20,7 @@ public final class Sizes {
         Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1024, power), PREFIXES.charAt(power - 1));
   }
 
-  /// For a [Table]: programs get the number.
+  /// A [Table] cell: formatted, or the plain number for JSON.
   public static Object cell(long bytes, boolean json) {
     return json ? (Object) bytes : words(bytes);
   }

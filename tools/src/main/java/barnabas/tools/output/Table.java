@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A head and rows: for people columns as wide as their widest cell, for programs a list of JSON
-/// objects whose keys are the head's words in camel case. A cell that is null has nothing to say.
+/// Tabular output, printed as aligned columns or as a JSON list of objects whose keys are the
+/// column titles in camel case. A null cell is printed as `-`, or as JSON null.
 public final class Table {
 
   private final List<String> head;
@@ -37,7 +37,7 @@ public final class Table {
     return rows.isEmpty();
   }
 
-  /// Prints it in one form or the other.
+  /// Prints the table as JSON or as columns.
   public void print(PrintStream out, boolean json) {
     if (json) {
       out.println(Json.of(objects()));
@@ -46,7 +46,7 @@ public final class Table {
     }
   }
 
-  /// The same, but people get a sentence in the place of a table without rows.
+  /// The same, but prints `ifEmpty` instead of an empty text table.
   public void print(PrintStream out, boolean json, String ifEmpty) {
     if (isEmpty() && !json) {
       out.println(ifEmpty);
@@ -79,7 +79,7 @@ public final class Table {
     }
   }
 
-  /// The rows as JSON takes them.
+  /// The rows as JSON objects.
   public List<Map<String, @Nullable Object>> objects() {
     var objects = new ArrayList<Map<String, @Nullable Object>>();
     for (List<@Nullable Object> row : rows) {

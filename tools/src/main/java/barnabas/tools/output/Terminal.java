@@ -6,36 +6,36 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 
-/// What a command reads from and speaks to: results go to `out`, words about them to `err`.
+/// A command's standard streams: results go to `out`, messages to `err`.
 ///
-/// @param screens which of them a person looks at
+/// @param screens which streams are interactive
 public record Terminal(InputStream in, Results out, PrintStream err, Screens screens) {
 
   public Terminal {
     err = new Words.Messages(err);
   }
 
-  /// Streams without a person at their end.
+  /// Non-interactive streams.
   public Terminal(InputStream in, OutputStream out, PrintStream err) {
     this(in, Results.to(out), err, new Screens(false, false, false));
   }
 
-  /// Which streams end at a screen or keyboard.
+  /// Which streams are attached to a terminal.
   public record Screens(boolean in, boolean out, boolean err) {
 
-    /// What the launcher found out: Java can't tell of each stream by itself.
+    /// As detected by the launcher, since Java cannot test each stream separately.
     static Screens told() {
       String digits = System.getProperty("barnabas.screens", "");
       return new Screens(digits.contains("0"), digits.contains("1"), digits.contains("2"));
     }
   }
 
-  /// A line about long work, if there is somebody to read it.
+  /// A progress line, shown only if `err` is a terminal.
   public Progress progress() {
     return new Progress(err, screens.err(), System::nanoTime);
   }
 
-  /// The process's own.
+  /// The process's standard streams.
   public static Terminal standard() {
     var out = Results.to(new FileOutputStream(FileDescriptor.out));
     return new Terminal(System.in, out, System.err, Screens.told());

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Points in time as people and programs write them: a date with the year first, with or without a
-/// time and a zone (UTC where there is none), a number since 1970, or how long ago, such as `10m`.
+/// Parses timestamps: a date with the year first and an optional time and zone (default UTC), a
+/// Unix time, or a relative time such as `10m` (ago).
 public final class Times {
 
   static final String FORMS =
@@ -58,7 +58,7 @@ public final class Times {
 
   /// Milliseconds since 1970.
   ///
-  /// @param what what the time is for, to name it in the refusal
+  /// @param what the prefix of the error message, such as the option's name
   public static long milliseconds(String what, String text, long nowMs) {
     String plain = text.strip().toLowerCase(Locale.ROOT);
     if (AGO.matcher(plain).matches()) {
@@ -107,15 +107,15 @@ public final class Times {
         .toMillis();
   }
 
-  /// A time to search a log for: none before 1970, since a broker takes numbers below 0 for other
-  /// questions, such as -1 for the log's end.
+  /// A timestamp for ListOffsets. Clamped to 0, since negative values have special meanings there,
+  /// such as -1 for the log end.
   public static long toSearchFor(String what, String text, long nowMs) {
     return Math.max(0, milliseconds(what, text, nowMs));
   }
 
-  /// Milliseconds from a number whose size tells its unit: seconds from March 1973 on have 9 or 10
-  /// digits, milliseconds 11 to 14, microseconds 15 to 17, nanoseconds more. Fewer digits are
-  /// milliseconds, too.
+  /// Converts to milliseconds, inferring the unit from the number of digits: seconds from March
+  /// 1973 on have 9 or 10, milliseconds 11 to 14, microseconds 15 to 17, nanoseconds more. Fewer
+  /// digits are also milliseconds.
   private static long sinceEpoch(BigDecimal number) {
     int digits = number.precision() - number.scale();
     int shift = digits <= 8 ? 0 : digits <= 10 ? 3 : digits <= 14 ? 0 : digits <= 17 ? -3 : -6;
@@ -145,7 +145,7 @@ public final class Times {
     return digits == null ? 0 : Integer.parseInt(digits);
   }
 
-  /// @param region in small letters, such as `europe/zurich`; counts where there is no offset
+  /// @param region in lower case, such as `europe/zurich`; used if there is no offset
   private static ZoneId zone(@Nullable String offset, @Nullable String region) {
     if (offset == null && region != null) {
       return ZoneId.of(

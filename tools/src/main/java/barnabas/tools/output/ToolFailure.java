@@ -1,6 +1,6 @@
 package barnabas.tools.output;
 
-/// Why a command can't go on, in one line for the person at the keyboard.
+/// An expected failure of a command, with a one-line message for the user and an exit code.
 public final class ToolFailure extends RuntimeException {
 
   public static final int REFUSED = 1;
@@ -21,7 +21,7 @@ public final class ToolFailure extends RuntimeException {
     this.connectionRefused = connectionRefused;
   }
 
-  /// The command was not given what it needs.
+  /// A usage error: arguments are missing or invalid.
   public static ToolFailure usage(String line) {
     return new ToolFailure(line, USAGE, false);
   }

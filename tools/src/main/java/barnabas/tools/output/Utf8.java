@@ -5,7 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Text and its bytes.
+/// Converts between strings and UTF-8 bytes, with strict validation.
 public final class Utf8 {
 
   private static final int ESCAPE = 27;
@@ -14,7 +14,7 @@ public final class Utf8 {
     return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// The text that the bytes are, or null if they are none.
+  /// The decoded text, or null if the bytes are not UTF-8.
   public static @Nullable String text(ByteBuffer bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes.duplicate()).toString();
@@ -33,8 +33,8 @@ public final class Utf8 {
     return text;
   }
 
-  /// Whether bytes seem to be text in another encoding: they are no UTF-8, and have no control
-  /// characters, as what is no text nearly always has.
+  /// Whether bytes look like text in another encoding: they are not UTF-8, and lack the control
+  /// characters that binary data nearly always has.
   public static boolean isOtherText(byte[] bytes) {
     boolean ascii = true;
     for (byte one : bytes) {

@@ -6,7 +6,8 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/// Where words to the user go: commands in them are called as the user calls them.
+/// Streams for messages and help that replace `./barnabas` with the name by which the user invoked
+/// the program.
 public final class Words {
 
   /// A stream for messages.
@@ -21,7 +22,7 @@ public final class Words {
     }
   }
 
-  /// Over a stream for the help of commands.
+  /// A writer for help texts.
   public static PrintWriter help(OutputStream stream) {
     return new PrintWriter(stream, true, StandardCharsets.UTF_8) {
       @Override

@@ -15,18 +15,19 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Evens out a draft among some brokers by local search. Owned by one [Planner].
+/// Balances a [LayoutDraft] across brokers by local search. Owned by one [Planner].
 ///
-/// Its aims have an order: racks apart, the replicas of each topic, all replicas, bytes. Topics
-/// come first because their traffic is not known, but is most alike within one. Each step serves
-/// one aim and harms none before it, so the search ends, and finds nothing to do in its own result.
+/// Its goals, by priority: rack diversity, replica count per topic, total replica count, bytes.
+/// Topics come before totals because traffic is unknown but most uniform within a topic. Each step
+/// improves one goal without harming a higher one, so the search terminates, and changes nothing
+/// when run on its own result.
 public final class Balancer {
   /// Logs grow and shrink all the time: brokers that differ by less than this count as even.
   public static final long TOLERATED_BYTES = 16 << 20;
 
   private static final int TOLERATED_PERCENT = 10;
 
-  /// An exchange may copy so many bytes for each byte that it evens out.
+  /// An exchange may copy at most this many bytes per byte of imbalance that it removes.
   private static final int COPIED_PER_EVENED_MAX = 3;
 
   /// Counts that differ by less are even.
@@ -80,8 +81,8 @@ public final class Balancer {
     }
   }
 
-  /// Repeats a step, from the broker that has most to the one that has least, until it has failed
-  /// for each pair that differs by `gapMin` or more.
+  /// Repeats a step, from the most loaded broker to the least loaded, until it has failed for each
+  /// pair that differs by `gapMin` or more.
   ///
   /// @return whether any step succeeded
   private boolean level(
@@ -165,7 +166,7 @@ public final class Balancer {
     return best.isPresent();
   }
 
-  /// Each replica that may go, with the smallest that have to come back to keep the counts even.
+  /// Each replica that may move, paired with the smallest that must move back to keep counts even.
   private List<Exchange> exchanges(Pair pair, Permit permit) {
     Pair back = pair.reversed();
     Map<Group, Placement> smallestOfTopic = new HashMap<>();
@@ -215,7 +216,7 @@ public final class Balancer {
     return one.replicas().stream().anyMatch(id -> one.inRackOf(id, List.of(id)) > 0);
   }
 
-  /// With how many fewer of its partition a replica shares its rack after a shift.
+  /// The reduction in the number of sibling replicas in a replica's rack after a shift.
   private static int rackGain(Placement one, Pair pair) {
     List<Integer> itself = List.of(pair.from);
     return one.inRackOf(pair.from, itself) - one.inRackOf(pair.to, itself);
@@ -225,12 +226,12 @@ public final class Balancer {
     return known == null || other.bytes() < known.bytes() ? other : known;
   }
 
-  /// Which replicas may go where.
+  /// Decides which replica moves are allowed.
   interface Permit {
     boolean allows(Placement partition, int from, int to);
   }
 
-  /// A broker that gives and one that takes.
+  /// A source broker and a destination broker.
   private record Pair(int from, int to) {
     long gap(Group group, ToLongFunction<Share> measure) {
       return measure.applyAsLong(group.of(from)) - measure.applyAsLong(group.of(to));

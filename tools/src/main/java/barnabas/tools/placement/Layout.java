@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Where the replicas of a cluster are: all that the [Planner] knows.
+/// A cluster's replica assignment, with racks, sizes and free space: the input of the [Planner].
 ///
 /// @param brokers all that are registered or have a replica
 public record Layout(List<Broker> brokers, List<Partition> partitions) {
@@ -40,7 +40,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     return new Layout(brokers, partitions);
   }
 
-  /// @param open whether it takes new replicas: it runs and is not cordoned
+  /// @param open whether it accepts new replicas: it runs and is not cordoned
   /// @param roomBytes how much may be copied to it
   record Broker(int id, @Nullable String rack, boolean open, long roomBytes) {}
 
@@ -54,7 +54,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
       long bytes,
       boolean moving) {
 
-    /// The brokers give those their replicas by themselves.
+    /// The brokers manage the replicas of internal topics themselves.
     public boolean isInternal() {
       return TopicNames.internal(name.topic());
     }

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A [Layout] that is being changed, with each broker's share of each topic and of the whole. Owned
-/// by one [Planner].
+/// A mutable copy of a [Layout] that tracks each broker's load per topic and in total. Owned by one
+/// [Planner].
 final class LayoutDraft {
   private final SortedMap<Integer, Layout.Broker> brokers = new TreeMap<>();
   private final SortedMap<String, Group> topics = new TreeMap<>();
@@ -93,7 +93,7 @@ final class LayoutDraft {
       return shares.getOrDefault(brokerId, Share.NONE);
     }
 
-    /// Made at its first use: most topics are even, and need none.
+    /// Built on first use: most topics are balanced and need no index.
     ReplicaIndex index() {
       if (index == null) {
         index = new ReplicaIndex(partitions);
@@ -108,7 +108,7 @@ final class LayoutDraft {
     }
   }
 
-  /// The replicas that a partition is to have.
+  /// A partition's planned replicas.
   final class Placement {
     private final Layout.Partition given;
     private final Group topic;

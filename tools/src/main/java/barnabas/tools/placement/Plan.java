@@ -16,17 +16,17 @@ public record Plan(
     int onMoreRacks,
     int onFewerRacks) {
 
-  /// What has to be copied.
+  /// The total bytes to copy.
   public long bytes() {
     return moves.stream().mapToLong(Move::bytes).sum();
   }
 
-  /// What the moves mean for a broker.
+  /// A broker's load before and after the moves.
   public record Change(int brokerId, Share before, Share after) {}
 
-  /// What a broker has of some partitions.
+  /// A broker's load from a set of partitions.
   ///
-  /// @param leaders of how many it is the preferred leader
+  /// @param leaders the number of partitions whose preferred leader it is
   public record Share(int replicas, int leaders, long bytes) {
     static final Share NONE = new Share(0, 0, 0);
 

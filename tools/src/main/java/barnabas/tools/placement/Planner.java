@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/// Decides which replicas go where: pure functions from a [Layout] to a [Plan]. They throw a
-/// [ToolFailure] if a replica has no place.
+/// Plans reassignments, as pure functions from a [Layout] to a [Plan]. They throw [ToolFailure] if
+/// no broker can host a replica.
 ///
-/// Only `fill` copies anything for the sake of balance. The others copy what they must, and choose
-/// where to.
+/// Only `fill` copies data to improve balance. The others copy only what they must, and choose the
+/// destinations.
 public final class Planner {
   private static final int GLANCE_STEPS = 200;
 
@@ -46,14 +46,15 @@ public final class Planner {
     return planner.plan();
   }
 
-  /// Gives one broker's replicas to another; to a third if racks, space or its own replicas say so.
+  /// Moves one broker's replicas to another, or to a third where racks, free space or existing
+  /// replicas require it.
   public static Plan replace(Layout layout, int oldId, int newId) {
     var planner = new Planner(layout, Set.of(oldId));
     planner.evacuate(Set.of(newId), false);
     return planner.plan();
   }
 
-  /// Gives each partition a number of replicas.
+  /// Sets each partition's replication factor.
   public static Plan replicate(Layout layout, ToIntFunction<Layout.Partition> factor) {
     var planner = new Planner(layout, Set.of());
     for (Placement one :
@@ -69,7 +70,7 @@ public final class Planner {
   /// @param receivers none to even out all brokers
   public static Plan fill(Layout layout, Set<Integer> receivers) {
     var planner = new Planner(layout, Set.of());
-    // Whatever else is shifted, what goes to the emptier brokers has to be copied.
+    // Replicas for the emptier brokers must be copied in any case, so they are placed first.
     List<Integer> first = receivers.isEmpty() ? planner.belowAverage() : List.copyOf(receivers);
     planner.balancer.evenReplicas(
         (one, _, to) -> isSettled(one) && (first.contains(to) || one.wasOn(to)));
@@ -81,7 +82,7 @@ public final class Planner {
     return planner.plan();
   }
 
-  /// The first steps of evening out all brokers: a quick way to see whom that would help.
+  /// Runs only the first balancing steps, as a quick estimate of which brokers would gain.
   public static Plan glance(Layout layout) {
     var planner = new Planner(layout, Set.of());
     planner.balancer.stopAfter(GLANCE_STEPS);
@@ -135,7 +136,8 @@ public final class Planner {
     balancer.evenLeaders(Placement::isChanged);
   }
 
-  /// The largest first, which are the hardest to place. Notes those that are offline instead.
+  /// The matching partitions, largest first since those are hardest to place. Offline ones are
+  /// recorded and left out.
   private List<Placement> select(Predicate<Placement> which) {
     List<Placement> selected = new ArrayList<>();
     for (Placement one : draft.whole().partitions().stream().filter(which).toList()) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Finds partitions by their brokers and their size, without a look at each. Owned by one
+/// Index of partitions by broker and size, which avoids scanning them all. Owned by one
 /// [LayoutDraft].
 final class ReplicaIndex {
   private final List<Placement> bySize;
@@ -32,7 +32,7 @@ final class ReplicaIndex {
     one.replicas().forEach(id -> on(id).set(position, present));
   }
 
-  /// Those that one broker has and another lacks, the smallest first.
+  /// The partitions on `from` and not on `to`, smallest first.
   Stream<Placement> candidates(int from, int to) {
     return difference(from, to).stream().mapToObj(bySize::get);
   }

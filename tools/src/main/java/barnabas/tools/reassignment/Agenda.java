@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// All that a command still has to do, in its order, and how that is shown.
+/// A reassignment command's remaining work: steps before the moves, the plan, and steps after them.
+/// Also prints it.
 record Agenda(List<Step> before, Plan plan, List<Step> after) {
   private static final int MOVES_SHOWN = 10;
 

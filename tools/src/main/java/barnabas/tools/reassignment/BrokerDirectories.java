@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The log directories of one broker, its replicas in them, and their moves.
+/// Snapshot of one broker's log directories, their replicas, and the moves between them.
 final class BrokerDirectories {
   private final SortedMap<String, DescribeLogDirsResult> directories = new TreeMap<>();
   private final SortedMap<TopicPartition, Stored> replicas = new TreeMap<>();
@@ -35,7 +35,7 @@ final class BrokerDirectories {
     }
   }
 
-  /// A replica or its copy, in a directory.
+  /// A replica or future replica in a directory.
   record Stored(TopicPartition partition, String path, long bytes) {}
 
   /// A move between directories, planned or under way.
@@ -45,7 +45,7 @@ final class BrokerDirectories {
     return replicas.values();
   }
 
-  /// The moves that these replicas are in.
+  /// The moves in progress for these replicas.
   List<Transfer> underWay(Collection<Stored> among) {
     List<Transfer> moves = new ArrayList<>();
     for (Stored replica : among) {
@@ -66,7 +66,7 @@ final class BrokerDirectories {
         : replica.path.equals(path);
   }
 
-  /// The broker's name for a directory that works.
+  /// The broker's spelling of an online directory's path.
   String path(String given) {
     var directory = directories.get(given.replaceFirst("(?<=.)/+$", ""));
     if (directory == null) {
@@ -100,7 +100,7 @@ final class BrokerDirectories {
     return moves;
   }
 
-  /// What is free in the directories that take replicas, once the moves under way have ended.
+  /// The free space of each directory that accepts replicas, after the current moves complete.
   private SortedMap<String, Long> room() {
     SortedMap<String, Long> room = new TreeMap<>();
     for (DescribeLogDirsResult one : directories.values()) {

@@ -15,10 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out moves between the log directories of one broker. Owned by one command.
+/// Executes moves between the log directories of one broker. Owned by one command.
 ///
-/// The throttle is a dynamic config of that broker alone, as with `kafka-reassign-partitions`.
-/// Whichever command sees the last move end removes it, so also that of one that was killed.
+/// The throttle is a dynamic config of that broker, as with `kafka-reassign-partitions`. The
+/// command that sees the last move complete removes it, even if a killed command set it.
 final class DirectoryMover {
   private static final String RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
   private static final long PAUSE_MS_MIN = 20;
@@ -63,7 +63,7 @@ final class DirectoryMover {
         });
   }
 
-  /// Waits for a broker that is down: it goes on by itself when it is back.
+  /// Keeps waiting if the broker is down, since it resumes the moves when it restarts.
   private BrokerDirectories follow(Set<TopicPartition> partitions) {
     try (var progress = new MoveProgress(terminal, System::nanoTime)) {
       List<BrokerDirectories.Transfer> left = List.of();

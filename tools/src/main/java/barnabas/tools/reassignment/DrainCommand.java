@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Moves all replicas off brokers, and keeps new ones away.
+/// Cordons brokers and moves all replicas off them.
 @Command(
     name = "drain",
     description = "Moves all replicas off brokers, and keeps new ones away.",

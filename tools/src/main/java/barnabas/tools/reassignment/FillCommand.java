@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Gives new or drained brokers their share of replicas, or evens out all.
+/// Moves replicas to new or drained brokers, or balances all brokers.
 @Command(
     name = "fill",
     description = "Gives new or drained brokers their share of replicas, or evens out all.",

@@ -10,12 +10,12 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.function.LongSupplier;
 
-/// Tells how far moves are: in one line on a screen, else in a line now and then. Owned by one
-/// command.
+/// Reports reassignment progress: as a live line on a terminal, otherwise as periodic lines. Owned
+/// by one command.
 final class MoveProgress implements AutoCloseable {
   private static final long LINE_NANOS = 10_000_000_000L;
 
-  /// The rate is that of this last stretch of time.
+  /// The window over which the copy rate is measured.
   private static final long WINDOW_NANOS = 30_000_000_000L;
 
   private final Terminal terminal;

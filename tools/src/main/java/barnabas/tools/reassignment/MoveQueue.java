@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The planned moves that have not begun, and when they may. Owned by one command.
+/// Queue of planned moves that limits how many run at once. Owned by one command.
 ///
-/// Few at a time end one after the other: their old replicas free their space early, and little is
-/// lost if they are cancelled.
+/// With few moves at a time, they complete one after another: old replicas free their space early,
+/// and a cancellation loses little work.
 final class MoveQueue {
   static final int MOVES_MAX = 200;
   static final int LARGE_PER_BROKER_MAX = 4;
@@ -28,8 +28,8 @@ final class MoveQueue {
     return waiting;
   }
 
-  /// Takes out those that may begin beside the moves under way. A new target for one of these may
-  /// always: its old target may be a broker that is gone.
+  /// Removes and returns the moves that may start now. A new target for a partition that is already
+  /// moving is always allowed, since its old target may be a dead broker.
   List<Move> take(List<Move> underWay) {
     Set<TopicPartition> moving = underWay.stream().map(Move::partition).collect(Collectors.toSet());
     Map<Integer, Integer> large = new HashMap<>();

@@ -17,12 +17,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Sets and removes the throttle of moves (KIP-73). Owned by one command.
+/// Sets and removes the replication throttle for reassignments (KIP-73). Owned by one command.
 ///
-/// The rate is a default of all brokers, so it reaches those that are down, and is told apart from
-/// that of `kafka-reassign-partitions`. Topics name their throttled replicas before it is set and
-/// until it is removed: by them, the next command knows what a killed one has left behind. Topics
-/// that say `*` are the operator's own, and are left alone.
+/// The rate is a cluster-wide default, so it also applies to brokers that are down, and is distinct
+/// from the per-broker rates of `kafka-reassign-partitions`. Topics list their throttled replicas
+/// before the rate is set and until it is removed, which lets the next command clean up after a
+/// killed one. Lists with the value `*` belong to the operator and are not changed.
 public final class MoveThrottle {
   private static final String LEADERS = "leader.replication.throttled.replicas";
   private static final String FOLLOWERS = "follower.replication.throttled.replicas";
@@ -34,10 +34,10 @@ public final class MoveThrottle {
   private final Administering admin;
   private final @Nullable Long rate;
 
-  /// What is set, by topic and key.
+  /// The current throttled-replica lists, by topic and key.
   private final SortedMap<String, Map<String, String>> lists = new TreeMap<>();
 
-  /// What the operator has set for good, to be put back.
+  /// The operator's permanent rates, restored afterwards.
   private final Map<String, String> standingRates = new TreeMap<>();
 
   private boolean rateSet;
@@ -73,7 +73,7 @@ public final class MoveThrottle {
     return rate != null;
   }
 
-  /// Makes this command's rate, or that it has none, hold for these moves and for no others.
+  /// Applies this command's rate, or no throttle if it has none, to exactly these moves.
   void cover(List<Move> moves) {
     Map<String, List<Move>> copying =
         moves.stream()

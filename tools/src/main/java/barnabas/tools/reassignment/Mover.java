@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Carries out moves, and waits until nothing moves in the cluster. Owned by one command; Ctrl-C
-/// only asks it to stop.
+/// Executes reassignments, and waits until none is left in the cluster. Owned by one command; the
+/// Ctrl-C handler only sets a stop flag.
 final class Mover {
   private static final long PAUSE_MS_MIN = 20;
   private static final long PAUSE_MS_MAX = 500;
@@ -38,7 +38,7 @@ final class Mover {
   private final MoveThrottle throttle;
   private final String reason;
 
-  /// Those that this command has begun, until they end.
+  /// The unfinished moves that this command started.
   private final SortedMap<TopicPartition, Move> begun = new TreeMap<>();
 
   private volatile boolean interrupted;
@@ -51,7 +51,7 @@ final class Mover {
     this.reason = reason;
   }
 
-  /// Leaves out partitions that somebody else has changed since they were planned.
+  /// Skips partitions that another client has changed since they were planned.
   void carryOut(List<Move> moves) {
     var ended = new CountDownLatch(1);
     try (var _ = new Farewell(() -> interrupt(ended))) {
@@ -116,7 +116,7 @@ final class Mover {
     return admin.ask((one, reply) -> new ReassignmentAdmin(one).assignments(true, reply));
   }
 
-  /// Moves end with their topic. Another of the same name is left to the next plan.
+  /// Deleting a topic ends its moves. A recreated topic of that name is left to the next plan.
   private void forgetRecreated(Topology before, Topology now) {
     begun
         .keySet()
@@ -128,7 +128,7 @@ final class Mover {
             });
   }
 
-  /// Whoever cancels moves does not want the next ones to begin.
+  /// Fails if another client cancelled or changed a move, so that no further moves start.
   private void requireUndisturbed(Assignments now) {
     for (Move move : begun.values()) {
       List<Integer> target = now.target(move.partition());
@@ -154,10 +154,10 @@ final class Mover {
         admin.change((one, reply) -> new ReassignmentAdmin(one).reassign(targets, reason, reply)));
   }
 
-  /// Nobody would remove the throttle later, and without it the moves would be faster than the
-  /// operator allows. So they are cancelled.
+  /// Cancels throttled moves after a failure. Nothing would remove their throttle later, and
+  /// without it they would exceed the operator's rate.
   ///
-  /// @return what the operator has to know of it
+  /// @return the suffix of the error message
   private String abandon() {
     if (!throttle.isWanted()) {
       return "; moves that have begun go on, and the same command does the rest";

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Shows the moves between brokers that are under way, or cancels them.
+/// Shows or cancels the reassignments in progress.
 @Command(
     name = "moves",
     description = "Shows the moves between brokers that are under way, or cancels them.",

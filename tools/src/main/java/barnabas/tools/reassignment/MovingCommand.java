@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// A command that moves replicas: it shows its [Agenda], and carries it out if told so.
+/// Base class of the commands that reassign replicas. It prints an [Agenda], and executes it if
+/// `--execute` is given.
 ///
-/// It stores nothing. The agenda follows from how the cluster is, so a command that was interrupted
-/// goes on when it is run again.
+/// It stores no state. The agenda is derived from the cluster, so an interrupted command resumes
+/// when it is run again.
 abstract sealed class MovingCommand implements Runnable
     permits DrainCommand, FillCommand, RemoveCommand, ReplaceCommand, ReplicateCommand {
 
-  /// Topics come and change while others move, so a command plans again when its moves have ended.
+  /// Topics may be created or changed during the moves, so a command plans again afterwards.
   private static final int ROUNDS_MAX = 3;
 
   private final Terminal terminal;
@@ -50,7 +51,7 @@ abstract sealed class MovingCommand implements Runnable
     this.terminal = terminal;
   }
 
-  /// What is left to do; changes nothing.
+  /// Computes the remaining work; changes nothing.
   ///
   /// @throws ToolFailure if it can't be done
   abstract Agenda agenda(ClusterFacts cluster, DiskFacts disks);
@@ -58,10 +59,10 @@ abstract sealed class MovingCommand implements Runnable
   /// The command with its arguments, for the controller's log.
   abstract String reason();
 
-  /// Refuses arguments that don't fit the cluster as it is at the beginning.
+  /// Validates the arguments against the cluster's initial state.
   abstract void check(ClusterFacts cluster);
 
-  /// Whether the command has failed as long as it finds something to move.
+  /// Whether moves that remain after the last round are a failure.
   boolean mustMoveAll() {
     return true;
   }
@@ -122,14 +123,14 @@ abstract sealed class MovingCommand implements Runnable
     }
   }
 
-  /// Says something at once, but not in the midst of JSON.
+  /// Prints and flushes a line; to standard error with `--json`.
   final void say(String line) {
     PrintStream stream = json ? terminal.err() : terminal.out();
     stream.println(line);
     stream.flush();
   }
 
-  /// That is no refusal: the command that removed it may have been interrupted at its very end.
+  /// Not an error: the command that removed the node may have been interrupted at the very end.
   final void noteIfGone(ClusterFacts cluster, int nodeId) {
     if (!cluster.nodeIds().contains(nodeId)) {
       say("node %d is not in the cluster, which has %s".formatted(nodeId, cluster.nodeIds()));

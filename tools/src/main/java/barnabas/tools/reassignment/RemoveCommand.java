@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Drains nodes, takes their votes and unregisters them.
+/// Drains nodes, removes them from the quorum and unregisters them.
 @Command(
     name = "remove",
     description = "Drains nodes, takes their votes and unregisters them.",

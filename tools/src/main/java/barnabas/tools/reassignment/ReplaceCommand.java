@@ -13,7 +13,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Gives a node's replicas and vote to another, and removes it.
+/// Moves a node's replicas and voter role to another node, and removes the old node.
 @Command(
     name = "replace",
     description = "Gives a node's replicas and vote to another, and removes it.",

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Gives topics three replicas, or another number.
+/// Changes the replication factor of topics, by default to three.
 @Command(
     name = "replicate",
     description = "Gives topics three replicas, or another number.",
@@ -47,7 +47,7 @@ public final class ReplicateCommand extends MovingCommand {
     super(terminal);
   }
 
-  /// What a topic should have at least, if nobody says otherwise.
+  /// The default minimum replication factor.
   public static int usualFactor(ClusterFacts cluster, DiskFacts disks) {
     long brokers = cluster.brokers().keySet().stream().filter(id -> !disks.isCordoned(id)).count();
     return Math.clamp(brokers, 1, USUAL_FACTOR);

@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A change of a node that comes before or after moves.
+/// A node-level change before or after the moves, such as cordoning or unregistering a broker.
 ///
-/// @param intent what a dry run says of it
-/// @param deed does it, and says what holds then
+/// @param intent its description in a dry run
+/// @param deed performs it, and returns a message with the result
 record Step(String intent, Function<Administering, String> deed) {
 
   /// Keeps new replicas off those of these nodes that are brokers (KIP-1066).
@@ -41,7 +41,7 @@ record Step(String intent, Function<Administering, String> deed) {
 
   /// Takes nodes without replicas out of the quorum and the cluster.
   ///
-  /// @param joining controllers that get a vote first
+  /// @param joining controllers that become voters first
   /// @throws ToolFailure if no broker or no quorum would be left
   static List<Step> dismiss(ClusterFacts cluster, Set<Integer> leaving, List<Integer> joining) {
     if (leaving.containsAll(cluster.brokers().keySet())) {
@@ -93,7 +93,7 @@ record Step(String intent, Function<Administering, String> deed) {
   private static String uncordon(Administering admin, int brokerId) {
     setCordon(admin, brokerId, true, null);
     if (DiskFacts.of(admin, List.of(brokerId)).isCordoned(brokerId)) {
-      // By its static configuration.
+      // The broker's static configuration cordons it.
       setCordon(admin, brokerId, true, "");
     }
     return "node " + brokerId + " takes replicas again";

@@ -7,9 +7,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A stream in lines, byte for byte. Each ends with a newline, the last one perhaps without, or
-/// with a carriage return and a newline, as Windows writes it. A line with a NUL byte is no text,
-/// so that a carriage return at its end is its own.
+/// Splits a stream into lines without decoding it. Lines end with LF or CRLF; the last may have no
+/// terminator. A line with a NUL byte is binary, and keeps a trailing CR.
 final class ByteLines implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -27,8 +26,7 @@ final class ByteLines implements AutoCloseable {
     this.lineBytesMax = lineBytesMax;
   }
 
-  /// Whether there is something to read without waiting for it. The beginning of a line that nobody
-  /// has ended yet is nothing.
+  /// Whether input is available without blocking. A buffered, unterminated line does not count.
   boolean ready() throws IOException {
     for (int at = from; at < to; at++) {
       if (buffer[at] == '\n') {
@@ -68,7 +66,7 @@ final class ByteLines implements AutoCloseable {
     return begun ? line.toByteArray() : null;
   }
 
-  /// @throws ToolFailure if nothing so long can be a record
+  /// @throws ToolFailure if this size exceeds the limit for a record
   void check(long bytes) {
     if (bytes > lineBytesMax) {
       throw new ToolFailure(

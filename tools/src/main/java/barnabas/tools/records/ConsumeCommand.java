@@ -198,8 +198,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     return connecting.settings(settings, ConsumerSettings::of, ConsumeCommand::unknownKeys);
   }
 
-  /// Kafka's `max.poll.records` only sizes the portions that an application gets, and so does not
-  /// change what is printed.
+  /// Kafka's `max.poll.records` is accepted and ignored, since it does not affect the output.
   private static List<String> unknownKeys(Map<String, String> settings) {
     return ConsumerSettings.unknownKeys(settings).stream()
         .filter(key -> !key.equals("max.poll.records"))

@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// CSV without `--fields`. Its first line decides the separator and what a row is: a plain value if
-/// there is one column, a record if the header names a record's parts, and else a row of a
-/// [CsvTable]. Release 0.2 knows only the comma, so a first line without one is a single column
-/// unless an option says otherwise.
+/// Reads CSV when `--fields` is not given. The first line determines the separator and the meaning
+/// of a row: a plain value if there is one column, a record if the header names record parts, and
+/// otherwise a row of a [CsvTable]. For compatibility with release 0.2, which knows only the comma,
+/// a first line without a comma is a single column unless an option says otherwise.
 final class CsvInput implements LineReader {
 
   /// In the order of preference: a comma is often part of a number or a name.
@@ -24,7 +24,7 @@ final class CsvInput implements LineReader {
 
   private static final String SEPARATOR_LINE = "sep=";
 
-  /// A single column that widens within so many rows was a title above a table.
+  /// If a single column widens within this many rows, it was a title above a table.
   private static final int TITLE_ROWS_MAX = 10;
 
   /// After so many empty lines at the start, no header is expected any more.

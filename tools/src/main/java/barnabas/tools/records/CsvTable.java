@@ -63,7 +63,7 @@ final class CsvTable implements LineReader {
     return QuotedFields.of(withoutMark(row), separator).stream().map(Utf8::forJson).toList();
   }
 
-  /// Without blanks around the cells, and without the empty cells behind the last column.
+  /// Strips the cells, and drops trailing empty cells.
   static List<String> stripped(List<String> cells) {
     var stripped = new ArrayList<>(cells.stream().map(String::strip).toList());
     while (!stripped.isEmpty() && stripped.getLast().isEmpty()) {
@@ -121,7 +121,7 @@ final class CsvTable implements LineReader {
     return Json.of(cell);
   }
 
-  /// A file that was appended to another one brings its byte-order mark along.
+  /// Concatenated files have byte-order marks at the start of later rows.
   private static byte[] withoutMark(byte[] row) {
     boolean marked =
         row.length >= 3 && row[0] == (byte) 0xef && row[1] == (byte) 0xbb && row[2] == (byte) 0xbf;

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options of `produce` for events: JSON objects and rows of a table, which become the value of
-/// a record as a whole.
+/// Options of `produce` for event input, where a whole JSON object or table row becomes the
+/// record's value.
 final class EventOptions {
 
   @Option(

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a file or of standard input, as records.
+/// Reads a file or standard input, and converts its lines to records.
 final class InputLines implements AutoCloseable {
 
   private static final int CHUNK_LINES = 1000;
@@ -58,7 +58,7 @@ final class InputLines implements AutoCloseable {
     }
   }
 
-  /// Whether the input is known to be a regular file, whose end no dying writer can cause.
+  /// Whether the input is known to be a regular file, which a dying writer cannot end early.
   boolean isFile() {
     return file != null;
   }
@@ -68,25 +68,25 @@ final class InputLines implements AutoCloseable {
     return taken;
   }
 
-  /// What was written as it is, and seems to be something else; null if nothing does.
+  /// A warning about input that was sent unchanged but looks suspect; null if there is none.
   @Nullable String doubt() {
     return doubt;
   }
 
-  /// How much of the input was read, from 0 to 1; less than 0 if nobody knows.
+  /// The fraction of the input read, from 0 to 1; negative if unknown.
   double part() throws IOException {
     return file == null ? -1 : (double) file.position() / Math.max(1, file.size());
   }
 
   /// The next records, none at the end.
   ///
-  /// @param usual what they have where their lines say nothing
-  /// @throws ToolFailure that names the line that can't be read, once all before it were given out
+  /// @param usual defaults for the parts that a line does not specify
+  /// @throws ToolFailure that names the bad line, after all earlier records were returned
   List<ProducerRecord> next(LineReader reader, ProducerRecord usual) {
     var records = new ArrayList<ProducerRecord>();
     long number = taken;
     try {
-      // A person types slowly, and each line is to leave when it is typed.
+      // Do not wait for a full chunk: a typed line should be sent at once.
       while (trouble == null
           && records.size() < CHUNK_LINES
           && (records.isEmpty() || lines.ready())) {
@@ -126,7 +126,7 @@ final class InputLines implements AutoCloseable {
     return records;
   }
 
-  /// The next line, with those behind it that belong to the same record.
+  /// The next line, joined with any following lines of the same record.
   private byte @Nullable [] next(LineReader reader) throws IOException {
     byte[] line = lines.next();
     if (line == null) {

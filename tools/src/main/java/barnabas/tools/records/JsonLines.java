@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Records as JSON objects, one a line, as `consume --json` prints them: what a topic holds can be
-/// written to another one as it is. Topic and offset are passed over. A key or value that is text
-/// is that text; `{"base64": "…"}` is bytes; anything else but null is its own JSON.
+/// Parses JSON lines in the format of `consume --json`, so that a topic can be copied unchanged.
+/// Topic and offset are ignored. A string key or value is used as text, `{"base64": "…"}` as bytes,
+/// and any other non-null value as its JSON.
 ///
 /// If the first object has any other field, the input consists of events: each object is a value.
 final class JsonLines implements LineReader {
@@ -81,7 +81,7 @@ final class JsonLines implements LineReader {
   }
 
   private static ProducerRecord fromParts(ProducerRecord usual, Map<?, ?> object, long nowMs) {
-    // Only what was read from a topic has an offset, and its time is in milliseconds for certain.
+    // Only records read from a topic have an offset, and their time is always in milliseconds.
     boolean copied = object.containsKey("offset");
     int partition = usual.partition();
     long timestampMs = usual.timestampMs();
@@ -124,7 +124,7 @@ final class JsonLines implements LineReader {
     return quoted ? 0 : open;
   }
 
-  /// What is valid UTF-8 as text, else as an object that [#bytes] reads.
+  /// Valid UTF-8 as a string; other bytes as the base64 object that [#bytes] reads.
   static @Nullable Object shown(@Nullable ByteBuffer bytes) {
     if (bytes == null) {
       return null;

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Finds where the last so many records of partitions begin. Offsets don't tell, since markers,
-/// aborted records and compaction leave gaps: it counts backwards, in growing steps. Owned by the
-/// tool's loop.
+/// Finds the offset at which the last N records of each partition start. Markers, aborted records
+/// and compaction leave gaps in the offsets, so it reads backwards in growing steps and counts.
+/// Owned by the tool's loop.
 final class LastRecords implements ConsumerListener {
 
   private static final long LOOK_MS = 5;
 
-  /// So many offsets more than records are read at first, which mostly spares a second step.
+  /// Extra offsets read in the first step, which usually avoids a second.
   private static final long SPARE_OFFSETS = 64;
 
   private final ToolLoop loop;
@@ -119,10 +119,10 @@ final class LastRecords implements ConsumerListener {
     consumer.resume(partition);
   }
 
-  /// Where to read from, and how many records there come before the wanted ones.
+  /// The offset to read from, and the number of records to skip there.
   record Start(long offset, long surplus) {}
 
-  /// The offsets that are being counted, and how many records were found in and behind them.
+  /// The offset range being read, and the number of records found from its start onwards.
   private static final class Search {
     final long first;
     long from;

@@ -14,18 +14,18 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How a line of input becomes a record: the fields that it has, and what stands between them. The
-/// last field takes the rest of the line, separators and all. Keys and values are the line's bytes.
+/// Parses a delimited line into a record, given its fields and their separator. The last field
+/// extends to the end of the line, including separators. Keys and values keep the line's bytes.
 ///
-/// @param quoted whether fields are written as spreadsheets save them, see [QuotedFields]
-/// @param absent a key or value that is this is null, a tombstone; null for none
+/// @param quoted whether fields use CSV quoting, see [QuotedFields]
+/// @param absent the text that stands for a null key or value (a tombstone); null for none
 record LineFormat(
     List<Field> fields, ByteBuffer separator, boolean quoted, @Nullable ByteBuffer absent)
     implements LineReader {
 
   private static final String OTHER_ORDER = "names the fields in another order than --fields does";
 
-  /// What a piece of a line means.
+  /// A part of a record that a field can hold.
   enum Field {
     TIMESTAMP,
     PARTITION,
@@ -54,7 +54,7 @@ record LineFormat(
   }
 
   /// @param fields their names with commas between
-  /// @param separator with `\t` for a tabulator
+  /// @param separator with `\t` for a tab
   static LineFormat of(String fields, String separator, @Nullable String absent) {
     var parsed = new ArrayList<Field>();
     for (String name : fields.split(",")) {
@@ -71,7 +71,7 @@ record LineFormat(
         absent == null ? null : Utf8.bytes(absent));
   }
 
-  /// @param typed with `\t` for a tabulator
+  /// @param typed with `\t` for a tab
   static String separator(String typed) {
     if (typed.isEmpty()) {
       throw ToolFailure.usage("--separator: is empty");
@@ -79,7 +79,7 @@ record LineFormat(
     return typed.replace("\\t", "\t");
   }
 
-  /// The same fields, as spreadsheets save them.
+  /// The same format with CSV quoting.
   LineFormat asQuoted() {
     return new LineFormat(fields, separator, true, absent);
   }
@@ -121,8 +121,7 @@ record LineFormat(
     return new ProducerRecord(usual.topic(), partition, timestampMs, key, value, headers);
   }
 
-  /// Whether a line is one of those that people and spreadsheets leave between rows and below them.
-  /// Separators alone are a record if they can be one.
+  /// Whether a line is a blank row to skip. A line of only separators is a record if it can be one.
   private boolean isEmpty(byte[] line) {
     boolean perhaps =
         fields.size() > 1
@@ -136,7 +135,7 @@ record LineFormat(
     return rest.isBlank() && (checked || rest.length() == text.length());
   }
 
-  /// Whether a line is the one by which spreadsheets tell each other what stands between fields.
+  /// Whether a line is a spreadsheet's separator declaration, such as `sep=;`.
   private boolean isSeparatorLine(byte[] line) {
     if (!quoted || line.length != 5 || !text(ByteBuffer.wrap(line)).startsWith("sep=")) {
       return false;
@@ -159,8 +158,7 @@ record LineFormat(
     return "see --separator";
   }
 
-  /// Whether a line names the fields, as the first of a table does. Keys and values may be any text
-  /// where people write them by hand.
+  /// Whether a line is a header row. In unquoted input, `key` and `value` alone may be data.
   private boolean isHeading(List<ByteBuffer> cells) {
     int inPlace = 0;
     int named = 0;
@@ -202,7 +200,7 @@ record LineFormat(
     return "the input has carriage returns and no newline: it is one record";
   }
 
-  /// A row's fields. Spreadsheets leave empty ones behind the last column.
+  /// A row's fields. Spreadsheets may add empty ones after the last column.
   private List<ByteBuffer> cells(byte[] row) {
     List<ByteBuffer> cells = QuotedFields.of(row, separator);
     for (int i = fields.size(); i < cells.size(); i++) {
@@ -230,7 +228,7 @@ record LineFormat(
     return found;
   }
 
-  /// Takes a field and the separator behind it off a line; null if there is none.
+  /// Consumes a field and the following separator; null if there is no separator.
   private @Nullable ByteBuffer upToSeparator(ByteBuffer line) {
     int length = separator.remaining();
     for (int at = line.position(); at + length <= line.limit(); at++) {
@@ -243,7 +241,7 @@ record LineFormat(
     return null;
   }
 
-  /// Headers as `a=1,b=2`, behind those that every record has.
+  /// Parses headers written as `a=1,b=2`, and appends them to the default headers.
   static List<Header> headers(List<Header> usual, String text) {
     var headers = new ArrayList<>(usual);
     for (String one : text.split(",")) {

@@ -4,14 +4,14 @@ import barnabas.client.ProducerRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a line of input becomes a record.
+/// Converts lines of input to records.
 interface LineReader {
 
   /// The record that a line holds, or null if it is empty where an empty line is no record.
   ///
-  /// @param usual what it has where the line says nothing
+  /// @param usual defaults for the parts that the line does not specify
   /// @param line without its end; the record may keep it
-  /// @throws ToolFailure that says why it holds none
+  /// @throws ToolFailure if the line is invalid
   @Nullable ProducerRecord record(ProducerRecord usual, byte[] line, long nowMs);
 
   /// Records of earlier lines that had to wait for the format to be known. They precede the result
@@ -22,22 +22,22 @@ interface LineReader {
     return List.of();
   }
 
-  /// How many quotes or brackets are open behind a line. A record goes on until none is.
+  /// The number of quotes or brackets still open after a line. A record continues until it is 0.
   ///
   /// @param before how many were open before the line
   default int open(byte[] line, int before) {
     return 0;
   }
 
-  /// Looks at input that has no newline at all.
+  /// Checks input that contains no newline.
   ///
-  /// @return what to warn of, or null
-  /// @throws ToolFailure if it is more than one line nevertheless
+  /// @return a warning, or null
+  /// @throws ToolFailure if it seems to hold several lines anyway
   default @Nullable String checkOnly(byte[] line) {
     return null;
   }
 
-  /// Whether the last refusal shows that the lines before it were misread, and must not be written.
+  /// Whether the last error shows that earlier lines were misread, and must not be written.
   default boolean invalidatesEarlierLines() {
     return false;
   }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Notes on cells of a table whose JSON type or value may not be the intended one, with the first
-/// example of each column. Owned by one [CsvTable].
+/// Collects warnings about table cells whose JSON type or value may be unintended, with the first
+/// example from each column. Owned by one [CsvTable].
 final class NumberNotes {
 
   /// A number with a decimal separator, thousands separators or both, of any country.

@@ -5,13 +5,13 @@ import java.io.PrintStream;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Says that a broker can't be reached, once that has lasted, and that all are well again: a
-/// command that waits in silence looks like one that hangs. Owned by the tool's loop.
+/// Reports a lasting broker outage and its end, so that a waiting command does not appear to hang.
+/// Owned by the tool's loop.
 final class Outage {
 
   private static final long TOLD_NANOS = 2_100_000_000L;
 
-  /// An address that never worked is no outage that passes.
+  /// The shorter limit for an advertised address that has never worked.
   private static final long MISLED_NANOS = 750_000_000L;
 
   private final PrintStream screen;
@@ -28,10 +28,10 @@ final class Outage {
     this.nanos = nanos;
   }
 
-  /// Looks at how clusters are now; whether it is no use to wait, since their brokers give clients
-  /// addresses that never worked.
+  /// Checks the clients' connections. Returns whether waiting is pointless, because the brokers
+  /// advertise addresses that have never worked.
   ///
-  /// @param otherwise what is wrong where the clusters know of nothing; null if nothing is
+  /// @param otherwise the problem to report if the clients see none; may be null
   boolean isHopeless(@Nullable String otherwise, Cluster... clusters) {
     boolean misled = false;
     String found = null;
@@ -47,15 +47,15 @@ final class Outage {
     return trouble;
   }
 
-  /// For how long that was so at the last look.
+  /// The duration of the outage at the last check.
   long lasted() {
     return lasted;
   }
 
-  /// Looks at how it is now.
+  /// Records the current state.
   ///
   /// @param now why a broker does not answer, or null if all do
-  /// @return for how long that has been so
+  /// @return the duration of the outage
   long look(@Nullable String now) {
     boolean begins = trouble == null;
     trouble = now;

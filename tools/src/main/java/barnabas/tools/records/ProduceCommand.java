@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Writes lines to a topic, a record each.
+/// Writes lines to a topic, one record per line.
 @Command(
     name = "produce",
     description = {
@@ -63,8 +63,8 @@ public final class ProduceCommand implements Callable<Integer> {
   /// An escaped record in JSON takes up to six times its bytes.
   private static final long LINE_PER_REQUEST = 8;
 
-  /// Ctrl-C also ends the writer of a pipe, and the JVM sees the input's end before the signal. A
-  /// commit waits this long, or it would take a part of the input for all of it.
+  /// Ctrl-C also ends the writer of a pipe, and the JVM sees the end of input before the signal. A
+  /// commit waits this long, so that it does not commit truncated input.
   private static final long SIGNAL_DELAY_MS = 500;
 
   private final Terminal terminal;
@@ -150,7 +150,7 @@ public final class ProduceCommand implements Callable<Integer> {
       description = "none, gzip, snappy, lz4 or zstd (default: none).")
   @Nullable String compression;
 
-  /// What a shell offers behind `--compression`.
+  /// Completion candidates for `--compression`.
   static final class Codecs implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
@@ -166,7 +166,7 @@ public final class ProduceCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     LineReader format = format();
     ProducerRecord usual = usual();
-    // Batches of Kafka's usual size, each synced before it is acknowledged, make a file's way long.
+    // Each batch is synced before it is acknowledged, so Kafka's default size makes files slow.
     var own = new TreeMap<>(Map.of("max.block.ms", "15000", "batch.size", "262144"));
     if (compression != null) {
       own.put("compression.type", compression);

@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rows as spreadsheets save them (RFC 4180): a field may stand in quotes, and holds separators,
-/// line ends and doubled quotes then.
+/// Splits CSV rows (RFC 4180) into fields, as bytes. A quoted field may contain separators, line
+/// breaks and doubled quotes.
 final class QuotedFields {
 
   private static final byte QUOTE = '"';
 
   /// The fields of a row.
   ///
-  /// @throws ToolFailure if a quote is where none can be
+  /// @throws ToolFailure if a quote is misplaced
   static List<ByteBuffer> of(byte[] row, ByteBuffer separator) {
     var fields = new ArrayList<ByteBuffer>();
     int at = 0;
@@ -40,10 +40,10 @@ final class QuotedFields {
     }
   }
 
-  /// Whether a quoted field is open behind a line. In a field that does not begin with a quote, a
-  /// quote is a letter like any other.
+  /// Whether a quoted field is still open after a line. In a field that does not begin with a
+  /// quote, a quote is an ordinary character.
   ///
-  /// @param open whether one was before it
+  /// @param open whether one was open before the line
   static boolean isOpen(byte[] line, ByteBuffer separator, boolean open) {
     boolean now = open;
     boolean plain = false;
@@ -61,7 +61,7 @@ final class QuotedFields {
     return now;
   }
 
-  /// Takes a field up to its closing quote, and gives the place behind that.
+  /// Copies a field up to its closing quote, and returns the position after that quote.
   private static int quoted(byte[] row, int from, ByteArrayOutputStream field) {
     for (int at = from; at < row.length; at++) {
       if (row[at] != QUOTE) {

@@ -31,7 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// A consumer that prints, and knows when to stop. Owned by the tool's loop, but for [#interrupt].
+/// Runs the consumer of `consume`: prints records until the requested end, and commits offsets.
+/// Owned by the tool's loop, except for [#interrupt].
 final class Reading implements ConsumerListener {
 
   private static final long LOOK_MS = 20;
@@ -56,7 +57,7 @@ final class Reading implements ConsumerListener {
   private final SortedMap<TopicPartition, Long> ends = new TreeMap<>();
   private final SortedMap<TopicPartition, Long> highWatermarks = new TreeMap<>();
 
-  /// How many records of a partition are still to be passed over.
+  /// The number of records still to skip in each partition.
   private final SortedMap<TopicPartition, Long> surplus = new TreeMap<>();
 
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -101,8 +102,8 @@ final class Reading implements ConsumerListener {
     awaitTopics(loop.loop().nanos());
   }
 
-  /// On any other thread: commits and leaves, then returns; soon in any case, and with a word about
-  /// it if that did not work. Ctrl-C leads here.
+  /// Called from the Ctrl-C handler's thread. Commits and leaves the group within a time limit, and
+  /// prints a message if that fails.
   void interrupt() {
     if (!ended.isDone()) {
       loop.loop()
@@ -254,7 +255,7 @@ final class Reading implements ConsumerListener {
         times, Reply.of(then, (code, words) -> fail(Administering.line(code, words))));
   }
 
-  /// @param offsets where to begin; -1 for the end, nothing for what the settings say
+  /// @param offsets where to begin; -1 for the end, absent to follow `auto.offset.reset`
   private void consumeFrom(
       List<TopicPartition> partitions, SortedMap<TopicPartition, Long> offsets) {
     consumer.assign(partitions);
@@ -310,7 +311,7 @@ final class Reading implements ConsumerListener {
       progress.tell(taken, "records", part());
     }
     if (terminal.out().closed()) {
-      // What was not taken from us is not committed either.
+      // The output was not delivered, so its offsets are not committed.
       printed.clear();
       stop();
     } else if (left == 0) {
@@ -332,7 +333,7 @@ final class Reading implements ConsumerListener {
         && record.offset() < highWatermarks.getOrDefault(partition, 0L);
   }
 
-  /// Records go on arriving behind the end that is wanted.
+  /// Whether a record is past the requested end.
   private boolean behindTheEnd(TopicPartition partition, Record record) {
     Long end = ends.get(partition);
     return !wish.follow() && end != null && record.offset() >= end;
@@ -385,7 +386,7 @@ final class Reading implements ConsumerListener {
     }
   }
 
-  /// How much of what was asked for is read; less than 0 if nobody knows.
+  /// The fraction of the requested records read; negative if unknown.
   private double part() {
     if (wish.count() != Long.MAX_VALUE) {
       return (double) taken / wish.count();
@@ -413,7 +414,7 @@ final class Reading implements ConsumerListener {
     return !consumer.assignment().isEmpty();
   }
 
-  /// For the case that this process dies; whether it worked is seen at the end.
+  /// A best-effort commit in case this process dies. Only the final commit reports errors.
   private void commitPrinted() {
     if (settings.groupId() != null && !printed.isEmpty() && !stopping) {
       consumer.commit(printedOffsets(), Reply.of(_ -> {}, (_, _) -> {}));
@@ -426,7 +427,7 @@ final class Reading implements ConsumerListener {
     return offsets;
   }
 
-  /// What was printed is committed, no more, whatever has been fetched beyond it.
+  /// Commits only the printed records, even if more were fetched.
   private void stop() {
     if (stopping) {
       return;
@@ -455,7 +456,7 @@ final class Reading implements ConsumerListener {
     ended.completeExceptionally(new ToolFailure(line));
   }
 
-  /// What to read.
+  /// The records to read.
   ///
   /// @param partitions only these of each topic, or all if there are none
   /// @param untilMs where to stop: the first record of this time, or [Admin#LATEST]

@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// How a record is printed: text with places for what it holds, as kcat has them, or JSON. Keys and
-/// values are printed byte for byte, except on a terminal, where control characters are escaped. In
-/// JSON, bytes that are not text become an object with base64.
+/// Prints records using a kcat-style format string, or as JSON. Keys and values are printed byte
+/// for byte, except on a terminal, where control characters are escaped. In JSON, bytes that are
+/// not text become an object with base64.
 public final class RecordFormat {
 
   private static final String PLACES = "sktpoTdh%";
@@ -33,7 +33,7 @@ public final class RecordFormat {
     this.format = format;
   }
 
-  /// @param text with `\n` and `\t` for a new line and a tabulator
+  /// @param text with `\n` and `\t` for a newline and a tab
   public static RecordFormat of(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) == '%' && i + 1 < text.length()) {
@@ -110,7 +110,7 @@ public final class RecordFormat {
     return object;
   }
 
-  /// What a record holds, as JSON takes it.
+  /// A record as a JSON object.
   public static Map<String, @Nullable Object> object(Record record) {
     var object = new LinkedHashMap<String, @Nullable Object>();
     object.put("offset", record.offset());

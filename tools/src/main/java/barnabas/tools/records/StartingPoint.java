@@ -5,7 +5,7 @@ import barnabas.tools.output.ToolFailure;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Where `consume` begins.
+/// The position at which `consume` starts reading.
 public sealed interface StartingPoint {
 
   /// At the first record that is still there, or where the group stopped.
@@ -17,7 +17,7 @@ public sealed interface StartingPoint {
   /// At this offset of each partition.
   record At(long offset) implements StartingPoint {}
 
-  /// So many records before the end of each partition.
+  /// This many records before the end of each partition.
   record BeforeEnd(long records) implements StartingPoint {}
 
   /// At the first record of this time or later.

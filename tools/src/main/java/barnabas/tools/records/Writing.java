@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A producer that the main thread can wait for. Its fields belong to the tool's loop.
+/// Blocking wrapper around the producer of `produce`, for the main thread. Its fields are owned by
+/// the tool's loop.
 final class Writing {
 
   private static final long LOOK_MS = 250;
@@ -105,17 +106,17 @@ final class Writing {
             });
   }
 
-  /// Waits until the producer has taken all of them; whether it is worth to go on.
+  /// Waits until the producer has accepted all records. Returns false if a record has failed.
   boolean send(List<ProducerRecord> records) {
     return loop.await(promise -> send(records, 0, promise));
   }
 
-  /// Waits until every record's fate is known.
+  /// Waits until every record is acknowledged or has failed.
   ///
-  /// @param trouble why no more records come, or null if that was all
+  /// @param trouble the error that ended the input, or null at its normal end
   /// @param commitDelayMs how long a transaction stays open for an [#interrupt] that is on its way
   /// @return how many were acknowledged
-  /// @throws ToolFailure that says how many, if that is not all of them or there was trouble
+  /// @throws ToolFailure with that count, if a record failed or the input had an error
   long finish(@Nullable String trouble, long commitDelayMs) {
     return loop.await(
         promise -> {
@@ -164,7 +165,7 @@ final class Writing {
   private void tell(@Nullable String trouble, CompletableFuture<Long> promise) {
     String why = refusal == null ? trouble : refusal;
     if (interrupted) {
-      // The farewell tells, and the process ends with it.
+      // The shutdown hook prints the result, and then the process ends.
       return;
     }
     if (why == null) {
@@ -174,7 +175,7 @@ final class Writing {
     }
   }
 
-  /// What remains of a run that did not come to its end.
+  /// Describes what an incomplete run has written.
   private String kept() {
     if (transactions == null) {
       return acknowledged(delivered);
@@ -184,8 +185,8 @@ final class Writing {
         : "nothing is committed";
   }
 
-  /// On any other thread: takes no more records, waits a little for those under way, and says how
-  /// many were acknowledged. Ctrl-C leads here.
+  /// Called from the Ctrl-C handler's thread. Stops accepting records, waits briefly for those in
+  /// flight, and prints how many were acknowledged.
   void interrupt() {
     var told = new CompletableFuture<String>();
     loop.loop()

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Answers questions about rights with the broker's own decision. Pure.
+/// Evaluates permissions with the broker's own authorization logic. Has no side effects.
 record AccessReview(AccessPolicy policy, Acls acls) {
 
-  /// @param host an address; a subnet stands for its first, and `*` for one that no ACL names
+  /// @param host an address; a subnet stands for its first address, `*` for one that no ACL names
   Access decide(String principal, String host, Operation operation, Resource resource) {
     String address = host.replaceFirst("/.*", "");
     if (operation == Operation.CREATE && resource.type() == ResourceType.TOPIC) {
-      // Whoever may create on the cluster may create any topic (KIP-277).
+      // CREATE on the cluster allows creating any topic (KIP-277).
       Access toAny = policy.decide(acls, principal, address, operation, Resource.CLUSTER);
       if (toAny.allowed()) {
         return toAny;
@@ -29,13 +29,13 @@ record AccessReview(AccessPolicy policy, Acls acls) {
     return policy.decide(acls, principal, address, operation, resource);
   }
 
-  /// The hosts for which a principal's rights to a resource may differ, `*` first.
+  /// The hosts for which a principal's permissions on a resource may differ, `*` first.
   SortedSet<String> hosts(String principal, Resource resource) {
     return hosts(principal, concerning(resource));
   }
 
-  /// Who may do which of these operations. `User:*` stands for all that are not listed. Whoever may
-  /// do nothing is listed only as an exception to a wider entry.
+  /// The operations allowed to each principal. `User:*` stands for all unlisted principals. A
+  /// principal without permissions is listed only as an exception to a wider entry.
   List<Grant> grants(Resource resource, Collection<Operation> operations) {
     List<Acl> concerning = concerning(resource);
     var principals = new TreeSet<>(policy.superUsers());
@@ -78,6 +78,6 @@ record AccessReview(AccessPolicy policy, Acls acls) {
     return hosts;
   }
 
-  /// What a principal may do from a host.
+  /// The operations allowed to a principal from a host.
   record Grant(String principal, String host, List<Operation> operations) {}
 }

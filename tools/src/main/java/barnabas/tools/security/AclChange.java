@@ -95,7 +95,7 @@ final class AclChange {
     return deny ? Permission.DENY : Permission.ALLOW;
   }
 
-  /// Brokers store ACLs that can never apply. A denial of that kind is a hole that nobody sees.
+  /// Brokers accept ACLs that can never match. Such a deny rule is a hidden security hole.
   private static void requireEffective(Acl acl) {
     ResourcePattern pattern = acl.pattern();
     if (pattern.name().contains("*")
@@ -120,7 +120,7 @@ final class AclChange {
     if (pattern.type() != ResourceType.TOPIC || name.equals(ResourcePattern.WILDCARD)) {
       return;
     }
-    // Dots alone are no name, but may begin one.
+    // Dots alone are not a valid name, but are a valid prefix.
     boolean dots = pattern.patternType() == PatternType.PREFIXED && name.matches("\\.+");
     String fault = dots ? null : TopicNames.fault(name);
     if (fault != null) {

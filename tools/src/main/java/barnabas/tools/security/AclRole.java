@@ -11,7 +11,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.ResourceType;
 import java.util.List;
 
-/// A usual set of operations. Producer and consumer are those of `kafka-acls`.
+/// A predefined set of ACL operations. Producer and consumer match those of `kafka-acls`.
 enum AclRole {
   PRODUCER,
   CONSUMER,
@@ -19,7 +19,7 @@ enum AclRole {
   VIEWER,
   OWNER;
 
-  /// What it does with a resource of a type; empty if it has no use for one.
+  /// The role's operations on a resource type; empty if the role does not apply to it.
   List<Operation> operations(ResourceType type) {
     boolean topic = type == ResourceType.TOPIC;
     boolean transactional = type == ResourceType.TRANSACTIONAL_ID;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Shows, changes and explains who may do what.
+/// Lists, changes and explains ACLs.
 @Command(
     name = "acls",
     synopsisSubcommandLabel = "COMMAND",
@@ -100,7 +100,7 @@ public final class AclsCommand {
       var cluster = new ClusterAcls(admin);
       SortedSet<Acl> before = cluster.all();
       if (!change.dryRun) {
-        // All of them: the broker that has listed may not have heard of a removal yet.
+        // Add all of them: the broker that listed them may not have seen a recent removal.
         cluster.add(acls);
       }
       acls.removeAll(before);

@@ -49,7 +49,7 @@ final class BrokerPlace {
       description = "For the records (default: data in --dir).")
   @Nullable Path data;
 
-  /// All by which the broker may be dialled; clients are told the first.
+  /// All host names and addresses of the broker; the first is advertised.
   List<String> names() throws SocketException {
     var names = new LinkedHashSet<>(hosts);
     if (!ALL_INTERFACES.contains(bind)) {
@@ -62,7 +62,7 @@ final class BrokerPlace {
     return List.copyOf(names);
   }
 
-  /// The broker's settings for all this.
+  /// The broker settings for these options.
   Map<String, String> settings(String advertised, Path folder) {
     int number = port == null ? PORT_DEFAULT : port;
     if (number < 1 || number > 0xffff) {
@@ -84,7 +84,7 @@ final class BrokerPlace {
         records);
   }
 
-  /// The key among a broker's settings that says otherwise than these options, or null.
+  /// The key of a broker setting that contradicts these options, or null.
   @Nullable String contradicted(Map<String, String> settings) {
     String listeners = settings.getOrDefault(LISTENERS, "") + ",";
     if (port != null && !listeners.contains(":" + port + ",")
@@ -110,8 +110,8 @@ final class BrokerPlace {
     return path.toAbsolutePath().normalize().toString();
   }
 
-  /// A name that leads only to loopback, as installers put it into `/etc/hosts`, is often unknown
-  /// to other machines. Then the addresses come first.
+  /// A host name that resolves only to loopback, as installers write it to `/etc/hosts`, is often
+  /// unknown to other machines. In that case the addresses come first.
   ///
   /// @param named this machine's name with its address; null if it can't resolve that
   static List<String> ownNames(@Nullable InetAddress named, List<String> addresses) {
@@ -130,8 +130,8 @@ final class BrokerPlace {
     }
   }
 
-  /// Of IPv4 only: many of IPv6 last for a day. The oldest interface comes first, since those of
-  /// containers and tunnels are made later.
+  /// IPv4 only, since many IPv6 addresses are temporary. The oldest interface comes first, since
+  /// those of containers and tunnels are created later.
   private static List<String> ownAddresses() throws SocketException {
     List<NetworkInterface> running = new ArrayList<>();
     for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {

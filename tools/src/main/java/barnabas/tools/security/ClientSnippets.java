@@ -5,10 +5,11 @@ import barnabas.tools.connection.Connecting;
 import barnabas.tools.output.Json;
 import java.nio.file.Path;
 
-/// What each kind of client needs to reach a broker of `secure` as its administrator.
+/// Generates example configurations for connecting various clients to a `secure` broker as its
+/// administrator.
 record ClientSnippets(SecureSetup setup, String address) {
 
-  /// For the screen and perhaps a log, so it names the password's file only.
+  /// The output may be logged, so it names the password file and never the password.
   String all() {
     return String.join("\n", introduction(), files(), kafkajs(), python());
   }
@@ -20,13 +21,13 @@ record ClientSnippets(SecureSetup setup, String address) {
             .formatted(SecureSetup.MECHANISM.mechanism(), SecureSetup.ADMIN, password.reveal());
   }
 
-  /// The lines of that file which say where the broker is, and how to recognise it.
+  /// The lines of that file that locate and verify the broker.
   String librdkafkaPlace() {
     return "bootstrap.servers=%s\nsecurity.protocol=SASL_SSL\nssl.ca.location=%s\n"
         .formatted(address, trustFile());
   }
 
-  /// A path as one word of a shell.
+  /// Quotes a path as one shell word.
   static String word(Path path) {
     String text = path.toString();
     return text.matches("[\\w./@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";

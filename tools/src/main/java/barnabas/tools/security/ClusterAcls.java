@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/// The ACLs of a running cluster, and the settings by which it decides on them.
+/// Reads and changes a running cluster's ACLs, and reads its authorizer settings.
 record ClusterAcls(Administering admin) {
 
   private static final int ACLS_PER_REQUEST = 500;
@@ -47,7 +47,7 @@ record ClusterAcls(Administering admin) {
     }
   }
 
-  /// That of the first broker. Null if it doesn't tell, as Apache Kafka never does.
+  /// The first broker's policy. Null if the broker does not expose it, as with Apache Kafka.
   @Nullable AccessPolicy policy() {
     Topology topology = admin.ask((one, reply) -> one.describe(List.of(), reply));
     if (topology.brokers().isEmpty()) {

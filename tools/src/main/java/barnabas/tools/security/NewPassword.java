@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options by which a user is given a password.
+/// Options for setting a user's password.
 final class NewPassword {
 
   @Option(
@@ -44,7 +44,7 @@ final class NewPassword {
       description = "How often the password is hashed: 4096 to 16384 (default: 8192).")
   int iterations = Scram.ITERATIONS_DEFAULT;
 
-  /// Refuses, before anything is changed, what can be known to fail.
+  /// Checks for predictable failures before anything is changed.
   void check(Connecting connecting, String user) {
     if (generate && file != null) {
       throw ToolFailure.usage("--generate, --password-file: give one of them");

@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine.Option;
 
-/// The options that name operations, one by one or by roles.
+/// Options that select ACL operations, individually or by role.
 final class Rights {
 
   /// The type of all principals.
@@ -30,8 +30,8 @@ final class Rights {
       description = "By Kafka's name, such as read, write, describe-configs or all.")
   List<String> operations = new ArrayList<>();
 
-  /// The principal for a name that may have its type already. Without the type, what looks like a
-  /// list or like a misspelled type is refused: its ACLs would apply to nobody.
+  /// The principal for a name, with or without the `User:` prefix. An unprefixed name that looks
+  /// like a list or a misspelled prefix is rejected, since its ACLs would match no user.
   static String principal(String user) {
     boolean list = user.contains(",") && !user.contains("=");
     if (!user.startsWith(USER) && (list || user.regionMatches(true, 0, USER, 0, USER.length()))) {
@@ -58,7 +58,7 @@ final class Rights {
     return named;
   }
 
-  /// The same, which must be some, and must mean something there.
+  /// The same, but fails if there are none or if one does not apply to the type.
   SortedSet<Operation> fitting(ResourceType type) {
     SortedSet<Operation> named = on(type);
     if (named.isEmpty()) {
@@ -76,12 +76,12 @@ final class Rights {
     return named;
   }
 
-  /// The operations to decide on: all that there are, unless some are singled out.
+  /// The operations to check: those named, or all by default.
   Collection<Operation> asked(ResourceType type) {
     return isEmpty() || fitting(type).contains(Operation.ALL) ? type.operations() : fitting(type);
   }
 
-  /// Takes `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS` alike.
+  /// Accepts `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS` alike.
   private static <E extends Enum<E>> E choice(String option, String word, E[] choices) {
     for (E choice : choices) {
       if (choice.name().replace("_", "").equalsIgnoreCase(word.replaceAll("[-_ ]", ""))) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/// Sets up a broker that may stand in a network, and keeps its certificates.
+/// Sets up a broker with TLS, SASL and ACLs for network use, and manages its certificates.
 @Command(
     name = "secure",
     description = {
@@ -46,8 +46,8 @@ import picocli.CommandLine.ScopeType;
     mixinStandardHelpOptions = true)
 public final class SecureCommand implements Callable<Integer> {
 
-  /// Names the file by which the launcher learns with which settings to start a broker, whose JVM
-  /// needs other options than this one.
+  /// Names the pipe that passes the settings file to the launcher. The launcher starts the broker,
+  /// whose JVM needs different options from this one.
   private static final String START_PROPERTY = "barnabas.start.file";
 
   private static final Duration RENEWAL = Duration.ofDays(30);
@@ -225,7 +225,7 @@ public final class SecureCommand implements Callable<Integer> {
     return new AuthorityFolder(folder.toAbsolutePath().normalize());
   }
 
-  /// The authority, whose key must be at hand.
+  /// The certificate authority, whose key must be readable.
   private AuthorityFolder issuer() {
     AuthorityFolder authority = authority();
     if (!Files.isReadable(authority.keyFile())) {

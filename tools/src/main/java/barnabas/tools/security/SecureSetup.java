@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The files of a broker with TLS, logins and ACLs, beside its authority. What is there is kept, so
-/// a set-up that was interrupted can be repeated, and the operator's changes stay.
+/// Writes the configuration and credential files of a broker with TLS, SASL and ACLs, next to its
+/// certificate authority. Existing files are kept, so an interrupted setup can be repeated and the
+/// operator's changes survive.
 record SecureSetup(AuthorityFolder authority) {
 
   static final String ADMIN = "admin";
@@ -66,7 +67,7 @@ record SecureSetup(AuthorityFolder authority) {
     return Files.exists(serverFile());
   }
 
-  /// Makes the folder, which only its owner may enter and which git ignores.
+  /// Creates the directory, accessible only to its owner and ignored by git.
   void createFolder() throws IOException {
     Path folder = authority.path();
     if (!Files.isDirectory(folder)) {
@@ -109,7 +110,7 @@ record SecureSetup(AuthorityFolder authority) {
         .replaceFirst(".*" + LISTENER + "([^,]*).*", "$1");
   }
 
-  /// A client's file that is there may have the only copy of a later password.
+  /// An existing client file is kept, since it may hold the only copy of a newer password.
   private void writeLogins(ClientSnippets clients, Secret first) throws IOException {
     writeInitialUser(first);
     if (!Files.exists(librdkafkaFile())) {
@@ -121,7 +122,7 @@ record SecureSetup(AuthorityFolder authority) {
     }
   }
 
-  /// Where a Java client finds the broker, and how it recognises it.
+  /// The settings with which a Java client locates and verifies the broker.
   private Map<String, String> javaPlace(String address) {
     var settings = new TreeMap<>(trust());
     settings.put(Connecting.SERVERS, address);
@@ -129,7 +130,7 @@ record SecureSetup(AuthorityFolder authority) {
     return settings;
   }
 
-  /// Puts each of these `KEY=VALUE` in the place of the line with its key, if the file is there.
+  /// Replaces the line of each of these `KEY=VALUE` settings, if the file exists.
   private static void replaceLines(Path file, String lines) throws IOException {
     if (!Files.exists(file)) {
       return;

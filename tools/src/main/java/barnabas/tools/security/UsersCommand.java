@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows and changes who may log in with a password.
+/// Lists, adds and removes SCRAM users, and changes their passwords.
 @Command(
     name = "users",
     synopsisSubcommandLabel = "COMMAND",
@@ -134,7 +134,7 @@ public final class UsersCommand {
     }
   }
 
-  /// The password is handed over before it is set: if the answer is lost, it may be in force.
+  /// The password is printed or saved before it is set: if the response is lost, it may be in use.
   private void give(Administering admin, Map<String, String> own, String user, NewPassword options)
       throws IOException {
     Secret password = options.obtain(terminal, user);
@@ -163,7 +163,7 @@ public final class UsersCommand {
     }
   }
 
-  /// Standard output is left to a password that is printed.
+  /// Uses standard error if standard output carries a generated password.
   private void tell(NewPassword options, String outcome) {
     (options.generate && options.config == null ? terminal.err() : terminal.out()).println(outcome);
   }

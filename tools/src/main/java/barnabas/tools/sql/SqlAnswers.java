@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Prints what `/ksql` answers.
+/// Prints the responses of the SQL server's `/ksql` endpoint.
 final class SqlAnswers {
-  /// By the type of an entity, its field that has a row for each element.
+  /// For each entity type, the field that holds its list of rows.
   private static final Map<String, String> LISTS =
       Map.of(
           "streams", "streams",

@@ -6,12 +6,12 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rows in columns, printed as they come. A column is as wide as its widest cell so far; nothing is
-/// cut off. Owned by who prints.
+/// Prints rows in aligned columns as they arrive. A column is as wide as its widest cell so far;
+/// nothing is truncated. Owned by the printing thread.
 final class SqlColumns {
   private static final int HELD_ROWS_MAX = 1_000;
 
-  /// A longer cell pushes only its own line aside.
+  /// A wider cell shifts only its own row.
   private static final int WIDTH_MAX = 80;
 
   private final PrintStream out;
@@ -24,7 +24,7 @@ final class SqlColumns {
     add(head);
   }
 
-  /// Cells beyond the head's are remarks.
+  /// Cells beyond the header's columns are remarks.
   void add(List<String> cells) {
     List<String> safe = cells.stream().map(PrintableText::line).toList();
     for (int i = 0; i < widths.length; i++) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Runs SQL: at a prompt, or of an argument, a file or standard input.
+/// Runs SQL statements from a prompt, an argument, a file or standard input.
 @Command(
     name = "sql",
     description = {
@@ -106,7 +106,7 @@ public final class SqlCommand implements Callable<Integer> {
     return 0;
   }
 
-  /// Says where something belongs, before a server is started for it.
+  /// Rejects a misplaced URL, file name or setting before a server is started.
   private void refuseMisplaced() {
     String word = Objects.requireNonNullElse(argument != null ? argument : statements, "").strip();
     if (word.matches("(?i)https?://\\S*|[\\w.-]+:\\d+")) {

@@ -22,20 +22,20 @@ import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 
-/// The prompt of `barnabas sql`. No other class knows JLine, so nothing else loads it.
+/// The interactive prompt of `barnabas sql`. Only this class uses JLine, so nothing else loads it.
 final class SqlPrompt {
   private static final String HISTORY = ".barnabas_sql_history";
   private static final int HISTORY_LINES_MAX = 2_000;
 
   private SqlPrompt() {}
 
-  /// Until the person leaves.
+  /// Runs until the user exits.
   static void run(SqlRest rest, SqlShell shell, Terminal terminal) throws IOException {
     greet(rest, terminal);
     try (var screen =
         TerminalBuilder.builder().system(true).provider("ffm").encoding(UTF_8).dumb(true).build()) {
       LineReader reader = reader(screen);
-      // While a line is read, the reader has its own handler in the place of this.
+      // While it reads a line, the reader replaces this handler with its own.
       screen.handle(Signal.INT, _ -> Thread.startVirtualThread(shell::cancel));
       while (!shell.hasExited()) {
         try {
@@ -86,7 +86,7 @@ final class SqlPrompt {
     return reader;
   }
 
-  /// Statements hold people's data, so only the owner may read them.
+  /// Statements may contain personal data, so only the owner may read the history.
   private static boolean isUsable(Path history) {
     try {
       if (!Files.exists(history)) {

@@ -28,8 +28,8 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/// The REST API of the SQL server, with the trust and the password of the client's properties. Any
-/// thread may use it; interrupting a virtual one ends its request.
+/// Client for the SQL server's REST API. Thread-safe; interrupting a virtual thread ends its
+/// request.
 final class SqlRest {
   private static final int CONNECT_MS_MAX = 5_000;
   private static final int INFO_MS_MAX = 10_000;
@@ -69,7 +69,7 @@ final class SqlRest {
     return postgres;
   }
 
-  /// What the server says of itself.
+  /// The server's response to `/info`.
   JsonValue info() {
     try {
       HttpURLConnection http = open("/info");
@@ -84,13 +84,13 @@ final class SqlRest {
 
   /// The lines of the answer, as they come.
   ///
-  /// @throws ToolFailure with the server's words
+  /// @throws ToolFailure with the server's error message
   BufferedReader post(String path, Map<String, ?> body) throws IOException {
     byte[] bytes = Json.of(body).getBytes(UTF_8);
     HttpURLConnection http = open(path);
     http.setRequestProperty("Content-Type", "application/json");
     http.setDoOutput(true);
-    // Else the JDK sends a request again whose answer was lost.
+    // Otherwise the JDK resends a request whose response was lost.
     http.setFixedLengthStreamingMode(bytes.length);
     try (OutputStream out = http.getOutputStream()) {
       out.write(bytes);

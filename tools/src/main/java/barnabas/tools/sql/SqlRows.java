@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Prints the answer of `/query-stream`. Owned by the thread that reads it; others may ask and
-/// [#mute] it.
+/// Prints the response of `/query-stream`. Owned by the thread that reads it; other threads may
+/// query its state and [#mute] it.
 final class SqlRows {
   /// A DOUBLE with more zeros than this keeps its exponent.
   private static final int PLAIN_SCALE_MAX = 20;
@@ -31,7 +31,7 @@ final class SqlRows {
   private long problemCount;
   private @Nullable JsonValue tally;
 
-  /// Of a query that does not end by itself.
+  /// The id of a query that does not end by itself.
   private volatile @Nullable String id;
 
   private volatile boolean quiet = true;
@@ -43,7 +43,7 @@ final class SqlRows {
     this.prompt = prompt;
   }
 
-  /// To the end of the answer, or until nobody takes the rows.
+  /// Prints until the response ends or standard output is closed.
   void print(BufferedReader in) throws IOException {
     String first = in.readLine();
     begin(JsonValue.of(first == null ? "" : first));
@@ -77,7 +77,7 @@ final class SqlRows {
     return id;
   }
 
-  /// A record that did not count, on one line.
+  /// Formats a skipped record's problem as one line.
   static String problem(JsonValue problem) {
     String place =
         problem.at("topic").text().isEmpty()
@@ -91,7 +91,7 @@ final class SqlRows {
     return kind + ": " + place + problem.at("reason").text();
   }
 
-  /// Such as `2 unreadable, 1 dropped`; empty if all records counted.
+  /// Such as `2 unreadable, 1 dropped`; empty if no record had a problem.
   static String problems(JsonValue tally) {
     List<String> parts = new ArrayList<>();
     for (String kind : List.of("unreadable", "failed", "dropped")) {
@@ -164,7 +164,7 @@ final class SqlRows {
     };
   }
 
-  /// @return whether anybody takes the rows
+  /// @return whether standard output is still open
   private boolean flush() {
     if (columns != null) {
       columns.print();

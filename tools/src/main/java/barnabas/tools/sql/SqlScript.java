@@ -21,10 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The statements of a file, an argument or a pipe, each as soon as it is whole. Owned by who
-/// reads.
+/// Reads statements from a file, an argument or a pipe, and returns each as soon as it is complete.
+/// Owned by the reading thread.
 final class SqlScript implements AutoCloseable {
-  /// As a request to the server.
+  /// The same limit as for a request to the server.
   private static final int STATEMENT_BYTES_MAX = 1 << 20;
 
   private static final Pattern PLACE = Pattern.compile("line (\\d{1,7}):\\d+: ");
@@ -75,7 +75,7 @@ final class SqlScript implements AutoCloseable {
     }
   }
 
-  /// A message about one of its statements, with the line. The server counts from the statement.
+  /// Adds the script's line number to a message. The server counts lines from the statement.
   String placed(Statement statement, String message) {
     Matcher within = PLACE.matcher(message);
     boolean exact = within.lookingAt();
@@ -96,7 +96,7 @@ final class SqlScript implements AutoCloseable {
     return name.isEmpty() ? "" : name + ", ";
   }
 
-  /// It ends in LF, CRLF or CR. What is no UTF-8 is taken as Windows saves it.
+  /// Lines end in LF, CRLF or CR. A line that is not UTF-8 is decoded as Windows-1252.
   private @Nullable String line() throws IOException {
     lineCount++;
     var bytes = new ByteArrayOutputStream();

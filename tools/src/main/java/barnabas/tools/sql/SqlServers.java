@@ -23,7 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the SQL server of a cluster by asking its brokers, and has it started.
+/// Finds a cluster's SQL server through its brokers, and starts it if necessary.
 final class SqlServers {
   private static final String NODE = "sql.node";
   private static final long LOOK_MS = 40;
@@ -33,7 +33,7 @@ final class SqlServers {
   private final Connecting connecting;
   private final Terminal terminal;
 
-  /// What one broker says.
+  /// One broker's report on its SQL server.
   private record Told(Topology.Broker broker, SqlServer server) {
     boolean is(WorkerState state) {
       return server.state().equals(state.word());
@@ -55,9 +55,9 @@ final class SqlServers {
     this.terminal = terminal;
   }
 
-  /// A server that runs.
+  /// Returns a client for a running server.
   ///
-  /// @param url where it is, if the user says so
+  /// @param url the server's address, if the user gave one
   static SqlRest find(Connecting connecting, Terminal terminal, @Nullable String url) {
     if (url != null) {
       try (var admin = Administering.forSingleNodes(connecting)) {
@@ -71,7 +71,7 @@ final class SqlServers {
     }
   }
 
-  /// Prints where it is, and changes nothing.
+  /// Prints the server's status, and changes nothing.
   ///
   /// @return whether it runs
   static boolean status(
@@ -142,7 +142,7 @@ final class SqlServers {
     return told.server();
   }
 
-  /// The broker that the setting names, which is set first if need be.
+  /// The broker named by `sql.node`, which is set first if necessary.
   private Told choose(List<Told> all) {
     Told first = all.getFirst();
     if (first.is(WorkerState.DISABLED)) {
@@ -202,8 +202,8 @@ final class SqlServers {
         .formatted(NODE, node);
   }
 
-  /// What the brokers say, the most useful first: one that runs it, one that tries to, one that
-  /// could. Among equals, the one that the user named.
+  /// The brokers' reports, best first: running the server, starting it, able to run it. Among
+  /// equals, the broker that the user named comes first.
   private List<Told> look() {
     Topology cluster = admin.ask((one, reply) -> one.describe(List.of(), reply));
     List<String> named =

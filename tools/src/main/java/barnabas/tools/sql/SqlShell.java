@@ -17,8 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A session: it sends statements with what SET and DEFINE have said, and prints the answers. Owned
-/// by the main thread, which waits for a virtual one during each request; any may [#cancel].
+/// A SQL session: sends statements with the current SET and DEFINE values, and prints the
+/// responses. Owned by the main thread, which waits for a virtual thread during each request; any
+/// thread may [#cancel].
 final class SqlShell {
   private static final Pattern QUERY = Pattern.compile("(?i)(SELECT|PRINT)\\b");
   private static final Pattern EXIT = Pattern.compile("(?i)exit|quit|\\\\q(uit)?\\s*;?");
@@ -111,8 +112,8 @@ final class SqlShell {
     return exited;
   }
 
-  /// Ends the statement that runs, and its script. The server is asked first, so that it tells how
-  /// many records were left out.
+  /// Cancels the running statement and its script. The query is closed on the server first, so that
+  /// it reports how many records were skipped.
   void cancel() {
     cancelled = true;
     Thread thread = sender;
@@ -205,7 +206,7 @@ final class SqlShell {
     terminal.err().println("warning: " + warning.at("message").text());
   }
 
-  /// For a statement to which the server says nothing.
+  /// The message for a statement with an empty response.
   private static String confirmation(String statement) {
     return switch (statement.split("\\W", 2)[0].toUpperCase(Locale.ROOT)) {
       case "INSERT" -> "Inserted.";
@@ -232,7 +233,7 @@ final class SqlShell {
     try {
       rest.post("/close-query", Map.of("queryId", id)).close();
     } catch (IOException | ToolFailure _) {
-      // Hanging up ends it, too.
+      // Closing the connection also ends the query.
       reader.interrupt();
     }
   }

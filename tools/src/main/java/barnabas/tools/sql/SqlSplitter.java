@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts lines into statements at each `;` outside of quotes and comments. Owned by who reads.
+/// Splits lines into statements at each `;` outside quotes and comments. Owned by the reading
+/// thread.
 final class SqlSplitter {
-  /// Words to the shell, which need no `;`.
+  /// Shell commands, which need no `;`.
   private static final Pattern ALONE = Pattern.compile("(?i)\\s*(exit|quit|help|clear|\\\\.*)\\s*");
 
   private final StringBuilder text = new StringBuilder();
@@ -49,7 +50,7 @@ final class SqlSplitter {
     return ended;
   }
 
-  /// Whether no statement or comment is begun.
+  /// Whether no statement or comment is open.
   boolean isBetween() {
     return text.isEmpty() && closer.isEmpty();
   }
@@ -63,7 +64,7 @@ final class SqlSplitter {
     return text.length();
   }
 
-  /// Where the statement begins that has not ended.
+  /// The first line of the unfinished statement.
   int firstLine() {
     return firstLine;
   }

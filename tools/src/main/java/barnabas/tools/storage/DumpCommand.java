@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Prints what lies in a log's segments: batches, their records, or the index.
+/// Prints the contents of a log's segments: batches, their records, or the index.
 @Command(
     name = "dump",
     description = "Prints a log's batches, with their records if asked for, or its index.",

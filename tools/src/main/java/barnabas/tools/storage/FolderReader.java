@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A log directory that is looked at. No broker can take it while it is open here, and none may
-/// have it when it is opened.
+/// A log directory opened for reading under a shared lock. It cannot be opened while a broker uses
+/// it, and no broker can use it while it is open.
 record FolderReader(Folder folder, Closeable lock) implements AutoCloseable {
 
-  /// @throws ToolFailure if it is no log directory, or a process has it
+  /// @throws ToolFailure if it is not a log directory, or is in use
   static FolderReader open(Path root) throws IOException {
     if (!Files.isDirectory(root)) {
       throw new ToolFailure("there is no folder " + root);

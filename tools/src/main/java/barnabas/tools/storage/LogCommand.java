@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Looks into the files of a stopped broker.
+/// Lists and verifies the logs of a stopped broker.
 @Command(
     name = "log",
     description = {
@@ -115,7 +115,7 @@ public final class LogCommand {
           terminal.out().println("its last broker did not stop cleanly: a start may mend the ends");
         }
       }
-      // What a kill leaves behind is no damage; after a clean stop there is nothing of the kind.
+      // A torn tail is expected after a kill, but is damage after a clean stop.
       boolean sound = !inspection.stoppedCleanly() || verification.notes().isEmpty();
       return sound && verification.damages().isEmpty() ? 0 : ToolFailure.REFUSED;
     }
@@ -125,7 +125,7 @@ public final class LogCommand {
     return segments.stream().mapToLong(LogInspection.SegmentFile::bytes).sum();
   }
 
-  /// Reads all of some logs.
+  /// Verifies the selected logs from start to end.
   private static final class Verification {
     private final StoredLogs stored;
     private final LogInspection inspection;

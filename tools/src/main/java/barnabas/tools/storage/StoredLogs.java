@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of a log directory, with their topics' names where the directory holds the cluster's
-/// metadata too, as the first of a node's does.
+/// The logs of a log directory. Topic names are known only if the directory also holds the cluster
+/// metadata, as a node's first directory does.
 final class StoredLogs {
 
   private final Path directory;
@@ -68,7 +68,7 @@ final class StoredLogs {
         .formatted(directory, name, directory);
   }
 
-  /// Nothing where the metadata can't be read: the logs can be looked at without.
+  /// Empty if the metadata cannot be read; the logs can still be inspected.
   private static Map<Uuid, String> names(Folder folder) {
     var names = new HashMap<Uuid, String>();
     try {
