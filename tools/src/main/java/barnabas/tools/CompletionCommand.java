@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     name = "completion",
     description = {
       "Prints a script with which bash and zsh complete commands, options, topics and groups.",
-      "Names of topics and groups come from the broker that the line names."
+      "Topic and group names come from the broker that the command line refers to."
     },
     footer = {
       "",
@@ -33,7 +33,7 @@ final class CompletionCommand implements Callable<Integer> {
   private static final String NAMES =
       """
 
-      # Names of topics and groups, asked of the broker that the line means.
+      # Names of topics and groups, fetched from the broker on the command line.
       function _complete_barnabas_names() {
         _complete_barnabas "$@"
         if [ ${#COMPREPLY[@]} -eq 0 ] && [[ "${COMP_WORDS[COMP_CWORD]}" != -* ]]; then
@@ -50,7 +50,7 @@ final class CompletionCommand implements Callable<Integer> {
       names = "--names",
       hidden = true,
       paramLabel = "LINE",
-      description = "Prints the names that the last word of an unfinished line may become.")
+      description = "Prints the names that can complete the last word of a command line.")
   @Nullable String line;
 
   CompletionCommand(Terminal terminal) {

@@ -59,7 +59,7 @@ import picocli.CommandLine.Model.OptionSpec;
     description = "Works with a Barnabas broker, or any other that speaks the Kafka protocol.",
     footer = {
       "",
-      "Exit codes: 0 done, 1 refused or out of reach, 2 wrong usage.",
+      "Exit codes: 0 success, 1 request failed or broker unreachable, 2 usage error.",
       "Each command has --help with examples."
     },
     synopsisSubcommandLabel = "COMMAND",
@@ -225,7 +225,7 @@ public final class Main {
     return switch (problem) {
       case NoSuchFileException missing -> "there is no file or folder " + missing.getFile();
       case AccessDeniedException denied -> denied.getFile() + ": permission denied for this user";
-      case FileAlreadyExistsException taken -> taken.getFile() + " is in the way";
+      case FileAlreadyExistsException taken -> taken.getFile() + " already exists";
       default -> "%s (%s)".formatted(problem.getMessage(), problem.getClass().getSimpleName());
     };
   }

@@ -38,12 +38,12 @@ final class OtherTools {
       barnabas consume  | -o                      | --from=%s
       barnabas consume  | --partitions            | --partition=%s
       barnabas consume  | --timeout-ms            | !stops at the end of the topic by itself, unless --follow is given
-      barnabas consume  | --formatter             | !--format TEXT or --json says how records are printed
+      barnabas consume  | --formatter             | !--format TEXT or --json sets how records are printed
       barnabas produce  | --topic                 | %s
       barnabas produce  | -t                      | %s
       barnabas produce  | --compression-codec     | --compression=%s
       barnabas produce  | --request-required-acks | --property=acks=%s
-      barnabas produce  | -Z                      | !--null TEXT says which text is null
+      barnabas produce  | -Z                      | !--null TEXT sets the text that stands for null
       barnabas topics   | --topic                 | %s
       barnabas topics   | --replicas              | --replication-factor=%s
       barnabas topics   | -r                      | --replication-factor=%s
@@ -57,12 +57,12 @@ final class OtherTools {
       barnabas groups describe | --offsets        |
       barnabas groups   | --dry-run               | !only './barnabas groups reset' has a dry run
       barnabas groups   | --verbose               |
-      barnabas groups   | --all-groups            | !name the groups, which './barnabas groups list' does
+      barnabas groups   | --all-groups            | !name each group; './barnabas groups list' shows them
       barnabas transactions | --transactional-id  | %s
       barnabas transactions | --transactionalId   | %s
       barnabas transactions | --broker-id         | !all brokers are asked; --topic TOPIC narrows the search
-      barnabas configs  | --entity-type           | !--topic TOPIC, --broker ID or --group GROUP says whose
-      barnabas configs  | --entity-name           | !--topic TOPIC, --broker ID or --group GROUP says whose
+      barnabas configs  | --entity-type           | !--topic TOPIC, --broker ID or --group GROUP selects the resource
+      barnabas configs  | --entity-name           | !--topic TOPIC, --broker ID or --group GROUP selects the resource
       barnabas configs  | --add-config            | !'./barnabas configs set' takes KEY=VALUE
       barnabas configs  | --delete-config         | !'./barnabas configs delete' takes KEY
       barnabas          | --brokers               | --bootstrap-server=%s
@@ -78,8 +78,8 @@ final class OtherTools {
       barnabas acls     | --producer              | --role=producer
       barnabas acls     | --consumer              | --role=consumer
       barnabas acls     | --force                 |
-      barnabas acls     | --deny-principal        | !--user NAME --deny denies
-      barnabas acls     | --resource-pattern-type | !--topic-prefix and --group-prefix name prefixes
+      barnabas acls     | --deny-principal        | !use --user NAME --deny
+      barnabas acls     | --resource-pattern-type | !use --topic-prefix or --group-prefix for prefixes
       barnabas users    | --password              | !others can see arguments; type it when asked, or give --password-file FILE
       barnabas          | --consumer.config       | --command-config=%s
       barnabas          | --producer.config       | --command-config=%s

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /// command-line library; it exists so that the command appears in lists, help and completion.
 @Command(
     name = "start",
-    description = "Runs a broker, on 127.0.0.1:9092 unless told otherwise, until Ctrl-C.",
+    description = "Runs a broker, by default on 127.0.0.1:9092, until Ctrl-C.",
     footer = {
       "",
       "Examples:",
@@ -25,24 +25,24 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class StartCommand implements Callable<Integer> {
 
-  @Parameters(paramLabel = "FILE", arity = "0..1", description = "Settings, by Kafka's keys.")
+  @Parameters(paramLabel = "FILE", arity = "0..1", description = "A properties file with Kafka's broker settings.")
   @Nullable String file;
 
   @Option(
       names = "--override",
       paramLabel = "KEY=VALUE",
-      description = "A setting that counts before the file's. May be repeated.")
+      description = "A setting that overrides the file. May be repeated.")
   List<String> overrides = new ArrayList<>();
 
   @Option(
       names = "--check",
-      description = "Say what would hold, or what is wrong; start and write nothing.")
+      description = "Print the effective settings or their errors; start and write nothing.")
   boolean check;
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "A cluster of N processes on this machine, for trying out.")
+      description = "A cluster of N processes on this machine, for experiments.")
   @Nullable Integer nodes;
 
   @Option(

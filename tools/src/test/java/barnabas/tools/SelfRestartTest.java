@@ -39,7 +39,7 @@ class SelfRestartTest {
     assertThat(run(UPGRADE).out()).containsPattern("1 +1.0 +2.0").contains("nothing was changed");
     assertThat(run(UPGRADE + " --execute").out()).contains("node 1 runs 2.0");
 
-    assertThat(run(UPGRADE + " --execute").out()).contains("no node is due");
+    assertThat(run(UPGRADE + " --execute").out()).contains("no node needs a restart");
     assertThat(run("cluster releases --json").out()).contains("\"release\":\"2.0\"");
     assertThat(run("topics list").out()).contains("flights");
     assertThat(node.isAlive()).isTrue();

@@ -78,10 +78,10 @@ class ThreeNodesTest {
   @Test
   void nodesLeaveAndJoinUntilThereIsNoQuorum() {
     assertThat(run("cluster remove-voter 3").done())
-        .contains("node 3 votes no more; 0 of 2 voters may fail");
+        .contains("node 3 is no longer a voter; 0 of 2 voters may fail");
     once("cluster add-voter 3");
-    assertThat(run("cluster add-voter 3").done()).contains("node 3 votes; 1 of 3 voters may fail");
-    assertThat(run("cluster add-voter 4").refused()).contains("no running controller");
+    assertThat(run("cluster add-voter 3").done()).contains("node 3 is now a voter; 1 of 3 voters may fail");
+    assertThat(run("cluster add-voter 4").refused()).contains("not a running controller");
 
     running.remove(3).stopWithCluster();
     once("Node 3 is down");
@@ -131,7 +131,7 @@ class ThreeNodesTest {
 
     run("cluster moves --cancel --execute").done();
 
-    assertThat(moving.join().refused()).contains("somebody else has cancelled");
+    assertThat(moving.join().refused()).contains("another client has cancelled");
     once("fewer than 3 replicas of the topic flights");
     assertNoThrottle();
   }

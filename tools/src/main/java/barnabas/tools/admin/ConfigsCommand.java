@@ -58,24 +58,24 @@ public final class ConfigsCommand {
 
   /// The resource whose configuration is meant; exactly one option is given.
   static final class Whose {
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic's.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic's configuration.")
     @Nullable String topic;
 
-    @Option(names = "--broker", paramLabel = "ID", description = "A broker's.")
+    @Option(names = "--broker", paramLabel = "ID", description = "A broker's configuration.")
     @Nullable Integer broker;
 
     @Option(
         names = "--all-brokers",
-        description = "What holds for all brokers that have no value of their own.")
+        description = "The cluster-wide defaults for brokers.")
     boolean allBrokers;
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "A group's.")
+    @Option(names = "--group", paramLabel = "GROUP", description = "A group's configuration.")
     @Nullable String group;
 
     @Option(
         names = "--loggers",
         paramLabel = "ID",
-        description = "The levels of a broker's loggers, until it ends.")
+        description = "A broker's log levels, until it restarts.")
     @Nullable Integer loggers;
 
     ConfigAdmin.Resource resource() {
@@ -95,7 +95,7 @@ public final class ConfigsCommand {
   }
 
   @Command(
-      description = "Shows what was changed, or all values, with where each comes from.",
+      description = "Shows overridden values, or all values, with the source of each.",
       footer = {
         "",
         "Examples:",
@@ -106,11 +106,11 @@ public final class ConfigsCommand {
   void describe(
       @Mixin Connecting here,
       @ArgGroup(exclusive = true, multiplicity = "1") Whose whose,
-      @Option(names = "--all", description = "What it was started with and defaults too.")
+      @Option(names = "--all", description = "Include static settings and defaults.")
           boolean all,
-      @Option(names = "--key", paramLabel = "KEY", description = "Only this one; repeatable.")
+      @Option(names = "--key", paramLabel = "KEY", description = "Only this one. May be repeated.")
           @Nullable List<String> keys,
-      @Option(names = "--doc", description = "What each means, and what would hold without it.")
+      @Option(names = "--doc", description = "Include each key's documentation and fallback values.")
           boolean doc,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {
@@ -130,7 +130,7 @@ public final class ConfigsCommand {
         throw new ToolFailure("there is no configuration " + String.join(", ", keys));
       }
       if (table.isEmpty() && !json) {
-        terminal.out().println("nothing was changed; --all shows what holds, and where from");
+        terminal.out().println("nothing was changed; --all shows all values and their sources");
       } else {
         (doc || json ? table : brief).print(terminal.out(), json);
       }
@@ -150,7 +150,7 @@ public final class ConfigsCommand {
   void set(
       @Mixin Connecting here,
       @ArgGroup(exclusive = true, multiplicity = "1") Whose whose,
-      @Parameters(paramLabel = "KEY=VALUE", arity = "1..*", description = "What to set.")
+      @Parameters(paramLabel = "KEY=VALUE", arity = "1..*", description = "The values to set.")
           Map<String, String> values) {
     try (var admin = new Administering(here)) {
       alter(terminal, admin, whose.resource(), changes(values, null));
@@ -169,7 +169,7 @@ public final class ConfigsCommand {
   void delete(
       @Mixin Connecting here,
       @ArgGroup(exclusive = true, multiplicity = "1") Whose whose,
-      @Parameters(paramLabel = "KEY", arity = "1..*", description = "What to take back.")
+      @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys to reset.")
           List<String> keys) {
     try (var admin = new Administering(here)) {
       alter(terminal, admin, whose.resource(), changes(null, keys));

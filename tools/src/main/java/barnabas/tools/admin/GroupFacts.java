@@ -45,7 +45,7 @@ record GroupFacts(
   static GroupFacts existing(Administering admin, String group) {
     GroupFacts facts = of(admin, group);
     if (facts.state.equals(NO_GROUP)) {
-      throw new ToolFailure("there is no group " + group + "; './barnabas groups list' names them");
+      throw new ToolFailure("there is no group " + group + "; './barnabas groups list' shows them");
     }
     return facts;
   }

@@ -25,7 +25,7 @@ final class GroupStates implements Iterable<String> {
   /// @throws ToolFailure if `state` is not a group state, ignoring case
   static void check(String state) {
     if (ALL.stream().noneMatch(state::equalsIgnoreCase)) {
-      throw ToolFailure.usage("--state: '" + state + "' is none of " + String.join(", ", ALL));
+      throw ToolFailure.usage("--state: '" + state + "' is not one of " + String.join(", ", ALL));
     }
   }
 }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /// Lists and describes groups, and deletes groups, offsets and members.
 @Command(
     name = "groups",
-    description = "Lists and describes consumer groups and moves their offsets.",
+    description = "Lists and describes consumer groups and resets their offsets.",
     footer = {
       "",
       "Examples:",
@@ -66,7 +66,7 @@ public final class GroupsCommand {
               names = "--state",
               paramLabel = "STATE",
               completionCandidates = GroupStates.class,
-              description = "Only those that are ${COMPLETION-CANDIDATES}.")
+              description = "Only those in this state: ${COMPLETION-CANDIDATES}.")
           @Nullable String state,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     if (state != null) {
@@ -93,8 +93,8 @@ public final class GroupsCommand {
 
   @Command(
       description = {
-        "Shows how far a group has read, how far it is behind, and who is in it.",
-        "With --trend looks twice, and says whether the lag grows and when it will be gone."
+        "Shows a group's committed offsets, lag and members.",
+        "With --trend, samples twice and shows whether the lag grows and when it will be gone."
       },
       footer = {
         "",
@@ -111,7 +111,7 @@ public final class GroupsCommand {
               names = "--trend",
               paramLabel = "SECONDS",
               description =
-                  "Look again after so many; more than the group takes from commit to commit, often"
+                  "Seconds between samples; use more than the group's commit interval, which is often"
                       + " 5.")
           @Nullable Integer trendSeconds,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
@@ -234,7 +234,7 @@ public final class GroupsCommand {
       }
       if (!absent.isEmpty()) {
         throw new ToolFailure(
-            "there is no such group: %s; './barnabas groups list' names the groups"
+            "there is no such group: %s; './barnabas groups list' shows the groups"
                 .formatted(String.join(", ", absent)));
       }
     }
@@ -242,7 +242,7 @@ public final class GroupsCommand {
 
   @Command(
       name = "forget",
-      description = "Forgets a group's offsets of topics that none of its members reads.",
+      description = "Deletes a group's offsets for topics that none of its members reads.",
       footer = {
         "",
         "Examples:",
@@ -257,13 +257,13 @@ public final class GroupsCommand {
               names = "--topic",
               paramLabel = "TOPIC",
               required = true,
-              description = "This topic's; repeatable.")
+              description = "The offsets of this topic. May be repeated.")
           List<String> topics,
       @Option(
               names = "--partition",
               paramLabel = "N",
               split = ",",
-              description = "Only this partition, or several with commas between.")
+              description = "Only this partition, or a comma-separated list.")
           @Nullable List<Integer> partitions) {
     try (var admin = new Administering(here)) {
       GroupFacts.existing(admin, group);
@@ -300,8 +300,8 @@ public final class GroupsCommand {
   @Command(
       name = "evict",
       description = {
-        "Removes members from a group, such as a static one whose process is gone for good.",
-        "A member that still lives joins again."
+        "Removes members from a group, such as a static one whose process will not return.",
+        "A member that is still running rejoins."
       },
       footer = {
         "",
@@ -318,7 +318,7 @@ public final class GroupsCommand {
       List<GroupAdmin.Leaver> leavers = leavers(GroupFacts.existing(admin, group), whom);
       if (leavers.isEmpty()) {
         throw new ToolFailure(
-            "%s has no such member; './barnabas groups describe %s' names them"
+            "%s has no such member; './barnabas groups describe %s' shows them"
                 .formatted(group, group));
       }
       admin.<List<GroupAdmin.Leaver>>change(

@@ -6,10 +6,10 @@ import picocli.CommandLine.Option;
 
 /// Mutually exclusive options that name a target offset.
 final class OffsetTarget {
-  @Option(names = "--to-earliest", description = "The first record that is still there.")
+  @Option(names = "--to-earliest", description = "The earliest available record.")
   boolean earliest;
 
-  @Option(names = "--to-latest", description = "The end.")
+  @Option(names = "--to-latest", description = "The end of the partition.")
   boolean latest;
 
   @Option(names = "--to-offset", paramLabel = "N", description = "This offset.")
@@ -26,7 +26,7 @@ final class OffsetTarget {
   @Option(
       names = "--shift-by",
       paramLabel = "N",
-      description = "So many offsets on, or back if negative.")
+      description = "Forward by N offsets, or back if N is negative.")
   @Nullable Long shift;
 
   /// The time to go to, if that is the target.

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /// Shows the producer state of a topic's partitions.
 @Command(
     name = "producers",
-    description = "Shows the idempotent producers that a topic's partitions remember.",
+    description = "Shows the idempotent producers known to a topic's partitions.",
     footer = {
       "",
       "Examples:",
@@ -66,7 +66,7 @@ public final class ProducersCommand implements Callable<Integer> {
           new Table("PARTITION", "PRODUCER", "EPOCH", "LAST SEQUENCE", "LAST BATCH", "OPEN FROM");
       found.forEach((partition, producers) -> producers.forEach(one -> add(table, partition, one)));
       if (table.isEmpty() && !json) {
-        terminal.out().println("no producer is remembered");
+        terminal.out().println("no producers are known");
       } else {
         table.print(terminal.out(), json);
       }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "quotas",
     description = {
-      "Shows and changes the limits of clients, by client id, user or address.",
+      "Shows and changes client quotas, by client id, user or address.",
       "Quotas: producer_byte_rate and consumer_byte_rate in bytes a second, request_percentage of"
           + " a thread's time, controller_mutation_rate in partitions a second; for addresses"
           + " connection_creation_rate in connections a second."
@@ -79,7 +79,7 @@ public final class QuotasCommand {
       SortedMap<String, @Nullable String> parts = parts();
       if (parts.isEmpty()) {
         throw ToolFailure.usage(
-            "whose? give --client, --user or --ip, or one of --default-client, --default-user and"
+            "give --client, --user or --ip, or one of --default-client, --default-user and"
                 + " --default-ip");
       }
       return parts;
@@ -146,7 +146,7 @@ public final class QuotasCommand {
   void set(
       @Mixin Connecting here,
       @Mixin Whose whose,
-      @Parameters(paramLabel = "QUOTA=VALUE", arity = "1..*", description = "What to set.")
+      @Parameters(paramLabel = "QUOTA=VALUE", arity = "1..*", description = "The values to set.")
           Map<String, Double> values) {
     alter(here, whose.entity(), new TreeMap<>(values));
   }
@@ -163,7 +163,7 @@ public final class QuotasCommand {
   void delete(
       @Mixin Connecting here,
       @Mixin Whose whose,
-      @Parameters(paramLabel = "QUOTA", arity = "1..*", description = "What to take away.")
+      @Parameters(paramLabel = "QUOTA", arity = "1..*", description = "The quotas to remove.")
           List<String> keys) {
     var changes = new TreeMap<String, @Nullable Double>();
     keys.forEach(key -> changes.put(key, null));

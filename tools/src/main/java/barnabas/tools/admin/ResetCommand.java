@@ -54,7 +54,7 @@ public final class ResetCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true, multiplicity = "1")
   OffsetTarget target = new OffsetTarget();
 
-  @Option(names = "--execute", description = "Do it.")
+  @Option(names = "--execute", description = "Apply the change.")
   boolean execute;
 
   @Option(names = "--json", description = "As a JSON list.")
@@ -62,10 +62,10 @@ public final class ResetCommand implements Callable<Integer> {
 
   /// The topics whose offsets are reset.
   static final class Scope {
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "This topic's; repeatable.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "The offsets of this topic. May be repeated.")
     @Nullable List<String> topics;
 
-    @Option(names = "--all-topics", description = "All that the group has offsets of.")
+    @Option(names = "--all-topics", description = "All topics for which the group has offsets.")
     boolean all;
   }
 
@@ -86,7 +86,7 @@ public final class ResetCommand implements Callable<Integer> {
       }
       after.keySet().removeIf(one -> !partitions.has(one.partition()));
       if (before.isEmpty() && scope.topics == null) {
-        throw new ToolFailure(group + " has no offsets to move; name its topics with --topic");
+        throw new ToolFailure(group + " has no offsets to reset; name its topics with --topic");
       }
       if (after.isEmpty()) {
         throw new ToolFailure("there is no such partition to move " + group + " in");

@@ -64,7 +64,7 @@ public final class TopicsCommand {
       mixinStandardHelpOptions = true)
   void list(
       @Mixin Connecting here,
-      @Option(names = "--internal", description = "The broker's own topics too.") boolean internal,
+      @Option(names = "--internal", description = "Include internal topics.") boolean internal,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {
       Topology all = admin.ask((one, reply) -> one.describe(null, reply));
@@ -96,13 +96,13 @@ public final class TopicsCommand {
               names = "--partitions",
               paramLabel = "N",
               defaultValue = "-1",
-              description = "How many (default: the broker's num.partitions).")
+              description = "The number of partitions (default: the broker's num.partitions).")
           int partitions,
       @Option(
               names = "--replication-factor",
               paramLabel = "N",
               defaultValue = "-1",
-              description = "Copies (default: the broker's default.replication.factor).")
+              description = "Replicas per partition (default: the broker's default.replication.factor).")
           short replicationFactor,
       @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A topic configuration.")
           @Nullable Map<String, String> configs,
@@ -139,7 +139,7 @@ public final class TopicsCommand {
       Map<String, String> configs,
       boolean lenient) {
     if (lenient && known(admin, topic) != null) {
-      return topic + " is there already";
+      return topic + " already exists";
     }
     CreateTopicsResponse.CreatableTopicResult made =
         admin.change(
@@ -148,7 +148,7 @@ public final class TopicsCommand {
   }
 
   @Command(
-      description = "Shows a topic's partitions and what its configuration changes.",
+      description = "Shows a topic's partitions and its configuration overrides.",
       footer = {
         "",
         "Examples:",
@@ -159,7 +159,7 @@ public final class TopicsCommand {
   void describe(
       @Mixin Connecting here,
       @Parameters(paramLabel = "TOPIC") String name,
-      @Option(names = "--all-configs", description = "Defaults too.") boolean all,
+      @Option(names = "--all-configs", description = "Include default values.") boolean all,
       @Option(names = "--json", description = "As a JSON object.") boolean json) {
     try (var admin = new Administering(here)) {
       Topology.Topic topic = existing(admin, name);
@@ -218,11 +218,11 @@ public final class TopicsCommand {
       @Option(
               names = "--partitions",
               paramLabel = "N",
-              description = "How many there are to be then.")
+              description = "The new total number of partitions.")
           @Nullable Integer partitions,
-      @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Sets it.")
+      @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Sets a topic configuration.")
           @Nullable Map<String, String> set,
-      @Option(names = "--delete-config", paramLabel = "KEY", description = "Back to the default.")
+      @Option(names = "--delete-config", paramLabel = "KEY", description = "Resets a topic configuration to its default.")
           @Nullable List<String> deleted) {
     SortedMap<String, @Nullable String> changes = ConfigsCommand.changes(set, deleted);
     if (partitions == null && changes.isEmpty()) {
@@ -268,7 +268,7 @@ public final class TopicsCommand {
             "there is no such topic: "
                 + String.join(", ", absent)
                 + (suggestion.isEmpty()
-                    ? "; './barnabas topics list' names the topics"
+                    ? "; './barnabas topics list' shows the topics"
                     : suggestion));
       }
     }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 /// Shows transactions with the records and groups that they block, and aborts them.
 @Command(
     name = "transactions",
-    description = "Shows transactions and what they hold up, and aborts them.",
+    description = "Shows and aborts transactions.",
     footer = {
       "",
       "Examples:",
@@ -55,7 +55,7 @@ public final class TransactionsCommand {
   }
 
   @Command(
-      description = "Lists the transactional ids, and what their open transactions hold up.",
+      description = "Lists the transactional ids, and what their open transactions block.",
       footer = {
         "",
         "Examples:",
@@ -69,7 +69,7 @@ public final class TransactionsCommand {
               names = "--state",
               paramLabel = "STATE",
               completionCandidates = TransactionStates.class,
-              description = "Only those that are ${COMPLETION-CANDIDATES}.")
+              description = "Only those in this state: ${COMPLETION-CANDIDATES}.")
           @Nullable String state,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     List<String> states = state == null ? List.of() : List.of(TransactionStates.named(state));
@@ -114,7 +114,7 @@ public final class TransactionsCommand {
   }
 
   @Command(
-      description = "Shows a transaction, with the records and groups that it holds up.",
+      description = "Shows a transaction, with the records and groups that it blocks.",
       footer = {
         "",
         "Examples:",
@@ -180,8 +180,8 @@ public final class TransactionsCommand {
 
   @Command(
       description = {
-        "Aborts the open transaction of an id by fencing its producer, which can't go on then.",
-        "With --topic aborts hanging transactions, and none that a coordinator still has."
+        "Aborts the open transaction of an id by fencing its producer, which then fails.",
+        "With --topic, aborts only hanging transactions, which no coordinator tracks."
       },
       footer = {
         "",
@@ -194,7 +194,7 @@ public final class TransactionsCommand {
   void abort(
       @Mixin Connecting here,
       @Parameters(paramLabel = ID, arity = "0..1") @Nullable String id,
-      @Option(names = "--topic", paramLabel = "TOPIC", description = "Those that hang in it.")
+      @Option(names = "--topic", paramLabel = "TOPIC", description = "The hanging transactions of this topic.")
           @Nullable String topic,
       @Mixin PartitionChoice choice,
       @Option(
@@ -258,7 +258,7 @@ public final class TransactionsCommand {
     String owner = meant.isEmpty() ? null : all.owner(meant.getFirst());
     if (owner == null) {
       throw new ToolFailure(
-          "no such transaction is open; './barnabas transactions find-hanging' names those that hang");
+          "no such transaction is open; './barnabas transactions find-hanging' shows the hanging ones");
     }
     throw new ToolFailure(
         ("the transaction in %s does not hang: its coordinator has it, and it may still commit;"
@@ -283,7 +283,7 @@ public final class TransactionsCommand {
     }
     List<TopicPartition> offline = chosen.stream().filter(one -> !all.isLed(one)).toList();
     if (!offline.isEmpty()) {
-      terminal.err().println("transactions: left out, since they have no leader: " + offline);
+      terminal.err().println("transactions: skipped partitions without a leader: " + offline);
     }
     return chosen;
   }
@@ -292,7 +292,7 @@ public final class TransactionsCommand {
     TransactionState found = id.isEmpty() ? null : all.describe(id);
     if (found == null) {
       throw new ToolFailure(
-          "there is no transactional id " + id + "; './barnabas transactions list' names them");
+          "there is no transactional id " + id + "; './barnabas transactions list' shows them");
     }
     return found;
   }

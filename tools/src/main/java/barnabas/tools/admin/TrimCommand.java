@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "trim",
     description = {
-      "Deletes the oldest records of a topic, so that it begins where it is told to.",
+      "Deletes the oldest records of a topic, up to a given offset or time.",
       "Only shows what would be done, unless --execute is given."
     },
     footer = {
@@ -48,7 +48,7 @@ public final class TrimCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true, multiplicity = "1")
   OffsetTarget target = new OffsetTarget();
 
-  @Option(names = "--execute", description = "Do it. What is deleted does not come back.")
+  @Option(names = "--execute", description = "Delete the records. This cannot be undone.")
   boolean execute;
 
   @Option(names = "--json", description = "As a JSON list.")

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 /// membership.
 @Command(
     name = "cluster",
-    description = "Shows how the cluster is and what to do; moves replicas, changes nodes.",
+    description = "Shows cluster health, moves replicas and manages nodes.",
     footer = {
       "",
       "Examples:",
@@ -96,9 +96,9 @@ public final class ClusterCommand {
       mixinStandardHelpOptions = true)
   void disks(
       @Mixin Connecting here,
-      @Option(names = "--broker", paramLabel = "ID", description = "Only this one's; repeatable.")
+      @Option(names = "--broker", paramLabel = "ID", description = "Only this broker. May be repeated.")
           @Nullable List<Integer> brokers,
-      @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this one; repeatable.")
+      @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this one. May be repeated.")
           @Nullable List<String> topics,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {
@@ -154,7 +154,7 @@ public final class ClusterCommand {
       mixinStandardHelpOptions = true)
   void apis(
       @Mixin Connecting here,
-      @Option(names = "--broker", paramLabel = "ID", description = "This one's (default: any).")
+      @Option(names = "--broker", paramLabel = "ID", description = "The broker to query (default: any).")
           @Nullable Integer broker,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = new Administering(here)) {
@@ -194,7 +194,7 @@ public final class ClusterCommand {
   }
 
   @Command(
-      description = "Shows the voters of the metadata log, and how far each is.",
+      description = "Shows the voters of the metadata log, and their replication progress.",
       footer = {"", "Examples:", "  ./barnabas cluster quorum"},
       mixinStandardHelpOptions = true)
   void quorum(
@@ -241,7 +241,7 @@ public final class ClusterCommand {
 
   @Command(
       name = "add-voter",
-      description = "Gives a running controller a vote in the quorum.",
+      description = "Adds a running controller to the quorum's voters.",
       footer = {"", "Examples:", "  ./barnabas cluster add-voter 4"},
       mixinStandardHelpOptions = true)
   void addVoter(@Mixin Connecting here, @Parameters(paramLabel = "NODE") int nodeId) {
@@ -252,7 +252,7 @@ public final class ClusterCommand {
 
   @Command(
       name = "remove-voter",
-      description = "Takes a node's vote in the quorum away.",
+      description = "Removes a node from the quorum's voters.",
       footer = {"", "Examples:", "  ./barnabas cluster remove-voter 4"},
       mixinStandardHelpOptions = true)
   void removeVoter(@Mixin Connecting here, @Parameters(paramLabel = "NODE") int nodeId) {
@@ -263,7 +263,7 @@ public final class ClusterCommand {
 
   @Command(
       name = "unregister",
-      description = "Forgets a broker that is gone for good.",
+      description = "Unregisters a broker that is permanently gone.",
       footer = {"", "Examples:", "  ./barnabas cluster unregister 4"},
       mixinStandardHelpOptions = true)
   void unregister(@Mixin Connecting here, @Parameters(paramLabel = "NODE") int nodeId) {

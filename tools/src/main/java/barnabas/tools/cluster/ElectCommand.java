@@ -49,7 +49,7 @@ public final class ElectCommand implements Runnable {
 
   @Mixin Connecting connecting = new Connecting();
 
-  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this one.")
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic.")
   @Nullable String topic;
 
   @Mixin PartitionChoice choice = new PartitionChoice();
@@ -59,7 +59,7 @@ public final class ElectCommand implements Runnable {
       description = "For offline partitions: any running replica. May lose acknowledged records.")
   boolean unclean;
 
-  @Option(names = "--execute", description = "Hold the unclean election; else it is only shown.")
+  @Option(names = "--execute", description = "Run the unclean election (default: dry run).")
   boolean execute;
 
   public ElectCommand(Terminal terminal) {
@@ -136,7 +136,7 @@ public final class ElectCommand implements Runnable {
             "elected %s leaders for %s%n",
             unclean ? "unclean" : "preferred", TopicsCommand.counted(elected));
     if (unclean && elected > 0) {
-      terminal.out().println("the brokers' logs tell the offsets that are lost");
+      terminal.out().println("the brokers' logs show which offsets were lost");
     }
     if (!refusals.isEmpty()) {
       throw new ToolFailure(

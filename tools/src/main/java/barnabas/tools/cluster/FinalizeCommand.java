@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /// Raises `barnabas.version` to the level of the release that all nodes run.
 @Command(
     name = "finalize",
-    description = "Begins the new features after an upgrade, and closes the way back.",
+    description = "Enables the new features after an upgrade. No downgrade is possible then.",
     footer = {
       "",
       "Examples:",
@@ -23,7 +23,7 @@ public final class FinalizeCommand implements Runnable {
 
   @Mixin NodeAccess.Options access = new NodeAccess.Options();
 
-  @Option(names = "--execute", description = "Do it; else it is only shown.")
+  @Option(names = "--execute", description = "Apply the change (default: dry run).")
   boolean execute;
 
   public FinalizeCommand(Terminal terminal) {
@@ -40,7 +40,7 @@ public final class FinalizeCommand implements Runnable {
       }
       short level = (short) releases.levelMax();
       if (level <= releases.level()) {
-        terminal.out().println(releases.summary() + ", the highest that the nodes know");
+        terminal.out().println(releases.summary() + ", the highest that the nodes support");
       } else if (execute) {
         terminal
             .out()

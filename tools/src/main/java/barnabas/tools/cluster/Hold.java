@@ -48,7 +48,7 @@ final class Hold {
           throw new ToolFailure("gave up after " + Durations.words(limitMs / 1e3) + ": " + reason);
         }
         if (troubleMs >= nextLineMs && !reason.equals(told)) {
-          terminal.err().println("held: " + reason);
+          terminal.err().println("waiting: " + reason);
           told = reason;
           nextLineMs = troubleMs + LINE_PAUSE_MS;
         }

@@ -58,7 +58,7 @@ record Releases(List<NodeFacts> nodes, List<String> troubles) {
   String summary() {
     String next = obstacle();
     if (next == null && level() < levelMax()) {
-      next = "to begin level " + levelMax() + ": ./barnabas cluster finalize";
+      next = "to enable level " + levelMax() + ": ./barnabas cluster finalize";
     }
     return LauncherName.in(
         "%s is at level %d%s"

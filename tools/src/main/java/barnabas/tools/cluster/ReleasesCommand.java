@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /// Shows each node's release and feature level, to track an upgrade.
 @Command(
     name = "releases",
-    description = "Shows the release of each node, and the levels that it knows.",
+    description = "Shows the release of each node, and the feature levels that it supports.",
     footer = {"", "Examples:", "  ./barnabas cluster releases"},
     mixinStandardHelpOptions = true)
 public final class ReleasesCommand implements Runnable {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 /// Performs a rolling restart, whichever release the nodes run.
 @Command(
     name = "restart",
-    description = "Restarts the nodes one at a time, while clients go on.",
+    description = "Restarts the nodes one at a time, without interrupting clients.",
     footer = {
       "",
       "Examples:",

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 /// The options of the commands that restart nodes.
 final class RestartOptions {
 
-  @Option(names = "--node", paramLabel = "ID", split = ",", description = "Only these.")
+  @Option(names = "--node", paramLabel = "ID", split = ",", description = "Only these nodes.")
   List<Integer> nodes = new ArrayList<>();
 
   @Option(
@@ -22,7 +22,7 @@ final class RestartOptions {
   @Option(
       names = "--pause",
       paramLabel = "TIME",
-      description = "How long all must be well before a node is stopped (default: 2s).")
+      description = "How long the cluster must be healthy before a node is stopped (default: 2s).")
   String pause = "2s";
 
   @Option(
@@ -33,10 +33,10 @@ final class RestartOptions {
 
   @Option(
       names = "--allow-downtime",
-      description = "Also stop nodes that a partition or the quorum can't do without.")
+      description = "Also stop nodes that a partition or the quorum needs to stay available.")
   boolean allowDowntime;
 
-  @Option(names = "--execute", description = "Do it; else it is only shown.")
+  @Option(names = "--execute", description = "Apply the change (default: dry run).")
   boolean execute;
 
   long pauseMs() {

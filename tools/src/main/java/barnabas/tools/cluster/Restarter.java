@@ -91,7 +91,7 @@ sealed interface Restarter {
       String host = node.address().host();
       if (!host.matches("[\\w:][\\w.:%-]*")) {
         throw new ToolFailure(
-            "node %d advertises '%s', which is no host".formatted(node.id(), host));
+            "node %d advertises '%s', which is not a host name".formatted(node.id(), host));
       }
       return host;
     }

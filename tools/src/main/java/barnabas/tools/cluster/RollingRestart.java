@@ -63,7 +63,7 @@ final class RollingRestart {
     due.forEach(id -> refuseDowntime(cluster, id));
     if (due.isEmpty()) {
       say(
-          "no node is due: each runs "
+          "no node needs a restart: each runs "
               + (options.command == null
                   ? "the release that is installed on its host"
                   : "the release of this command"));
@@ -73,7 +73,7 @@ final class RollingRestart {
     } else {
       String trouble = new RestartRules(cluster).trouble();
       if (trouble != null) {
-        say("it would be held: " + trouble);
+        say("the restart would wait: " + trouble);
       }
       say("nothing was changed; add --execute to do it");
     }
@@ -112,7 +112,7 @@ final class RollingRestart {
     SortedSet<Integer> all = cluster.nodeIds();
     for (int id : options.nodes) {
       if (!all.contains(id)) {
-        throw new ToolFailure("there is no node " + id + ", but " + all);
+        throw new ToolFailure("there is no node " + id + "; the nodes are " + all);
       }
     }
     return options.nodes.isEmpty() ? all : new TreeSet<>(options.nodes);
@@ -140,7 +140,7 @@ final class RollingRestart {
         say(left.isEmpty() ? outcome : outcome + "; left: " + option(left));
       }
     } catch (ToolFailure e) {
-      throw new ToolFailure(e.getMessage() + "; to go on later, give " + option(left));
+      throw new ToolFailure(e.getMessage() + "; to resume later, give " + option(left));
     }
   }
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /// Restarts the nodes that don't run the new release yet, or changes the level of a feature.
 @Command(
     name = "upgrade",
-    description = "Brings the nodes to a new release one at a time, or a feature to a level.",
+    description = "Upgrades the nodes one at a time, or changes a feature's level.",
     footer = {
       "",
       "Examples:",
@@ -40,7 +40,7 @@ public final class UpgradeCommand implements Runnable {
   @Parameters(index = "1", arity = "0..1", paramLabel = "LEVEL")
   @Nullable Short level;
 
-  @Option(names = "--downgrade", description = "The feature to a lower level.")
+  @Option(names = "--downgrade", description = "Allow a lower feature level.")
   boolean lower;
 
   public UpgradeCommand(Terminal terminal) {
@@ -54,7 +54,7 @@ public final class UpgradeCommand implements Runnable {
           "give FEATURE and LEVEL to change a feature, or --node to choose nodes");
     }
     if (level != null && (options.command != null || !options.nodes.isEmpty())) {
-      throw ToolFailure.usage("--node and --run don't go with a FEATURE");
+      throw ToolFailure.usage("--node and --run can't be used with a FEATURE");
     }
     try (var nodes = new NodeAccess(access)) {
       if (feature != null && level != null) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /// Installs a plugin by its Maven coordinates, and creates a connector from it.
 @Command(
     name = "add",
-    description = "Installs a plugin, checks the settings of its connector, and starts that.",
+    description = "Installs a plugin, validates a connector's settings, and starts the connector.",
     footer = {
       "",
       "Examples:",
@@ -36,7 +36,7 @@ public final class ConnectAddCommand implements Runnable {
       description = "The plugin's Maven coordinates. May be left out if it is installed.")
   @Nullable String coordinates;
 
-  @Option(names = "--name", description = "Of the connector (default: after its class).")
+  @Option(names = "--name", description = "The connector's name (default: derived from its class).")
   @Nullable String name;
 
   @Option(
@@ -109,7 +109,7 @@ public final class ConnectAddCommand implements Runnable {
       throw new ToolFailure(
           plugin.main()
               + " has no connector that can be loaded; worker.log may say why, and"
-              + " './barnabas connect plugins remove' takes it out");
+              + " './barnabas connect plugins remove' removes it");
     }
     String names =
         (fitting.isEmpty() ? offered : fitting)
@@ -134,7 +134,7 @@ public final class ConnectAddCommand implements Runnable {
   private static void requireNew(ConnectRest rest, String connector) {
     if (rest.get("/connectors").elements().stream().anyMatch(one -> one.text().equals(connector))) {
       throw new ToolFailure(
-          connector + " is there already; give another --name, or use './barnabas connect set'");
+          connector + " already exists; give another --name, or use './barnabas connect set'");
     }
   }
 }

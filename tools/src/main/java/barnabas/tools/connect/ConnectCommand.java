@@ -91,7 +91,7 @@ public final class ConnectCommand {
   }
 
   @Command(
-      description = "Lets a connector go on that is paused or stopped.",
+      description = "Resumes a paused or stopped connector.",
       footer = {"", "Examples:", "  ./barnabas connect resume postgres"},
       mixinStandardHelpOptions = true)
   void resume(
@@ -101,7 +101,7 @@ public final class ConnectCommand {
   }
 
   @Command(
-      description = "Restarts a connector and its tasks now. They read their secrets anew.",
+      description = "Restarts a connector and its tasks now. They read their secrets again.",
       footer = {"", "Examples:", "  ./barnabas connect restart postgres"},
       mixinStandardHelpOptions = true)
   void restart(
@@ -111,7 +111,7 @@ public final class ConnectCommand {
   }
 
   @Command(
-      description = "Removes a connector. A new one of that name goes on at its offsets.",
+      description = "Removes a connector. A new one of that name resumes at its offsets.",
       footer = {"", "Examples:", "  ./barnabas connect remove postgres --reset-offsets"},
       mixinStandardHelpOptions = true)
   void remove(
@@ -134,7 +134,7 @@ public final class ConnectCommand {
       if (rest.get("/connectors").elements().isEmpty()) {
         terminal
             .err()
-            .println("connect: the workers end with the last './barnabas connect plugins remove'");
+            .println("connect: the workers stop after the last './barnabas connect plugins remove'");
       }
     }
   }

@@ -111,7 +111,7 @@ final class ConnectPlugins {
           main
               + " is not in the cluster's "
               + KEY
-              + "; './barnabas connect plugins list' names those");
+              + "; './barnabas connect plugins list' shows the plugins");
     }
     listed.forEach(plugin -> alter(plugin, false));
     workers.awaitAll(
@@ -130,7 +130,7 @@ final class ConnectPlugins {
         return "node " + worker.node() + ": " + outcome.reason();
       }
       if (!outcome.checksum().equals(checksum)) {
-        return "nodes %d and %d have other jars for it; compare their plugins.lock"
+        return "nodes %d and %d have different jars for it; compare their plugins.lock"
             .formatted(all.getFirst().node(), worker.node());
       }
     }

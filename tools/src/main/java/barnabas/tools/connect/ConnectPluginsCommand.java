@@ -78,7 +78,7 @@ public final class ConnectPluginsCommand {
   }
 
   @Command(
-      description = "Removes a plugin that no connector uses. With the last, the workers end.",
+      description = "Removes a plugin that no connector uses. After the last, the workers stop.",
       footer = {
         "",
         "Examples:",
@@ -87,7 +87,7 @@ public final class ConnectPluginsCommand {
       mixinStandardHelpOptions = true)
   void remove(
       @Mixin Connecting here,
-      @Option(names = "--force", description = "Without asking the workers whether it is used.")
+      @Option(names = "--force", description = "Skip the check that no connector uses it.")
           boolean force,
       @Parameters(paramLabel = COORDINATES, description = "The plugin.") String coordinates) {
     Coordinates main = PluginOptions.coordinates(coordinates);
@@ -105,7 +105,7 @@ public final class ConnectPluginsCommand {
     try {
       running = workers.running();
     } catch (ToolFailure failure) {
-      throw new ToolFailure(failure.getMessage() + "; --force removes the plugin nevertheless");
+      throw new ToolFailure(failure.getMessage() + "; --force removes the plugin anyway");
     }
     if (running.isEmpty()) {
       return;

@@ -91,7 +91,7 @@ final class ConnectRest {
           case HttpURLConnection.HTTP_UNAUTHORIZED ->
               url + " needs a user with a password (SCRAM) in " + Connecting.CONFIG;
           case HttpURLConnection.HTTP_NOT_FOUND ->
-              answer.message() + "; './barnabas connect list' names the connectors";
+              answer.message() + "; './barnabas connect list' shows the connectors";
           default -> words(answer.status(), answer.message());
         });
   }

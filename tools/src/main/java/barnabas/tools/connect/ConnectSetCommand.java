@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /// Changes some settings of a connector.
 @Command(
     name = "set",
-    description = "Changes settings of a connector, once they are checked. The others stay.",
+    description = "Validates and changes some settings of a connector, and keeps the others.",
     footer = {"", "Examples:", "  ./barnabas connect set jdbc-sink tasks.max=3 --unset batch.size"},
     mixinStandardHelpOptions = true)
 public final class ConnectSetCommand implements Runnable {
@@ -27,7 +27,7 @@ public final class ConnectSetCommand implements Runnable {
   @Parameters(index = "1..*", paramLabel = "KEY=VALUE", description = "New values.")
   Map<String, String> pairs = new LinkedHashMap<>();
 
-  @Option(names = "--unset", paramLabel = "KEY", description = "A setting to take back.")
+  @Option(names = "--unset", paramLabel = "KEY", description = "A setting to remove.")
   List<String> unset = new ArrayList<>();
 
   @Mixin SettingOptions options = new SettingOptions();

@@ -53,7 +53,7 @@ public final class ConnectUpgradeCommand implements Runnable {
               .orElseThrow(
                   () ->
                       new ToolFailure(
-                          "%s has no %s, or one that tells the same version as another plugin's"
+                          "%s has no %s, or one that reports the same version as another plugin's"
                               .formatted(next.main(), className)));
       all.putAll(changes);
       ConnectorSettings.bind(all, chosen);

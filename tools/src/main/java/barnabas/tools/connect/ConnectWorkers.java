@@ -126,7 +126,7 @@ final class ConnectWorkers implements AutoCloseable {
         }
         if (seconds * 1_000 > msMax) {
           throw new ToolFailure(
-              "gave up after %s, while %s; that goes on, see the broker's log"
+              "gave up after %s, while %s; the operation continues, see the broker's log"
                   .formatted(Durations.words(seconds), what));
         }
         if (progress.due()) {
@@ -171,7 +171,7 @@ final class ConnectWorkers implements AutoCloseable {
             : ConnectWorker.DEFAULT
                 .withState(WorkerState.DISABLED.word())
                 .withReason(
-                    "it is of an earlier release or inside a test, or this user lacks"
+                    "it runs an earlier release or is embedded in a test, or this user lacks"
                         + " DESCRIBE_CONFIGS on the cluster"));
   }
 }

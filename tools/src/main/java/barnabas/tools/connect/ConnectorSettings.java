@@ -136,7 +136,7 @@ final class ConnectorSettings {
     ConnectorTypos.in(settings, known).forEach(line -> terminal.err().println("connect: " + line));
     if (!faults.isEmpty()) {
       faults.forEach(terminal.err()::println);
-      throw new ToolFailure("the settings are refused, and nothing was changed");
+      throw new ToolFailure("the settings are invalid, and nothing was changed");
     }
   }
 

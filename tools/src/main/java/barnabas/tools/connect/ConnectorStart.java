@@ -35,7 +35,7 @@ final class ConnectorStart {
     ConnectorFacts facts = settled(workers, name, left);
     if (facts.state().equals(ConnectorFacts.FAILED)) {
       throw new ToolFailure(
-          "%s %s, but it has failed: %s; it is restarted with growing pauses, and"
+          "%s %s, but it has failed: %s; it is restarted with backoff, and"
                   .formatted(done, name, facts.reason())
               + " './barnabas connect set' changes its settings");
     }

@@ -14,7 +14,7 @@ final class PluginOptions {
       names = "--with",
       paramLabel = "GROUP:ARTIFACT:VERSION",
       split = ",",
-      description = "A further library, such as a JDBC driver, or another version of one.")
+      description = "An additional library, such as a JDBC driver, or another version of one.")
   List<String> with = new ArrayList<>();
 
   @Option(

@@ -98,7 +98,7 @@ public final class Administering implements AutoCloseable {
   ///
   /// @throws ToolFailure as [#ask]; the message says so if the change may have been applied anyway
   public <R> R change(BiConsumer<Admin, Reply<R>> request) {
-    return await(request, "; it may have been done nevertheless: look before trying again");
+    return await(request, "; the change may have been applied anyway: check before retrying");
   }
 
   /// Queries brokers that may be unreachable. Only the request's own timeout applies.
@@ -118,7 +118,7 @@ public final class Administering implements AutoCloseable {
     }
   }
 
-  /// @param doubt what is left open if no answer comes
+  /// @param doubt appended to the error message if no response arrives
   private <R> R await(BiConsumer<Admin, Reply<R>> question, String doubt) {
     return loop.await(
         promise -> {
@@ -159,7 +159,7 @@ public final class Administering implements AutoCloseable {
     return ask(unless(codes, instead, question));
   }
 
-  /// The same question, to which a refusal with one of these codes is `instead`.
+  /// Wraps a request so that it returns `instead` for these error codes.
   public static <A, R> BiConsumer<A, Reply<R>> unless(
       List<ErrorCode> codes, R instead, BiConsumer<A, Reply<R>> question) {
     return (one, reply) ->
@@ -191,13 +191,13 @@ public final class Administering implements AutoCloseable {
     String said = words.contains(code.name()) ? words : words + " (" + code + ")";
     return switch (code) {
       case UNKNOWN_TOPIC_OR_PARTITION ->
-          "there is no such topic or partition; './barnabas topics list' names the topics";
+          "there is no such topic or partition; './barnabas topics list' shows the topics";
       case GROUP_ID_NOT_FOUND ->
-          "there is no such group; './barnabas groups list' names the groups";
+          "there is no such group; './barnabas groups list' shows the groups";
       case NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID ->
-          "the group has members; stop them first, './barnabas groups describe' names them";
+          "the group has members; stop them first, './barnabas groups describe' shows them";
       case GROUP_SUBSCRIBED_TO_TOPIC ->
-          "a member of the group reads that topic; './barnabas groups describe' names it";
+          "a member of the group reads that topic; './barnabas groups describe' shows which";
       case POLICY_VIOLATION ->
           // Only the DeleteRecords response has no field for the broker's error message.
           words.contains(code.name())
@@ -210,7 +210,7 @@ public final class Administering implements AutoCloseable {
           TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
           CLUSTER_AUTHORIZATION_FAILED ->
           said
-              + "; this user lacks a right, which the broker's audit log names; './barnabas acls add' grants it";
+              + "; this user lacks a permission, which the broker's audit log names; './barnabas acls add' grants it";
       case SECURITY_DISABLED -> said + "; ACLs need authorizer.class.name in the broker's settings";
       case LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, NOT_CONTROLLER, COORDINATOR_NOT_AVAILABLE ->
           said + "; './barnabas cluster' says what to do";

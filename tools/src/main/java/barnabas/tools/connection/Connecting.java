@@ -44,7 +44,7 @@ public final class Connecting {
       names = {"-b", BOOTSTRAP},
       paramLabel = "HOST:PORT",
       description =
-          "A broker to ask, or several with commas between (default: BARNABAS_BOOTSTRAP_SERVER from"
+          "A broker to ask, or a comma-separated list (default: BARNABAS_BOOTSTRAP_SERVER from"
               + " the environment, else that of --command-config, else 127.0.0.1:9092).")
   public @Nullable String bootstrap = System.getenv("BARNABAS_BOOTSTRAP_SERVER");
 
@@ -52,7 +52,7 @@ public final class Connecting {
       names = CONFIG,
       paramLabel = "FILE",
       description =
-          "Kafka's client properties, for TLS and a login (default: " + CONFIG_VARIABLE + ").")
+          "Kafka's client properties, for TLS and SASL (default: " + CONFIG_VARIABLE + ").")
   public @Nullable String config = System.getenv(CONFIG_VARIABLE);
 
   @Option(
@@ -166,7 +166,7 @@ public final class Connecting {
       case "parse.headers", "headers.separator" ->
           "; 'produce' has --fields headers,key,value for that";
       case String key when key.startsWith("print.") ->
-          "; what is printed says --format, such as '%T %p %o %h %k: %s\\n', or --json";
+          "; choose the output with --format, such as '%T %p %o %h %k: %s\\n', or --json";
       default -> "; check the spelling";
     };
   }

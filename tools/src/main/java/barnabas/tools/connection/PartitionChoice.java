@@ -10,7 +10,7 @@ public final class PartitionChoice {
       names = "--partition",
       paramLabel = "N",
       split = ",",
-      description = "Only this partition, or several with commas between.")
+      description = "Only this partition, or a comma-separated list.")
   public @Nullable List<Integer> partitions;
 
   public boolean has(int partition) {

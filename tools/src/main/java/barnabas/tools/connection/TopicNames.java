@@ -74,6 +74,6 @@ public final class TopicNames {
   public static String absent(String name, String suggestion) {
     return "there is no topic "
         + name
-        + (suggestion.isEmpty() ? "; './barnabas topics list' names them" : suggestion);
+        + (suggestion.isEmpty() ? "; './barnabas topics list' shows them" : suggestion);
   }
 }

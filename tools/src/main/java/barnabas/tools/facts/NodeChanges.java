@@ -38,7 +38,7 @@ public final class NodeChanges {
       throw new ToolFailure(
           "node "
               + nodeId
-              + " is no running controller; start it with controller in process.roles"
+              + " is not a running controller; start it with controller in process.roles"
               + " and with controller.quorum.bootstrap.servers");
     }
     var address = new Network.Address(listener.host(), listener.port());
@@ -48,32 +48,32 @@ public final class NodeChanges {
         (one, reply) ->
             new ClusterAdmin(one)
                 .addVoter(nodeId, observer.replicaDirectoryId(), listener.name(), address, reply));
-    return "node " + nodeId + " votes; " + tolerance(quorum.voterIds().size() + 1);
+    return "node " + nodeId + " is now a voter; " + tolerance(quorum.voterIds().size() + 1);
   }
 
   public String removeVoter(int nodeId) {
     ReplicaState voter = quorum.voter(nodeId);
     if (voter == null) {
-      throw new ToolFailure("node " + nodeId + " is none of the voters " + quorum.voterIds());
+      throw new ToolFailure("node " + nodeId + " is not one of the voters " + quorum.voterIds());
     }
     ClusterFacts cluster = ClusterFacts.of(admin, quorum);
     List<Integer> others = quorum.voterIds().stream().filter(id -> id != nodeId).toList();
     if (!areQuorum(cluster, others)) {
-      throw new ToolFailure("without node " + nodeId + ", too few voters run for a quorum");
+      throw new ToolFailure("without node " + nodeId + ", too few voters are running for a quorum");
     }
     change(
         ErrorCode.VOTER_NOT_FOUND,
         RemoveRaftVoterResponse.DEFAULT,
         (one, reply) ->
             new ClusterAdmin(one).removeVoter(nodeId, voter.replicaDirectoryId(), reply));
-    return "node " + nodeId + " votes no more; " + tolerance(others.size());
+    return "node " + nodeId + " is no longer a voter; " + tolerance(others.size());
   }
 
   public String unregister(int brokerId) {
     ClusterFacts cluster = ClusterFacts.of(admin, quorum);
     if (!cluster.brokers().containsKey(brokerId)) {
       throw new ToolFailure(
-          "there is no broker " + brokerId + ", but " + cluster.brokers().keySet());
+          "there is no broker " + brokerId + "; the brokers are " + cluster.brokers().keySet());
     }
     if (cluster.state(brokerId) != State.DOWN) {
       throw new ToolFailure("broker " + brokerId + " is running; stop it first");

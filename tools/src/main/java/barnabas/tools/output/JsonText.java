@@ -223,7 +223,7 @@ public final class JsonText {
 
   private ToolFailure wrong(String why) {
     if (file == null) {
-      return new ToolFailure("is no JSON at character " + (at + 1) + ": " + why);
+      return new ToolFailure("is not valid JSON at character " + (at + 1) + ": " + why);
     }
     long line = text.chars().limit(at).filter(each -> each == '\n').count() + 1;
     int column = at - text.lastIndexOf('\n', at - 1);

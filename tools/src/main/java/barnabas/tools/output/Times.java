@@ -78,7 +78,7 @@ public final class Times {
           YEAR_LAST.matcher(plain).matches()
               ? "which number is the month? write the year first, such as 2001-01-10"
               : FORMS;
-      throw ToolFailure.usage("%s'%s' is no time: %s".formatted(what, text, advice));
+      throw ToolFailure.usage("%s'%s' is not a time: %s".formatted(what, text, advice));
     }
   }
 
@@ -86,7 +86,7 @@ public final class Times {
   public static long ofCell(String what, String text, long nowMs) {
     if (DAY_NUMBER.matcher(text).matches()) {
       throw new ToolFailure(
-          "%s'%s' seems to be a spreadsheet's number of a day: show that column as dates, such as"
+          "%s'%s' seems to be a spreadsheet's date serial number: show that column as dates, such as"
                   .formatted(what, text)
               + " 2001-01-10 18:20:00, before saving");
     }
@@ -98,7 +98,7 @@ public final class Times {
     Matcher span = AGO.matcher(text);
     if (!span.matches()) {
       throw ToolFailure.usage(
-          "%s'%s' is no length of time, such as 90s or 10m".formatted(what, text));
+          "%s'%s' is not a duration, such as 90s or 10m".formatted(what, text));
     }
     String unit = span.group(2).equals("ms") ? "ms" : span.group(2).substring(0, 1);
     return UNITS

@@ -155,8 +155,8 @@ public final class Planner {
     List<Integer> others = open.stream().filter(id -> !one.isOn(id)).toList();
     if (others.isEmpty()) {
       throw new ToolFailure(
-          ("no broker can take a replica of %s: those that have none are down, cordoned or out of"
-                  + " reach; './barnabas cluster' says what to do")
+          ("no broker can take a replica of %s: those that have none are down, cordoned or"
+                  + " unreachable; './barnabas cluster' says what to do")
               .formatted(one.given().name()));
     }
     return others.stream()

@@ -71,7 +71,7 @@ final class BrokerDirectories {
     var directory = directories.get(given.replaceFirst("(?<=.)/+$", ""));
     if (directory == null) {
       throw new ToolFailure(
-          "the broker has no log directory %s, but %s".formatted(given, directories.keySet()));
+          "the broker has no log directory %s; its directories are %s".formatted(given, directories.keySet()));
     }
     if (!isOnline(directory)) {
       throw new ToolFailure("log directory " + given + " is offline; the broker's log says why");
@@ -123,7 +123,7 @@ final class BrokerDirectories {
                 () ->
                     new ToolFailure(
                         to == null
-                            ? "the broker has no other log directory that takes replicas"
+                            ? "the broker has no other log directory that accepts replicas"
                             : "log directory " + to + " is cordoned"));
     if (best.getValue() < replica.bytes) {
       throw new ToolFailure(

@@ -38,7 +38,7 @@ public final class DrainCommand extends MovingCommand {
   void check(ClusterFacts cluster) {
     for (int id : nodeIds) {
       if (!cluster.nodeIds().contains(id)) {
-        throw new ToolFailure("there is no node " + id + ", but " + cluster.nodeIds());
+        throw new ToolFailure("there is no node " + id + "; the nodes are " + cluster.nodeIds());
       }
     }
     if (nodeIds.containsAll(cluster.brokers().keySet())) {

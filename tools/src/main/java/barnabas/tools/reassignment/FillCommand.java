@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /// Moves replicas to new or drained brokers, or balances all brokers.
 @Command(
     name = "fill",
-    description = "Gives new or drained brokers their share of replicas, or evens out all.",
+    description = "Moves replicas to new or drained brokers, or balances all brokers.",
     footer = {
       "",
       "Examples:",

@@ -47,13 +47,13 @@ public final class MoveDirCommand implements Runnable {
   @Option(
       names = "--to",
       paramLabel = "DIR",
-      description = "Where they go; else where most space is free.")
+      description = "The destination (default: the directory with the most free space).")
   @Nullable String to;
 
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only replicas of this topic.")
   @Nullable String topic;
 
-  @Option(names = "--partition", paramLabel = "N", description = "Only this partition of it.")
+  @Option(names = "--partition", paramLabel = "N", description = "Only this partition of the topic.")
   @Nullable Integer partition;
 
   @Option(
@@ -65,7 +65,7 @@ public final class MoveDirCommand implements Runnable {
   @Option(names = "--cancel", description = "Cancel their moves.")
   boolean cancel;
 
-  @Option(names = "--execute", description = "Do it and wait for the end; else it is only shown.")
+  @Option(names = "--execute", description = "Apply the change and wait for it (default: dry run).")
   boolean execute;
 
   @Option(names = "--json", description = "As a JSON list.")

@@ -134,7 +134,7 @@ final class Mover {
       List<Integer> target = now.target(move.partition());
       if (!target.isEmpty() && !move.leadsTo(target)) {
         throw new ToolFailure(
-            "somebody else has cancelled or changed the move of " + move.partition());
+            "another client has cancelled or changed the move of " + move.partition());
       }
     }
   }
@@ -160,7 +160,7 @@ final class Mover {
   /// @return the suffix of the error message
   private String abandon() {
     if (!throttle.isWanted()) {
-      return "; moves that have begun go on, and the same command does the rest";
+      return "; moves in progress continue, and the same command does the rest";
     }
     try {
       Assignments now = look();

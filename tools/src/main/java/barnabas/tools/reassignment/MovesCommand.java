@@ -36,7 +36,7 @@ public final class MovesCommand implements Runnable {
   @Option(names = "--cancel", description = "Cancel them all, and remove their throttle.")
   boolean cancel;
 
-  @Option(names = "--execute", description = "Do cancel; else it is only shown.")
+  @Option(names = "--execute", description = "Apply --cancel (default: dry run).")
   boolean execute;
 
   @Option(names = "--json", description = "As a JSON list.")

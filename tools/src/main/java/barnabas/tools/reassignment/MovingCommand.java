@@ -32,7 +32,7 @@ abstract sealed class MovingCommand implements Runnable
 
   @Mixin Connecting connecting = new Connecting();
 
-  @Option(names = "--execute", description = "Do it and wait for the end; else it is only shown.")
+  @Option(names = "--execute", description = "Apply the change and wait for it (default: dry run).")
   boolean execute;
 
   @Option(
@@ -140,7 +140,7 @@ abstract sealed class MovingCommand implements Runnable
   static void requireRunningBroker(ClusterFacts cluster, int nodeId) {
     if (!cluster.brokers().containsKey(nodeId)) {
       throw new ToolFailure(
-          "there is no broker %d, but %s; start it first"
+          "there is no broker %d (the brokers are %s); start it first"
               .formatted(nodeId, cluster.brokers().keySet()));
     }
     if (cluster.state(nodeId) != State.UP) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /// Drains nodes, removes them from the quorum and unregisters them.
 @Command(
     name = "remove",
-    description = "Drains nodes, takes their votes and unregisters them.",
+    description = "Drains nodes, removes them from the quorum and unregisters them.",
     footer = {
       "",
       "Examples:",
@@ -31,7 +31,7 @@ public final class RemoveCommand extends MovingCommand {
       paramLabel = "NODE",
       arity = "1..*",
       split = ",",
-      description = "Running, or gone for good.")
+      description = "A node that is running or permanently gone.")
   SortedSet<Integer> nodeIds = new TreeSet<>();
 
   @Option(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /// Moves a node's replicas and voter role to another node, and removes the old node.
 @Command(
     name = "replace",
-    description = "Gives a node's replicas and vote to another, and removes it.",
+    description = "Moves a node's replicas and voter role to another, and removes the old node.",
     footer = {
       "",
       "Examples:",
@@ -26,13 +26,13 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class ReplaceCommand extends MovingCommand {
 
-  @Parameters(index = "0", paramLabel = "OLD", description = "Running, or gone for good.")
+  @Parameters(index = "0", paramLabel = "OLD", description = "A node that is running or permanently gone.")
   int oldId;
 
   @Parameters(
       index = "1",
       paramLabel = "NEW",
-      description = "Running; a controller if it is to vote.")
+      description = "A running node; a controller if it is to become a voter.")
   int newId;
 
   public ReplaceCommand(Terminal terminal) {
@@ -53,7 +53,7 @@ public final class ReplaceCommand extends MovingCommand {
     }
     if (quorum.voter(oldId) != null && !controls) {
       say(
-          "node %d is no controller, and can't take over the vote of node %d"
+          "node %d is not a controller, and can't replace node %d as a voter"
               .formatted(newId, oldId));
     }
   }

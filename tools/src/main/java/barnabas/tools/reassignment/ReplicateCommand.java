@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /// Changes the replication factor of topics, by default to three.
 @Command(
     name = "replicate",
-    description = "Gives topics three replicas, or another number.",
+    description = "Changes the replication factor of topics, by default to three.",
     footer = {
       "",
       "Examples:",
@@ -34,7 +34,7 @@ public final class ReplicateCommand extends MovingCommand {
       names = "--replication-factor",
       paramLabel = "N",
       description =
-          "Exactly so many (default: at least 3, or one on each broker if there are fewer).")
+          "Exactly this many replicas (default: at least 3, or one on each broker if there are fewer).")
   @Nullable Integer factor;
 
   @Option(

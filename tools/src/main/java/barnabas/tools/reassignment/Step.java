@@ -57,7 +57,7 @@ record Step(String intent, Function<Administering, String> deed) {
     for (int id : inOrder(cluster, leaving)) {
       if (voters.removeIf(voter -> voter == id)) {
         if (!NodeChanges.areQuorum(cluster, voters)) {
-          throw new ToolFailure("without node " + id + ", too few voters run for a quorum");
+          throw new ToolFailure("without node " + id + ", too few voters are running for a quorum");
         }
         String intent =
             "take the vote of node %d; %s".formatted(id, NodeChanges.tolerance(voters.size()));
@@ -96,7 +96,7 @@ record Step(String intent, Function<Administering, String> deed) {
       // The broker's static configuration cordons it.
       setCordon(admin, brokerId, true, "");
     }
-    return "node " + brokerId + " takes replicas again";
+    return "node " + brokerId + " accepts replicas again";
   }
 
   private static void setCordon(

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "consume",
     description = {
       "Prints the records of topics up to the end that they have when the command begins.",
-      "With a group, goes on where the group stopped, and commits what was printed."
+      "With a group, resumes where the group stopped, and commits what was printed."
     },
     footer = {
       "",
@@ -78,13 +78,13 @@ public final class ConsumeCommand implements Callable<Integer> {
       names = {"-p", "--partition"},
       paramLabel = "N",
       split = ",",
-      description = "Only this partition, or several with commas between.")
+      description = "Only this partition, or a comma-separated list.")
   List<Integer> partitions = new ArrayList<>();
 
   @Option(
       names = {"-n", "--count"},
       paramLabel = "N",
-      description = "Stop after so many records.")
+      description = "Stop after N records.")
   long count = Long.MAX_VALUE;
 
   @Option(
@@ -116,7 +116,7 @@ public final class ConsumeCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}).")
   String format = "%s\\n";
 
-  @Option(names = "--json", description = "A JSON object a line.")
+  @Option(names = "--json", description = "One JSON object per line.")
   boolean json;
 
   public ConsumeCommand(Terminal terminal) {
@@ -156,22 +156,22 @@ public final class ConsumeCommand implements Callable<Integer> {
         throw TopicNames.missing(others, name);
       }
       String suggestion = TopicNames.suggestion(others, name);
-      terminal.err().println("consume: waiting for topic " + name + " to be made" + suggestion);
+      terminal.err().println("consume: waiting for topic " + name + " to be created" + suggestion);
     }
   }
 
   private void check(StartingPoint start) {
     if (group != null && !partitions.isEmpty()) {
-      throw ToolFailure.usage("a group decides itself who reads which partition; leave out -p");
+      throw ToolFailure.usage("a group assigns partitions itself; leave out -p");
     }
     boolean anywhere =
         !(start instanceof StartingPoint.Earliest || start instanceof StartingPoint.Latest);
     if (group != null && anywhere) {
       throw ToolFailure.usage(
-          "a group begins where it stopped; './barnabas groups reset' moves it");
+          "a group resumes at its committed offsets; './barnabas groups reset' moves it");
     }
     if (until != null && (follow || group != null)) {
-      throw ToolFailure.usage("--until ends the reading itself: leave out --follow and --group");
+      throw ToolFailure.usage("--until can't be used with --follow or --group");
     }
     if (isolation != null && !isolation.matches("(?i)read[-_](un)?committed")) {
       throw ToolFailure.usage("--isolation-level: give read_committed or read_uncommitted");

@@ -118,7 +118,7 @@ final class InputLines implements AutoCloseable {
     } catch (IOException e) {
       trouble =
           new ToolFailure(
-              "the input can't be read behind line %d: %s".formatted(taken, e.getMessage()));
+              "the input can't be read after line %d: %s".formatted(taken, e.getMessage()));
     }
     if (records.isEmpty() && trouble != null) {
       throw trouble;

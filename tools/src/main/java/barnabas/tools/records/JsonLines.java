@@ -46,8 +46,8 @@ final class JsonLines implements LineReader {
     }
     if (!(JsonText.read(text) instanceof Map<?, ?> object)) {
       throw new ToolFailure(
-          "is no JSON object"
-              + (text.strip().startsWith("[") ? "; 'jq -c .[]' makes lines of a list" : ""));
+          "is not a JSON object"
+              + (text.strip().startsWith("[") ? "; 'jq -c .[]' converts a list to lines" : ""));
     }
     if (first && !events) {
       detectEvents(object);
@@ -99,7 +99,7 @@ final class JsonLines implements LineReader {
         case "topic", "offset" -> {}
         default ->
             throw new ToolFailure(
-                "'%s' is none of partition, timestamp, headers, key and value; --as-value writes"
+                "'%s' is not one of partition, timestamp, headers, key and value; --as-value writes"
                         .formatted(entry.getKey())
                     + " each object as the value");
       }
@@ -151,7 +151,7 @@ final class JsonLines implements LineReader {
       try {
         return ByteBuffer.wrap(Base64.getDecoder().decode(text));
       } catch (IllegalArgumentException e) {
-        throw new ToolFailure("'" + text + "' is no base64");
+        throw new ToolFailure("'" + text + "' is not base64");
       }
     }
     return Utf8.bytes(Json.of(given));
@@ -162,7 +162,7 @@ final class JsonLines implements LineReader {
       case null -> ProducerRecord.ANY;
       case BigDecimal number -> LineFormat.partition(number.toPlainString());
       case String text -> LineFormat.partition(text);
-      default -> throw new ToolFailure("partition: " + Json.of(given) + " is none");
+      default -> throw new ToolFailure("partition: " + Json.of(given) + " is not a number");
     };
   }
 

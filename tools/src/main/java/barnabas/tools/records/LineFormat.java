@@ -60,7 +60,7 @@ record LineFormat(
     for (String name : fields.split(",")) {
       Field field = Field.named(name);
       if (parsed.contains(field)) {
-        throw ToolFailure.usage("--fields: " + name + " stands there twice");
+        throw ToolFailure.usage("--fields: " + name + " is listed twice");
       }
       parsed.add(field);
     }
@@ -142,7 +142,7 @@ record LineFormat(
     }
     if (line[4] != separator.get(0)) {
       throw new ToolFailure(
-          "says what stands between fields: give --separator '%c'".formatted(line[4]));
+          "declares a different separator: give --separator '%c'".formatted(line[4]));
     }
     return true;
   }
@@ -250,7 +250,7 @@ record LineFormat(
         String value = one.substring(equals + 1);
         headers.add(new Header(one.substring(0, equals).strip(), Utf8.bytes(value)));
       } else if (!one.isBlank()) {
-        throw new ToolFailure("'" + one + "' is no header: give name=value");
+        throw new ToolFailure("'" + one + "' is not a header: give name=value");
       }
     }
     return List.copyOf(headers);
@@ -260,7 +260,7 @@ record LineFormat(
   private static String bare(ByteBuffer field) {
     String text = text(field);
     if (text.startsWith("\"")) {
-      throw new ToolFailure("has " + text + " in quotes, which --csv takes off");
+      throw new ToolFailure("has " + text + " in quotes, which --csv removes");
     }
     for (Field other : Field.values()) {
       if (other.isCalled(text)) {
@@ -284,6 +284,6 @@ record LineFormat(
     if (digits.matches("\\d{1,9}")) {
       return Integer.parseInt(digits);
     }
-    throw new ToolFailure("'" + text + "' is no partition: give a number from 0");
+    throw new ToolFailure("'" + text + "' is not a partition: give a number from 0");
   }
 }

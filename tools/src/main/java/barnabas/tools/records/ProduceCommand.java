@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "produce",
     description = {
-      "Writes lines to a topic, a record each, and waits until all are acknowledged.",
+      "Writes lines to a topic, one record per line, and waits until all are acknowledged.",
       "Stops at the first record that is refused, or line that can't be read."
     },
     footer = {
@@ -78,7 +78,7 @@ public final class ProduceCommand implements Callable<Integer> {
       names = "--fields",
       paramLabel = "NAMES",
       description =
-          "What a line holds, in order: timestamp, partition, headers, key, value (default: value)."
+          "The fields of a line, in order: timestamp, partition, headers, key, value (default: value)."
               + " Headers are written a=1,b=2.")
   @Nullable String fields;
 
@@ -128,7 +128,7 @@ public final class ProduceCommand implements Callable<Integer> {
   @Option(
       names = {"-p", "--partition"},
       paramLabel = "N",
-      description = "The partition of every record (default: as the key says, else in turn).")
+      description = "The partition of every record (default: by key, otherwise in turn).")
   int partition = ProducerRecord.ANY;
 
   @Option(
@@ -140,7 +140,7 @@ public final class ProduceCommand implements Callable<Integer> {
   @Option(
       names = "--null",
       paramLabel = "TEXT",
-      description = "A key or value of this text is null, so that compaction forgets the key.")
+      description = "A key or value of this text is null, so that compaction deletes the key.")
   @Nullable String absent;
 
   @Option(
@@ -240,7 +240,7 @@ public final class ProduceCommand implements Callable<Integer> {
     checkEventOptions();
     if (json) {
       if (fields != null || keySeparator != null || absent != null || csv) {
-        throw ToolFailure.usage("--json says it all: leave out --fields, -K, --csv and --null");
+        throw ToolFailure.usage("--json can't be used with --fields, -K, --csv or --null");
       }
       return new JsonLines(events);
     }
@@ -261,7 +261,7 @@ public final class ProduceCommand implements Callable<Integer> {
 
   private ProducerRecord usual() {
     if (partition < ProducerRecord.ANY) {
-      throw ToolFailure.usage("-p: " + partition + " is no partition");
+      throw ToolFailure.usage("-p: " + partition + " is not a partition");
     }
     long timestampMs =
         timestamp == null
@@ -271,7 +271,7 @@ public final class ProduceCommand implements Callable<Integer> {
     for (String header : headers) {
       int equals = header.indexOf('=');
       if (equals < 1) {
-        throw ToolFailure.usage("-H: '" + header + "' is no header: give name=value");
+        throw ToolFailure.usage("-H: '" + header + "' is not a header: give name=value");
       }
       var more = new ArrayList<>(all);
       more.add(new Header(header.substring(0, equals), Utf8.bytes(header.substring(equals + 1))));

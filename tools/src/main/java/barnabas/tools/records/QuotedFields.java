@@ -33,7 +33,7 @@ final class QuotedFields {
       }
       if (!isAt(row, at, separator)) {
         throw new ToolFailure(
-            "field %d goes on behind its quotes; a quote within is written twice"
+            "field %d has text after its closing quote; write a quote inside a field twice"
                 .formatted(fields.size()));
       }
       at += separator.remaining();

@@ -141,7 +141,7 @@ final class Reading implements ConsumerListener {
 
   private void awaitTopic(String topic, Topology.@Nullable Topic known, long sinceNanos) {
     if (known != null && known.error() == ErrorCode.INVALID_TOPIC_EXCEPTION) {
-      fail("'" + topic + "' is no name for a topic");
+      fail("'" + topic + "' is not a valid topic name");
     } else if (known != null && known.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
       fail(Administering.line(known.error(), "topic " + topic));
     } else if (known != null
@@ -149,7 +149,7 @@ final class Reading implements ConsumerListener {
         && !wish.follow()) {
       fail(TopicNames.absent(topic, ""));
     } else if (known == null && loop.loop().nanos() - sinceNanos > TOPIC_TIMEOUT_NANOS) {
-      fail("no broker tells of topic " + topic);
+      fail("no broker returned metadata for topic " + topic);
     } else {
       loop.loop().after(LOOK_MS, () -> awaitTopics(sinceNanos));
     }
@@ -208,7 +208,7 @@ final class Reading implements ConsumerListener {
             .toList();
     if (!held.isEmpty() && !wish.follow()) {
       String line = "consume: stops before open transactions in " + held;
-      terminal.err().println(line + "; './barnabas transactions list' names them");
+      terminal.err().println(line + "; './barnabas transactions list' shows them");
     }
   }
 

@@ -253,11 +253,11 @@ final class Writing {
     refusal =
         switch (code) {
           case INVALID_TOPIC_EXCEPTION ->
-              "that is no name for a topic: use letters, digits, '.', '_' and '-'";
+              "that is not a valid topic name: use letters, digits, '.', '_' and '-'";
           case UNKNOWN_TOPIC_OR_PARTITION ->
               words
                   + (suggestion.isEmpty()
-                      ? "; './barnabas topics list' names topics and how many partitions they have"
+                      ? "; './barnabas topics list' shows topics and their partition counts"
                       : suggestion);
           case TOPIC_AUTHORIZATION_FAILED,
               CLUSTER_AUTHORIZATION_FAILED,

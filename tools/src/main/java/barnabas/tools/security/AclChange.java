@@ -49,7 +49,7 @@ final class AclChange {
   /// An ACL for each user, resource, operation and host.
   SortedSet<Acl> acls() {
     if (users.isEmpty()) {
-      throw ToolFailure.usage("for whom? give --user");
+      throw ToolFailure.usage("give --user");
     }
     var acls = new TreeSet<Acl>();
     for (ResourcePattern pattern : resources.required()) {
@@ -72,7 +72,7 @@ final class AclChange {
     Set<ResourcePattern> patterns = resources.patterns();
     List<String> principals = principals();
     if (principals.isEmpty() && patterns.isEmpty()) {
-      throw ToolFailure.usage("which ones? give --user, or a resource such as --topic");
+      throw ToolFailure.usage("give --user, or a resource such as --topic");
     }
     Map<ResourceType, Set<Operation>> operations = new EnumMap<>(ResourceType.class);
     List.of(ResourceType.values()).forEach(type -> operations.put(type, rights.on(type)));
@@ -107,7 +107,7 @@ final class AclChange {
     }
     requireTopicName(pattern);
     if (!acl.hasUsableHost()) {
-      throw ToolFailure.usage("--host: '" + acl.host() + "' is no IP address or subnet");
+      throw ToolFailure.usage("--host: '" + acl.host() + "' is not an IP address or subnet");
     }
     String fault = acl.fault();
     if (fault != null) {

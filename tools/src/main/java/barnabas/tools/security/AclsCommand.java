@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "acls",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Shows, changes and explains who may do what.",
+    description = "Shows, changes and explains ACLs.",
     footer = {
       "",
       "Examples:",
@@ -104,13 +104,13 @@ public final class AclsCommand {
         cluster.add(acls);
       }
       acls.removeAll(before);
-      report(change, acls, "added", "these ACLs are there already");
+      report(change, acls, "added", "these ACLs already exist");
     }
   }
 
   @Command(
       description =
-          "Removes the ACLs that fit all that is given: without --deny, those that allow.",
+          "Removes the ACLs that match all given options: allow rules, or deny rules with --deny.",
       footer = {
         "",
         "Examples:",
@@ -126,13 +126,13 @@ public final class AclsCommand {
       if (!change.dryRun) {
         cluster.remove(acls);
       }
-      report(change, acls, "removed", "no ACL fits; nothing is removed");
+      report(change, acls, "removed", "no ACL matches; nothing is removed");
     }
   }
 
   @Command(
       description = {
-        "Says what a user may do with resources, and why.",
+        "Shows a user's permissions on resources, with the reasons.",
         "The exit code is 1 if something that --role or --operation names is refused."
       },
       footer = {
@@ -144,7 +144,7 @@ public final class AclsCommand {
       mixinStandardHelpOptions = true)
   int check(
       @Mixin Connecting here,
-      @Option(names = "--user", paramLabel = "NAME", required = true, description = "Who asks.")
+      @Option(names = "--user", paramLabel = "NAME", required = true, description = "The user to check.")
           String user,
       @Option(
               names = "--host",
@@ -156,7 +156,7 @@ public final class AclsCommand {
       @Mixin Rights rights,
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     if (host != null && IpAddress.canonical(host) == null) {
-      throw ToolFailure.usage("--host: '" + host + "' is no IP address");
+      throw ToolFailure.usage("--host: '" + host + "' is not an IP address");
     }
     String principal = Rights.principal(user);
     Set<ResourcePattern> patterns = resources.single();
@@ -184,7 +184,7 @@ public final class AclsCommand {
   }
 
   @Command(
-      description = "Says who may do what with resources, super users too.",
+      description = "Shows which users have which permissions on resources, including super users.",
       footer = {
         "",
         "Examples:",
@@ -217,8 +217,8 @@ public final class AclsCommand {
         terminal
             .err()
             .println(
-                "acls: the broker does not tell its super.users and allow.everyone.if.no.acl.found;"
-                    + " this goes by the ACLs alone");
+                "acls: the broker does not expose its super.users and allow.everyone.if.no.acl.found;"
+                    + " the result is based on the ACLs alone");
         policy = new AccessPolicy(Set.of(), false);
       }
       return new AccessReview(policy, acls);

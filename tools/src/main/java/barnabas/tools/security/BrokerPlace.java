@@ -31,7 +31,7 @@ final class BrokerPlace {
       paramLabel = "HOST",
       split = ",",
       description =
-          "Names or addresses for the certificate; clients are told the first (default: this machine's).")
+          "Names or addresses for the certificate; the first is advertised (default: this machine's).")
   List<String> hosts = new ArrayList<>();
 
   @Option(names = "--port", paramLabel = "PORT", description = "Default: 9092.")
@@ -40,13 +40,13 @@ final class BrokerPlace {
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS",
-      description = "Listen at this address only (default: at all).")
+      description = "Listen at this address only (default: all addresses).")
   String bind = "";
 
   @Option(
       names = "--data",
       paramLabel = "FOLDER",
-      description = "For the records (default: data in --dir).")
+      description = "The log directory (default: data in --dir).")
   @Nullable Path data;
 
   /// All host names and addresses of the broker; the first is advertised.
@@ -69,7 +69,7 @@ final class BrokerPlace {
       throw ToolFailure.usage("--port: give 1 to 65535");
     }
     if (ALL_INTERFACES.contains(advertised) || advertised.contains("*")) {
-      throw ToolFailure.usage("--host: no client can dial '" + advertised + "'");
+      throw ToolFailure.usage("--host: no client can connect to '" + advertised + "'");
     }
     String records = absolute(data == null ? folder.resolve("data") : data);
     if (records.contains(",")) {

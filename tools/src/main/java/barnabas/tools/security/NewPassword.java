@@ -24,7 +24,7 @@ final class NewPassword {
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
-      description = "Has the password (default: ask for it, or read standard input).")
+      description = "A file with the password (default: ask for it, or read standard input).")
   @Nullable Path file;
 
   @Option(
@@ -65,7 +65,7 @@ final class NewPassword {
     }
     if (config != null && Files.exists(config) && !ClientProperties.mayReplace(config, user)) {
       throw new ToolFailure(
-          "--write-config: %s is there, and is not the file of %s; remove it, or name another"
+          "--write-config: %s exists, and is not the file of %s; remove it, or name another"
               .formatted(config, user));
     }
   }

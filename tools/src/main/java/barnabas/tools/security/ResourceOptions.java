@@ -21,7 +21,7 @@ final class ResourceOptions {
   @Option(
       names = "--topic-prefix",
       paramLabel = "PREFIX",
-      description = "All topics that begin so.")
+      description = "All topics with this prefix.")
   List<String> topicPrefixes = new ArrayList<>();
 
   @Option(names = "--group", paramLabel = "GROUP", description = "A group, or '*' for all.")
@@ -30,7 +30,7 @@ final class ResourceOptions {
   @Option(
       names = "--group-prefix",
       paramLabel = "PREFIX",
-      description = "All groups that begin so.")
+      description = "All groups with this prefix.")
   List<String> groupPrefixes = new ArrayList<>();
 
   @Option(
@@ -42,7 +42,7 @@ final class ResourceOptions {
   @Option(
       names = "--transactional-id-prefix",
       paramLabel = "PREFIX",
-      description = "All transactional ids that begin so.")
+      description = "All transactional ids with this prefix.")
   List<String> idPrefixes = new ArrayList<>();
 
   @Option(names = "--cluster", description = "The cluster itself.")
@@ -63,7 +63,7 @@ final class ResourceOptions {
   SortedSet<ResourcePattern> required() {
     SortedSet<ResourcePattern> patterns = patterns();
     if (patterns.isEmpty()) {
-      throw ToolFailure.usage("on what? give --topic, --group, --transactional-id or --cluster");
+      throw ToolFailure.usage("give --topic, --group, --transactional-id or --cluster");
     }
     return patterns;
   }

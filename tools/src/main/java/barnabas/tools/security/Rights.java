@@ -64,13 +64,13 @@ final class Rights {
     if (named.isEmpty()) {
       throw ToolFailure.usage(
           isEmpty()
-              ? "to do what? give --role or --operation"
-              : "--role " + String.join(",", roles) + " has no use for a " + type);
+              ? "give --role or --operation"
+              : "--role " + String.join(",", roles) + " does not apply to a " + type);
     }
     for (Operation one : named) {
       if (one != Operation.ALL && !type.operations().contains(one)) {
         throw ToolFailure.usage(
-            "a " + type + " has no operation " + one + ", but " + type.operations());
+            "a " + type + " has no operation " + one + "; it has " + type.operations());
       }
     }
     return named;
@@ -88,6 +88,6 @@ final class Rights {
         return choice;
       }
     }
-    throw ToolFailure.usage(option + ": '" + word + "' is none of " + List.of(choices));
+    throw ToolFailure.usage(option + ": '" + word + "' is not one of " + List.of(choices));
   }
 }

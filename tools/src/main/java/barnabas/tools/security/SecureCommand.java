@@ -32,7 +32,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
     name = "secure",
     description = {
-      "Runs a broker with TLS, logins and ACLs, for other machines too.",
+      "Runs a broker with TLS, SASL and ACLs that other machines can reach.",
       "The first time it makes a certificate authority, a certificate, an administrator and the"
           + " settings. It prints what clients need."
     },
@@ -58,7 +58,7 @@ public final class SecureCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "FOLDER",
       scope = ScopeType.INHERIT,
-      description = "For keys and settings (default: barnabas-secure).")
+      description = "The directory for keys and settings (default: barnabas-secure).")
   Path folder = Path.of("barnabas-secure");
 
   @Option(
@@ -116,13 +116,13 @@ public final class SecureCommand implements Callable<Integer> {
       },
       mixinStandardHelpOptions = true)
   void node(
-      @Parameters(paramLabel = "NAME", description = "For its file.") String name,
+      @Parameters(paramLabel = "NAME", description = "The name of its key file.") String name,
       @Option(
               names = "--host",
               paramLabel = "HOST",
               split = ",",
               required = true,
-              description = "All names and addresses by which it is dialled.")
+              description = "All names and addresses by which it is reached.")
           List<String> hosts,
       @Option(names = "--json", description = "As a JSON list.") boolean json)
       throws IOException {
@@ -182,7 +182,7 @@ public final class SecureCommand implements Callable<Integer> {
     if (!file.toString().equals(settings.get("ssl.keystore.location"))) {
       throw new ToolFailure(
           setup.serverFile()
-              + " is there and does not use "
+              + " exists and does not use "
               + file
               + "; if the folder was moved, delete server.properties and give all options again;"
               + " else run it with './barnabas start', or give another --dir");

@@ -75,13 +75,13 @@ public final class UsersCommand {
       @Parameters(paramLabel = "NAME", description = "The user.") String user)
       throws IOException {
     if (user.isBlank() || user.equals("*") || user.startsWith(Rights.USER)) {
-      throw ToolFailure.usage("'" + user + "' is no name for a user; give one such as alice");
+      throw ToolFailure.usage("'" + user + "' is not a valid user name; give one such as alice");
     }
     password.check(here, user);
     try (var admin = new Administering(here)) {
       if (credentials(admin).stream().anyMatch(one -> one.user().equals(user))) {
         throw new ToolFailure(
-            user + " is there already; './barnabas users password' changes a password");
+            user + " already exists; './barnabas users password' changes a password");
       }
       give(admin, here.given(), user, password);
       tell(password, "added " + user);
@@ -111,7 +111,7 @@ public final class UsersCommand {
 
   @Command(
       description =
-          "Removes a user. Its ACLs stay, and its connections until they must log in again.",
+          "Removes a user. Its ACLs remain, and so do its connections until they re-authenticate.",
       footer = {"", "Examples:", "  ./barnabas users remove alice"},
       mixinStandardHelpOptions = true)
   void remove(
@@ -121,7 +121,7 @@ public final class UsersCommand {
           boolean force) {
     try (var admin = new Administering(here)) {
       if (admin.logsInAs(user) && !force) {
-        throw new ToolFailure("you are " + user + ", and would lock yourself out; --force does so");
+        throw new ToolFailure("you are " + user + ", and would lock yourself out; --force removes the user anyway");
       }
       for (Credential credential : existing(admin, user)) {
         admin.<Credential>change((one, reply) -> new UserAdmin(one).delete(credential, reply));
@@ -159,7 +159,7 @@ public final class UsersCommand {
   private void print(Secret password) {
     terminal.out().println(password.reveal());
     if (terminal.out().closed()) {
-      throw new ToolFailure("nobody reads the new password, so it is not set");
+      throw new ToolFailure("standard output is closed; password not changed");
     }
   }
 
@@ -183,7 +183,7 @@ public final class UsersCommand {
     List<Credential> own =
         credentials(admin).stream().filter(one -> one.user().equals(user)).toList();
     if (own.isEmpty()) {
-      throw new ToolFailure("there is no user " + user + "; './barnabas users list' names them");
+      throw new ToolFailure("there is no user " + user + "; './barnabas users list' shows them");
     }
     return own;
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs SQL on topics, in ksqlDB's language.",
       "Without statements it shows a prompt, or reads standard input. A script stops at its first"
-          + " error. If no broker runs the SQL server, one is told to (sql.node)."
+          + " error. If no broker runs the SQL server, it is started on one (sql.node)."
     },
     footer = {
       "",
@@ -47,13 +47,13 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-e", "--execute"},
       paramLabel = "STATEMENTS",
-      description = "Runs these, with ; between, and ends.")
+      description = "Runs these statements, separated by ;, and exits.")
   @Nullable String statements;
 
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "Runs the statements of a file, and ends.")
+      description = "Runs the statements of a file, and exits.")
   @Nullable String file;
 
   @Option(
@@ -62,13 +62,13 @@ public final class SqlCommand implements Callable<Integer> {
       description = "What $${NAME} stands for in statements. May be repeated.")
   Map<String, String> variables = new LinkedHashMap<>();
 
-  @Option(names = "--json", description = "A JSON object a row.")
+  @Option(names = "--json", description = "One JSON object per row.")
   boolean json;
 
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "Of the SQL server, such as http://127.0.0.1:8088. No broker is asked then.")
+      description = "The SQL server's URL, such as http://127.0.0.1:8088. Skips the broker.")
   @Nullable String url;
 
   @Option(
@@ -111,7 +111,7 @@ public final class SqlCommand implements Callable<Integer> {
     String word = Objects.requireNonNullElse(argument != null ? argument : statements, "").strip();
     if (word.matches("(?i)https?://\\S*|[\\w.-]+:\\d+")) {
       throw ToolFailure.usage(
-          "%s is no statement; --url names the SQL server, and -b a broker".formatted(word));
+          "%s is not a statement; --url names the SQL server, and -b a broker".formatted(word));
     } else if (word.matches("(?i)[^\\s;'`]*\\.k?sql|\\.{0,2}/[^\\s;*]+")) {
       throw ToolFailure.usage("to run the statements of a file, give -f " + word);
     }

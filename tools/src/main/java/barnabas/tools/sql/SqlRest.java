@@ -109,7 +109,7 @@ final class SqlRest {
               when retry.responseCode() == HttpURLConnection.HTTP_UNAUTHORIZED ->
               needsLogin();
           case SSLHandshakeException _ ->
-              "TLS with %s failed (%s); %s says whom to trust"
+              "TLS with %s failed (%s); %s sets the trust store"
                   .formatted(url, problem.getMessage(), Connecting.CONFIG);
           case ConnectException _, UnknownHostException _ ->
               "%s can't be reached (%s); './barnabas sql --status' says where the SQL server runs"
@@ -121,7 +121,7 @@ final class SqlRest {
   private BufferedReader answer(HttpURLConnection http) throws IOException {
     int status = http.getResponseCode();
     if (status < 0) {
-      throw new IOException("the answer is no HTTP");
+      throw new IOException("the response is not HTTP");
     }
     hasAnswered = true;
     boolean ours = String.valueOf(http.getContentType()).matches(".*(json|ksql).*");

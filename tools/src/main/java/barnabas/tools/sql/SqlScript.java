@@ -47,7 +47,7 @@ final class SqlScript implements AutoCloseable {
   static SqlScript open(String file) {
     try {
       if (Files.isDirectory(Path.of(file))) {
-        throw new ToolFailure(file + " is a folder, and no file");
+        throw new ToolFailure(file + " is a folder, not a file");
       }
       return new SqlScript(file, Files.newInputStream(Path.of(file)));
     } catch (NoSuchFileException | InvalidPathException _) {

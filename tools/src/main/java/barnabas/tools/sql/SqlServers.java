@@ -198,7 +198,7 @@ final class SqlServers {
   private static String isDown(@Nullable Integer node) {
     return ("%s names node %d, which is not up; start that node again. Only if it is gone for good,"
             + " copy its sql.dir to another broker's machine and then name that one in %1$s:"
-            + " persistent queries can't go on without their checkpoints (docs/operate/sql.md)")
+            + " persistent queries can't resume without their checkpoints (docs/operate/sql.md)")
         .formatted(NODE, node);
   }
 
@@ -222,7 +222,7 @@ final class SqlServers {
     }
     if (all.isEmpty()) {
       throw new ToolFailure(
-          "no broker tells where the SQL server is (%s); that takes a login or DESCRIBE on the cluster, or give its address with --url"
+          "no broker reports where the SQL server is (%s); that needs authentication or DESCRIBE on the cluster, or give its address with --url"
               .formatted(failure.getMessage()));
     }
     all.sort(
@@ -244,6 +244,6 @@ final class SqlServers {
             ? server
             : SqlServer.DEFAULT
                 .withState(WorkerState.DISABLED.word())
-                .withReason("it is of an earlier release, or inside a test"));
+                .withReason("it runs an earlier release, or is embedded in a test"));
   }
 }

@@ -36,8 +36,8 @@ final class SqlShell {
         SHOW TOPICS;  SHOW STREAMS;  SHOW TABLES;  SHOW QUERIES;  SHOW FUNCTIONS;
         PRINT 'order-events' FROM BEGINNING LIMIT 5;
         CREATE STREAM orders (id VARCHAR, amount DOUBLE) WITH (KAFKA_TOPIC='order-events', VALUE_FORMAT='JSON');
-        SELECT * FROM orders LIMIT 10;          what is there
-        SELECT * FROM orders EMIT CHANGES;      what comes
+        SELECT * FROM orders LIMIT 10;          existing rows
+        SELECT * FROM orders EMIT CHANGES;      new rows
         SET 'auto.offset.reset'='earliest';     both, from now on
         DESCRIBE orders EXTENDED;  EXPLAIN query_id;  TERMINATE query_id;
         DEFINE name='value';  RUN SCRIPT 'file.sql';""";
@@ -276,7 +276,7 @@ final class SqlShell {
     } else if (!cancelled) {
       throw cause instanceof IOException broken ? rest.failure(broken) : (ToolFailure) cause;
     } else if (rows == null) {
-      terminal.err().println("The statement may be carried out nevertheless.");
+      terminal.err().println("The statement may still be executed.");
     }
   }
 

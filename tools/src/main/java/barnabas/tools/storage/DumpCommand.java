@@ -70,10 +70,10 @@ public final class DumpCommand implements Callable<Integer> {
   @Option(
       names = {"-n", "--count"},
       paramLabel = "N",
-      description = "Stop after so many batches.")
+      description = "Stop after N batches.")
   long count = Long.MAX_VALUE;
 
-  @Option(names = "--json", description = "A JSON object a line.")
+  @Option(names = "--json", description = "One JSON object per line.")
   boolean json;
 
   public DumpCommand(Terminal terminal) {
@@ -176,7 +176,7 @@ public final class DumpCommand implements Callable<Integer> {
     @Override
     public void torn(int position, int bytes) {
       if (count > 0) {
-        told("torn", "%d bytes at %d are no batch".formatted(bytes, position));
+        told("torn", "%d bytes at %d are not a valid batch".formatted(bytes, position));
       }
     }
 

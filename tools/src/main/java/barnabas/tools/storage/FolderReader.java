@@ -21,12 +21,12 @@ record FolderReader(Folder folder, Closeable lock) implements AutoCloseable {
     }
     if (!Files.exists(root.resolve(Identity.FILE))) {
       throw new ToolFailure(
-          root + " is no log directory: it has no " + Identity.FILE + "; name one of log.dirs");
+          root + " is not a log directory: it has no " + Identity.FILE + "; name one of log.dirs");
     }
     try {
       return new FolderReader(new ReadOnlyFolder(root), DirectoryLock.share(root));
     } catch (DirectoryLock.InUse e) {
-      throw new ToolFailure(e.getMessage() + ": stop that broker first, or look at a copy");
+      throw new ToolFailure(e.getMessage() + ": stop that broker first, or inspect a copy");
     }
   }
 

@@ -112,7 +112,7 @@ public final class LogCommand {
         }
         verification.notes().forEach(terminal.out()::println);
         if (!inspection.stoppedCleanly()) {
-          terminal.out().println("its last broker did not stop cleanly: a start may mend the ends");
+          terminal.out().println("its last broker did not stop cleanly: the next start may repair the log ends");
         }
       }
       // A torn tail is expected after a kill, but is damage after a clean stop.
@@ -211,12 +211,12 @@ public final class LogCommand {
       String place = log + " segment " + segment.baseOffset();
       if (found.tornBytes() > 0) {
         notes.add(
-            "%s: %d bytes at the end are no batch: a start cuts them off"
+            "%s: %d bytes at the end are not a valid batch: the next start truncates them"
                 .formatted(place, found.tornBytes()));
       }
       if (found.doubtedBlocks() > 0) {
         notes.add(
-            "%s: %d entries of its block file are damaged: a start makes them anew"
+            "%s: %d entries of its block file are damaged: the next start rebuilds them"
                 .formatted(place, found.doubtedBlocks()));
       }
     }

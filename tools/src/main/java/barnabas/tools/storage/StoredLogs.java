@@ -64,7 +64,7 @@ final class StoredLogs {
   }
 
   private String absent(String name) {
-    return "%s has no log %s; './barnabas log list %s' names them"
+    return "%s has no log %s; './barnabas log list %s' shows them"
         .formatted(directory, name, directory);
   }
 

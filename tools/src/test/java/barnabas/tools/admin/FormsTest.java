@@ -79,7 +79,7 @@ class FormsTest {
   void whatIsNoTimeIsRefused(String text) {
     assertThatThrownBy(() -> Times.milliseconds("--to-time: ", text, NOW_MS))
         .isInstanceOf(ToolFailure.class)
-        .hasMessageStartingWith("--to-time: '" + text + "' is no time");
+        .hasMessageStartingWith("--to-time: '" + text + "' is not a time");
   }
 
   @ParameterizedTest

@@ -154,7 +154,7 @@ public class GroupsCommandTest {
     assertThat(reset("g", "--to-latest", "--partition", "9").refused())
         .contains("no such partition");
     assertThat(broker.run("groups", "reset", "nobody", "--all-topics", "--to-latest").refused())
-        .contains("nobody has no offsets to move; name its topics with --topic");
+        .contains("nobody has no offsets to reset; name its topics with --topic");
   }
 
   @ParameterizedTest

@@ -42,7 +42,7 @@ class TopicsCommandTest {
 
     assertThat(broker.run("topics", "create", "twice").refused()).contains("already exists");
     assertThat(broker.run("topics", "create", "twice", "--if-not-exists").done())
-        .containsExactly("twice is there already");
+        .containsExactly("twice already exists");
   }
 
   @Test
@@ -101,7 +101,7 @@ class TopicsCommandTest {
     broker.run("topics", "create", "tuned").done();
 
     assertThat(broker.run("configs", "describe", "--topic", "tuned").done())
-        .containsExactly("nothing was changed; --all shows what holds, and where from");
+        .containsExactly("nothing was changed; --all shows all values and their sources");
     assertThat(broker.run("configs", "set", "--topic", "tuned", "retention.ms=70000").done())
         .containsExactly("retention.ms is 70000");
     assertThat(broker.run("configs", "describe", "--topic", "tuned").done())
@@ -233,7 +233,7 @@ class TopicsCommandTest {
   void producersThatAPartitionRemembersAreShown() {
     broker.run("topics", "create", "sequenced").done();
     assertThat(broker.run("topics", "producers", "sequenced").done())
-        .containsExactly("no producer is remembered");
+        .containsExactly("no producers are known");
     broker.input("x\ny\n", "produce", "sequenced", "-p", "1").done();
 
     assertThat(broker.run("topics", "producers", "sequenced").done())

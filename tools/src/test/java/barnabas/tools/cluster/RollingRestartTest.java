@@ -71,7 +71,7 @@ class RollingRestartTest {
     assertThat(run(RESTART).err()).contains("not started by the launcher");
     assertThat(run(RESTART + " --node 4").err()).contains("there is no node 4");
     assertThat(run(RESTART + " --node 2,3 --run false").err()).contains("code 1", "--node 2,3");
-    assertThat(run("cluster finalize").out()).contains("the highest that the nodes know");
+    assertThat(run("cluster finalize").out()).contains("the highest that the nodes support");
     run("topics create lone --replication-factor 1").done();
     assertThat(run(RESTART + " --run false").err()).contains("interrupts writes to lone-0");
 

@@ -89,7 +89,7 @@ class MovePaceTest {
         .map(Sizes::rate)
         .containsExactly(1000L, 2048L, 50L << 20, 3L << 29);
     for (String wrong : List.of("", "0", "-1", "fast", "5Mbit")) {
-      assertThatThrownBy(() -> Sizes.rate(wrong)).hasMessageContaining("is no rate");
+      assertThatThrownBy(() -> Sizes.rate(wrong)).hasMessageContaining("is not a rate");
     }
   }
 

@@ -133,7 +133,7 @@ class InputLinesTest {
     assertThat(before).isEqualTo(expected());
     assertThatThrownBy(() -> lines.next(FIELDS, USUAL))
         .isInstanceOf(ToolFailure.class)
-        .hasMessageStartingWith("line 3: 'soon' is no time");
+        .hasMessageStartingWith("line 3: 'soon' is not a time");
   }
 
   @Test
@@ -155,7 +155,7 @@ class InputLinesTest {
 
     assertThat(lines.next(PLAIN, USUAL)).hasSize(2);
     assertThatThrownBy(() -> lines.next(PLAIN, USUAL))
-        .hasMessage("the input can't be read behind line 2: the disk is gone");
+        .hasMessage("the input can't be read after line 2: the disk is gone");
   }
 
   static List<List<String>> causes() {
@@ -165,15 +165,15 @@ class InputLinesTest {
             "has 1 of the fields that --fields names, 3, with \"\\t\" between (--separator ','"
                 + " gives more)"),
         List.of("01/02/2001\tb\tc", "which number is the month?"),
-        List.of("\"2001-01-10\"\t\"b\"\t\"c\"", "in quotes, which --csv takes off"),
-        List.of("2001-02-30\tb\tc", "'2001-02-30' is no time"),
+        List.of("\"2001-01-10\"\t\"b\"\t\"c\"", "in quotes, which --csv removes"),
+        List.of("2001-02-30\tb\tc", "'2001-02-30' is not a time"),
         List.of("2001-01-10\ta\tb\r2001-01-11\ta\tb\r", "as old Macs write them"),
         List.of("x".repeat(101), "is longer than 100 bytes"));
   }
 
   static List<List<String>> sheetCauses() {
     return List.of(
-        List.of("\"a\"b,c", "field 1 goes on behind its quotes"),
+        List.of("\"a\"b,c", "field 1 has text after its closing quote"),
         List.of("\"a,c", "a quoted field does not end"),
         List.of("value,key", "names the fields in another order"),
         List.of("a,b,c", "has 3 fields, of which --fields names 2"));
@@ -185,7 +185,7 @@ class InputLinesTest {
 
     assertThat(records(sheet, utf8("sep=,\nTimestamp ,key, VALUE\n2001-01-10,a,b\n"))).hasSize(1);
     assertThatThrownBy(() -> records(sheet, utf8("sep=;\n2001-01-10;a;b\n")))
-        .hasMessage("line 1: says what stands between fields: give --separator ';'");
+        .hasMessage("line 1: declares a different separator: give --separator ';'");
     assertThatThrownBy(() -> records(sheet, utf8("2001-01-10;a;b\n")))
         .hasMessageContaining("(--separator ';' gives more)");
     assertThatThrownBy(() -> records(sheet, utf8("value,key,timestamp\n")))
@@ -193,7 +193,7 @@ class InputLinesTest {
     assertThatThrownBy(() -> records(sheet, utf8("timestamp,value,key\n")))
         .hasMessageContaining("in another order");
     assertThatThrownBy(() -> records(sheet, utf8("36901.7638888889,a,b\n")))
-        .hasMessageContaining("a spreadsheet's number of a day");
+        .hasMessageContaining("a spreadsheet's date serial number");
   }
 
   @ParameterizedTest
@@ -224,7 +224,7 @@ class InputLinesTest {
   void aListIsToldHowToBecomeLines() {
     assertThatThrownBy(
             () -> records(new JsonLines(new EventOptions()), utf8("[\n{\"value\": 1}\n]\n")))
-        .hasMessageContaining("line 1: is no JSON object; 'jq -c .[]' makes lines of a list");
+        .hasMessageContaining("line 1: is not a JSON object; 'jq -c .[]' converts a list to lines");
   }
 
   static List<String> sheets() {

@@ -192,14 +192,14 @@ class RecordsTest {
       delimiter = '|',
       textBlock =
           """
-          [1]                    | line 1: is no JSON object
-          {"value":"a"} x        | line 1: is no JSON at character 15: more than one value
-          {"value":"a            | line 1: is no JSON at character 12: the string does not end
-          {"partition":-1}       | line 1: '-1' is no partition
-          {"timestamp":"soon"}   | line 1: timestamp: 'soon' is no time
+          [1]                    | line 1: is not a JSON object
+          {"value":"a"} x        | line 1: is not valid JSON at character 15: more than one value
+          {"value":"a            | line 1: is not valid JSON at character 12: the string does not end
+          {"partition":-1}       | line 1: '-1' is not a partition
+          {"timestamp":"soon"}   | line 1: timestamp: 'soon' is not a time
           {"headers":3}          | line 1: headers: give
-          {"value":01}           | line 1: is no JSON at character 10: expected a value
-          {"key":{"base64":"?"}} | line 1: '?' is no base64
+          {"value":01}           | line 1: is not valid JSON at character 10: expected a value
+          {"key":{"base64":"?"}} | line 1: '?' is not base64
           """)
   void aLineThatIsNoRecordIsNamed(String line, String refusal) {
     assertThat(broker.input(line + "\n", "produce", "nothing", "--json").refused())
@@ -355,7 +355,7 @@ class RecordsTest {
     assertThat(broker.run("produce", "broken", "--file", "/no/such/file").refused())
         .contains("there is no /no/such/file");
     assertThat(broker.input("soon\n", "produce", "broken", "--fields", "timestamp").refused())
-        .contains("line 1: 'soon' is no time");
+        .contains("line 1: 'soon' is not a time");
   }
 
   @Test
@@ -367,9 +367,9 @@ class RecordsTest {
     assertThat(broker.input("x\n", "produce", "small", "-p", "9").refused())
         .contains("small has no partition 9");
     assertThat(broker.input("x\n", "produce", "no/name").refused())
-        .contains("that is no name for a topic");
+        .contains("that is not a valid topic name");
     assertThat(broker.run("consume", "nothing").refused()).contains("there is no topic nothing");
-    assertThat(broker.run("consume", "no/name").refused()).contains("no name for a topic");
+    assertThat(broker.run("consume", "no/name").refused()).contains("not a valid topic name");
     assertThat(broker.run("consume", "small", "-p", "9").refused()).contains("no partition 9");
   }
 

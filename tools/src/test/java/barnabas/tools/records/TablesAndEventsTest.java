@@ -252,7 +252,7 @@ class TablesAndEventsTest {
           Orders/id,name/1,a  | --csv                      | line 2: has 2 fields, but the first line has one
           id,name/1,a         | --csv --key-field nme      | line 1: --key-field: there is no field nme; the fields are id, name
           id,name/1,a         | --csv --text-columns zip   | line 1: --text-columns: there is no field zip
-          id,at/1,01.02.2026  | --csv --timestamp-field at | line 2: at: '01.02.2026' is no time: which number is the month?
+          id,at/1,01.02.2026  | --csv --timestamp-field at | line 2: at: '01.02.2026' is not a time: which number is the month?
           id,at/1,            | --csv --timestamp-field at | line 2: at is empty
           id,name/1,a         | --csv --fields value       | leave out --fields
           {"id":1}            | --json --key-field user    | line 1: --key-field: there is no field user; the fields are id
@@ -268,7 +268,7 @@ class TablesAndEventsTest {
     broker.run("topics", "create", topic).done();
 
     assertThat(produce("{\"value\":1}\n{\"value\":2,\"unit\":\"m\"}\n", "--json").refused())
-        .contains("line 2: 'unit' is none of partition, timestamp", "--as-value");
+        .contains("line 2: 'unit' is not one of partition, timestamp", "--as-value");
   }
 
   @Test

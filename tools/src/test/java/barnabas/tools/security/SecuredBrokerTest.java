@@ -115,7 +115,7 @@ class SecuredBrokerTest {
     String grant = "acls add --user alice --role producer,consumer --topic orders --group billing";
 
     assertThat(administer(grant + " --dry-run").done()).endsWith("5 ACLs would be added");
-    assertThat(as(alice, "one\n", "produce orders").refused()).contains("lacks a right");
+    assertThat(as(alice, "one\n", "produce orders").refused()).contains("lacks a permission");
     assertThat(administer(grant).done()).endsWith("5 ACLs added");
     as(alice, "two\n", "produce orders").done();
 
@@ -180,7 +180,7 @@ class SecuredBrokerTest {
   @Test
   void theAdministratorIsNotLostByAccident() {
     assertThat(administer("users remove admin").refused()).contains("lock yourself out");
-    assertThat(administer("users add admin --generate").refused()).contains("is there already");
+    assertThat(administer("users add admin --generate").refused()).contains("already exists");
   }
 
   @Test

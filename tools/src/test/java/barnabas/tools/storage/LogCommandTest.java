@@ -163,9 +163,9 @@ class LogCommandTest {
     assertThat(run("verify").done())
         .anyMatch(line -> line.matches(log + " +t +0 +0 +3001 .* +0"))
         .contains(log + " facts: the copies differ, or one is damaged")
-        .contains(log + " segment 0: 10 bytes at the end are no batch: a start cuts them off")
+        .contains(log + " segment 0: 10 bytes at the end are not a valid batch: the next start truncates them")
         .anyMatch(line -> line.contains("entries of its block file are damaged"))
-        .contains("its last broker did not stop cleanly: a start may mend the ends");
+        .contains("its last broker did not stop cleanly: the next start may repair the log ends");
   }
 
   @Test
@@ -173,7 +173,7 @@ class LogCommandTest {
     assertThat(run("dump", "nothing.0").refused()).contains("has no log nothing.0");
     assertThat(run("verify", "nothing.0").refused()).contains("./barnabas log list");
     assertThat(Ran.of("", "log", "list", other.toString()).refused())
-        .contains("is no log directory: it has no barnabas.identity");
+        .contains("is not a log directory: it has no barnabas.identity");
     assertThat(Ran.of("", "log", "verify", other + "/nowhere").refused())
         .contains("there is no folder");
     try (var broker = new Broker(folder)) {
