@@ -27,25 +27,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
-/// `./barnabas start`: runs a broker until it is told to stop, or says what would hold.
+/// The entry point of `./barnabas start`: runs a broker until it is stopped, or checks its
+/// settings.
 ///
-/// Exit codes: 0 stopped cleanly, removed from its cluster or nothing wrong, 1 a wrong setting or
-/// not stopped cleanly, 2 a command line that makes no sense, 70 a bug, 75 not started for want of
-/// a port, a folder or a host's name, which may be there later.
+/// Exit codes: 0 for a clean stop, removal from the cluster or a passed check; 1 for an invalid
+/// setting or an unclean stop; 2 for an invalid command line; 70 for an internal error; 75 if a
+/// port, directory or host name is temporarily unavailable.
 public final class Main {
 
-  /// How long the end of the process waits for the log's reader.
+  /// How long the process waits at exit for its log to be read.
   private static final long DRAIN_MS_MAX = 2_000;
 
   /// The same after a fatal error, while the other loops still run.
   private static final long FATAL_DRAIN_MS_MAX = 100;
 
-  /// How the line begins that says that it serves.
+  /// The start of the line that announces readiness.
   static final String UP = "Barnabas is up";
 
   private static final int BUG_EXIT_CODE = 70;
 
-  /// Whether the process was told to end, which counts before a restart that is under way.
+  /// Whether the process was asked to exit, which overrides a restart in progress.
   private static volatile boolean ending;
 
   private Main() {}
@@ -72,9 +73,9 @@ public final class Main {
       complain(e.getMessage(), DRAIN_MS_MAX);
       System.exit(e.exitCode());
     } catch (RuntimeException | Error bug) {
-      // Loops that were started would keep a process alive that serves nobody.
-      LoggerFactory.getLogger(Main.class).error("a bug during the start", bug);
-      failed(NodeFailure.fault("a bug during the start: " + bug));
+      // Started loops would keep a useless process alive.
+      LoggerFactory.getLogger(Main.class).error("unexpected error during startup", bug);
+      failed(NodeFailure.fault("unexpected error during startup: " + bug));
     }
   }
 
@@ -119,14 +120,14 @@ public final class Main {
     }
   }
 
-  /// A container's name is unknown until it runs, and may have another address after each start.
-  /// The JVM would remember the one for 10 s and the other for 30 s.
+  /// A container's name does not resolve until it runs, and its address may change with each start.
+  /// The JVM would cache the failure for 10 s and the address for 30 s.
   private static void forgetNamesSoon() {
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Security.setProperty("networkaddress.cache.ttl", "2");
   }
 
-  /// Has one exit code for whatever is wrong.
+  /// Uses one exit code for all errors.
   private static void check(int nodes, GivenSettings given, ConfigCatalogue catalogue)
       throws StartRefused {
     try {
@@ -140,7 +141,7 @@ public final class Main {
     }
   }
 
-  /// What can't be is left for the start to refuse.
+  /// Invalid values are ignored here, and rejected later by the settings check.
   private static void beginLog(SortedMap<String, String> given) {
     Loggers.OF_PROCESS.writeInBackground();
     try {
@@ -153,9 +154,8 @@ public final class Main {
     }
   }
 
-  /// A node that can't go on ends at once: its files say more than its memory does now. One that
-  /// was removed has not failed: a service manager would start it again, and it would register
-  /// anew.
+  /// A failed node exits at once: its files are more trustworthy than its memory. A removed node
+  /// exits with 0, or a service manager would restart it and it would register again.
   private static void failed(NodeFailure reason) {
     try {
       complain(reason.getMessage(), FATAL_DRAIN_MS_MAX);
@@ -164,7 +164,7 @@ public final class Main {
     }
   }
 
-  /// The last words of the process, behind all that it has logged.
+  /// Prints the final message of the process, after everything it has logged.
   private static void complain(String reason, long waitMsMax) {
     Loggers.OF_PROCESS.say(System.err, "barnabas: " + reason + "\n");
     Loggers.OF_PROCESS.drain(waitMsMax);
@@ -174,9 +174,9 @@ public final class Main {
     Loggers.OF_PROCESS.say(System.out, line + "\n");
   }
 
-  /// SIGTERM and Ctrl-C.
+  /// Handles SIGTERM and Ctrl-C.
   ///
-  /// @param stop says whether it stopped cleanly
+  /// @param stop returns whether the stop was clean
   /// @return the shutdown hook
   static Thread stopAtSignal(BooleanSupplier stop) {
     Thread stopping = Thread.ofPlatform().name("stop").unstarted(() -> stop(stop));
@@ -203,7 +203,7 @@ public final class Main {
       complain("not restarted: " + e.getMessage(), DRAIN_MS_MAX);
       Runtime.getRuntime().halt(StartRefused.UNAVAILABLE_EXIT_CODE);
     }
-    // Not the code of the signal: this is an end as it should be.
+    // Not the signal's exit code: this is a normal shutdown.
     Runtime.getRuntime().halt(clean ? 0 : StartRefused.EXIT_CODE);
   }
 
@@ -251,7 +251,7 @@ public final class Main {
         + option;
   }
 
-  /// What the tools need to find a broker.
+  /// The option that the tools need to reach a broker.
   static String bootstrapOption(String address) {
     return address.equals("127.0.0.1:9092") ? "" : " --bootstrap-server " + address;
   }

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Adds cause and remedy to a refused start whose port or data folder another process has.
+/// Adds advice to a startup error when another process holds the port or a data directory.
 final class SecondStart {
   private SecondStart() {}
 

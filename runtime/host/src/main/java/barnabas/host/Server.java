@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A broker in this process: the real ports and the node that stands on them. Owned by the thread
-/// that started it; another may stop it.
+/// A broker in this process: a [Node], the real disks, network and loops that it runs on, and its
+/// [Services]. Owned by the thread that started it; another thread may stop it.
 public final class Server {
 
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
@@ -74,7 +74,7 @@ public final class Server {
   private final ConnectSwitch connect;
   private final SqlSwitch sql;
 
-  /// Why the node did not start; empty if it serves, or was stopped before.
+  /// Why the node failed to start; empty if it is serving, or was stopped first.
   private final CompletableFuture<Optional<IOException>> refusal = new CompletableFuture<>();
 
   private volatile @Nullable MetricsEndpoint metrics;
@@ -123,8 +123,8 @@ public final class Server {
   /// Starts a broker and waits until it serves.
   ///
   /// @param given settings by Kafka's keys
-  /// @param failed hears later, on any thread, why it can't go on
-  /// @throws StartRefused with one line for the user; nothing is left running then
+  /// @param failed receives the reason for a later fatal error, on any thread
+  /// @throws StartRefused with a one-line message; nothing is left running then
   public static Server start(SortedMap<String, String> given, Consumer<String> failed)
       throws StartRefused {
     Server server =
@@ -167,8 +167,8 @@ public final class Server {
     }
   }
 
-  /// Starts a node, which may have to wait for its quorum for any time. It can be stopped
-  /// meanwhile, and tells its metrics.
+  /// Starts a node, which may wait for its quorum indefinitely. Meanwhile it serves metrics, and
+  /// can be stopped.
   static Server begin(
       GivenSettings given,
       ConfigCatalogue catalogue,
@@ -251,7 +251,7 @@ public final class Server {
     }
   }
 
-  /// A port that somebody else has would be found taken only once the data was made and recovered.
+  /// Otherwise a port conflict would be detected only after the data was created and recovered.
   static ServerSettings withFreePorts(ServerSettings settings) throws StartRefused {
     for (ListenerSetting listener : settings.listeners()) {
       checkFree(listener.bind());
@@ -295,7 +295,7 @@ public final class Server {
     }
   }
 
-  /// Where its metrics are told, as `http://host:port/metrics`; null if nowhere.
+  /// The URL of its metrics, as `http://host:port/metrics`; null if they are disabled.
   public @Nullable String metricsPage() {
     ListenerSetting asked = settings.metricsListener();
     MetricsEndpoint endpoint = metrics;
@@ -311,7 +311,7 @@ public final class Server {
     return stop(node::stop);
   }
 
-  /// Stops it cleanly, but hands nothing over: the other nodes stop too.
+  /// Stops it cleanly without transferring leadership, because the other nodes are stopping too.
   public boolean stopWithCluster() {
     return stop(node::stopWithCluster);
   }
@@ -402,8 +402,8 @@ public final class Server {
   }
 
   private void escaped(Loop loop, Throwable cause) {
-    LOG.error("a bug on {}", loop.name(), cause);
-    failed.accept(NodeFailure.fault("a bug on " + loop.name() + ": " + cause));
+    LOG.error("unexpected error on {}", loop.name(), cause);
+    failed.accept(NodeFailure.fault("unexpected error on " + loop.name() + ": " + cause));
   }
 
   /// A loop for each core but one, which is left to the journal, the directories' threads and the

@@ -5,7 +5,7 @@ import java.net.BindException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Why the broker does not start, in one line for the user.
+/// A startup failure, with a one-line message for the user and an exit code.
 public final class StartRefused extends Exception {
 
   private static final long serialVersionUID = 1L;
@@ -13,10 +13,10 @@ public final class StartRefused extends Exception {
   /// A wrong setting.
   public static final int EXIT_CODE = 1;
 
-  /// A command line that makes no sense.
+  /// An invalid command line.
   static final int USAGE_EXIT_CODE = 2;
 
-  /// A port, a folder or a host's name that is not to be had now. A service manager may try again.
+  /// A port, directory or host name is temporarily unavailable. A service manager may retry.
   public static final int UNAVAILABLE_EXIT_CODE = 75;
 
   private final int exitCode;
@@ -51,12 +51,12 @@ public final class StartRefused extends Exception {
     return getCause() != null && getCause().getCause() instanceof BindException;
   }
 
-  /// The same with the place in front where the wrong setting was given.
+  /// Returns a copy whose message begins with the source of the invalid setting.
   public StartRefused located(GivenSettings given) {
     return new StartRefused(given.about(key, getMessage()), exitCode, "", getCause());
   }
 
-  /// The same for what may be there later.
+  /// Returns a copy that is marked as temporary.
   public StartRefused forNow() {
     return new StartRefused(getMessage(), UNAVAILABLE_EXIT_CODE, key, getCause());
   }
@@ -66,7 +66,7 @@ public final class StartRefused extends Exception {
     return Objects.requireNonNull(super.getMessage());
   }
 
-  /// What the process should end with.
+  /// The exit code of the process.
   public int exitCode() {
     return exitCode;
   }

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
-/// `/ksql`, and what `/status` remembers of it. Any thread may use it.
+/// Executes `/ksql` requests, and keeps their command statuses for `/status`. Callable on any
+/// thread.
 final class Statements {
   private static final int REMEMBERED_MAX = 1_000;
 
