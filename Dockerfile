@@ -24,8 +24,8 @@ RUN apt-get update && apt-get install -y --no-install-recommends netcat-openbsd 
     chown -R barnabas:0 $owned
 # By its number, so that an orchestrator can see that it is not root.
 USER 10001
-# A container's port is reachable from outside of it by design, and there is no authentication yet:
-# the broker says so at every start.
+# A container's port is reachable from outside of it by design. As in Kafka's images, the default
+# listener has no authentication; the broker warns of that at every start.
 ENV KAFKA_ALLOW_INSECURE_PUBLIC_LISTENER=true
 ENV PATH=$PATH:/opt/kafka/bin
 VOLUME /var/lib/barnabas

@@ -72,7 +72,8 @@ public final class Main {
       page.unneeded().forEach(each -> wrong.add("a reason that nothing needs: " + each));
     }
     Files.writeString(Page.FILE, page.text());
-    System.out.println("wrote " + Page.FILE.normalize());
+    Files.writeString(Page.MANUAL, page.manual());
+    System.out.println("wrote " + Page.FILE.normalize() + " and " + Page.MANUAL.normalize());
     wrong.forEach(each -> System.out.println("WRONG " + each));
     return wrong.isEmpty();
   }

@@ -17,7 +17,12 @@ import java.util.Set;
 /// Generates `docs/compat.md`, which lists each client's scenarios and their results.
 final class Page {
 
-  static final Path FILE = BuiltBroker.ROOT.resolve("docs/reference/compatibility.md");
+  static final Path FILE = BuiltBroker.ROOT.resolve("workshop/compat/scenarios.md");
+
+  /// The manual's page. It is written by hand, and ends with a copy of the table of results.
+  static final Path MANUAL = BuiltBroker.ROOT.resolve("docs/reference/compatibility.md");
+
+  private static final String TABLE = "| client | version | scenarios |";
 
   private static final String HEAD =
       """
@@ -30,9 +35,9 @@ final class Page {
 
       Another test sends both brokers the same requests, in every version of every API that both support, and compares \
       the answers field by field. \
-      [ReasonTable](../../workshop/compat/src/test/java/barnabas/compat/answers/ReasonTable.java) explains the differences. \
+      [ReasonTable](src/test/java/barnabas/compat/answers/ReasonTable.java) explains the differences. \
       A third does so with logins, ACLs, SCRAM credentials and requests of users who lack rights; its differences are in \
-      [SecurityReasonTable](../../workshop/compat/src/test/java/barnabas/compat/answers/SecurityReasonTable.java).
+      [SecurityReasonTable](src/test/java/barnabas/compat/answers/SecurityReasonTable.java).
 
       | client | version | scenarios | pass on Barnabas | pass on Apache Kafka %s |
       |---|---|---|---|---|
@@ -147,5 +152,15 @@ final class Page {
       }
     }
     return text.toString();
+  }
+
+  /// The manual's page with the current table of results.
+  String manual() throws IOException {
+    String old = Files.readString(MANUAL);
+    String link = "../../workshop/compat/scenarios.md";
+    String table = text().split("(?m)^(?=## )", 2)[0].strip();
+    return old.substring(0, old.indexOf(TABLE))
+        + table.substring(table.indexOf(TABLE)).replace("](#", "](" + link + "#")
+        + "\n";
   }
 }

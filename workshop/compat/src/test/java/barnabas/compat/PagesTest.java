@@ -27,7 +27,7 @@ class PagesTest {
       Pattern.compile("```sh\\n(.*?)```(?:\\s*```text\\n(.*?)```)?", Pattern.DOTALL);
 
   @ParameterizedTest
-  @ValueSource(strings = {"start/quickstart", "reference/commands"})
+  @ValueSource(strings = {"start/quickstart", "start/tutorial", "reference/commands"})
   void thePageIsTrue(String name) throws Exception {
     String page = Files.readString(BuiltBroker.ROOT.resolve("docs/" + name + ".md"));
     try (BuiltBroker broker = BuiltBroker.start()) {

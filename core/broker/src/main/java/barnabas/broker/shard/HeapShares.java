@@ -4,7 +4,7 @@ package barnabas.broker.shard;
 ///
 /// Without transactions they leave a third of the heap to the partitions and to what a request is
 /// made of. The bytes of each were measured in a real process; see the memory budget in
-/// docs/reference/configuration.md.
+/// docs/deploy/sizing.md.
 ///
 /// @param memberBytes members of groups
 /// @param storedBytes committed offsets and what else is stored of groups

@@ -45,7 +45,7 @@ class MonitoringDocsTest {
   void thePageOfMonitoringNamesAllThereIsAndNothingElse() throws IOException {
     String page = Files.readString(DOCS.resolve("reference/metrics.md"));
 
-    Set<String> named = names(page);
+    Set<String> named = names(page + Files.readString(DOCS.resolve("operate/monitoring.md")));
     named.removeIf("barnabas_partition"::equals);
     assertThat(known).containsAll(named);
     for (Metric metric : Metric.values()) {

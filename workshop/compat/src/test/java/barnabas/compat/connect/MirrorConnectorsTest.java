@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// MirrorMaker 2's connectors copy from an Apache Kafka, by the recipe of
-/// docs/develop/connect-recipes.md.
+/// docs/operate/migrate.md.
 @Tag("connectors")
 final class MirrorConnectorsTest {
   private static final String PLUGIN = "org.apache.kafka:connect-mirror:4.3.1";
