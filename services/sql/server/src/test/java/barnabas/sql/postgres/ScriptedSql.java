@@ -64,7 +64,7 @@ final class ScriptedSql implements Sql, Caller {
   @Override
   public List<Field> columns(String query, Session session) {
     if (query.contains("nowhere")) {
-      throw SqlRefusal.unknown("There is no stream NOWHERE.");
+      throw SqlRefusal.unknown(SqlRefusal.Missing.RELATION, "There is no stream NOWHERE.");
     } else if (query.matches(".*n > +'.*")) {
       throw SqlRefusal.invalid("An INTEGER can't be compared with a STRING.");
     }

@@ -60,7 +60,7 @@ final class ScriptedSql implements Sql, Cursor, Gate, Caller {
   public Answer execute(String statement, Session session) {
     Effect effect = effect(statement, session);
     if (statement.contains("missing")) {
-      throw SqlRefusal.unknown("It is missing.");
+      throw SqlRefusal.unknown(SqlRefusal.Missing.OTHER, "It is missing.");
     }
     executed.add(statement);
     if (statement.contains("IF NOT EXISTS")) {
