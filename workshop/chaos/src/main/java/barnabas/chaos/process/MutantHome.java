@@ -41,7 +41,8 @@ public final class MutantHome {
       byte[] sound = broken.containsKey(name) ? broken.get(name) : sound(dist, name);
       broken.put(name, defect.switchOff(sound));
     }
-    try (InputStream helpers = Instead.class.getResourceAsStream("Instead.class")) {
+    try (InputStream helpers =
+        Instead.class.getResourceAsStream(Instead.class.getSimpleName() + ".class")) {
       if (helpers != null) {
         broken.put(Instead.class.getName(), helpers.readAllBytes());
       }

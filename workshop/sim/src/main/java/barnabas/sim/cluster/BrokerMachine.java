@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A machine with a broker on it, through all the broker's lives: whatever ends one, the next
-/// begins after a while, as a supervisor would see to it. Owned by its cluster.
+/// A simulated machine that runs one broker. Like a supervisor, it restarts the process after a
+/// delay whenever it ends. Owned by its cluster.
 public final class BrokerMachine {
   private static final String BUGS = "broker_bugs";
 
@@ -99,7 +99,7 @@ public final class BrokerMachine {
     return outfit.id();
   }
 
-  /// The machine's name with the number of its life.
+  /// The machine's name with the number of its process run.
   public String process() {
     return machine.name() + "." + machine.lives();
   }
@@ -117,12 +117,12 @@ public final class BrokerMachine {
     return outfit;
   }
 
-  /// As the story has drawn it.
+  /// Its definition in the scenario.
   public Scenario.Broker shape() {
     return shape;
   }
 
-  /// The node of this life, null while there is no process.
+  /// The current node, or null while no process runs.
   public @Nullable Node node() {
     return node;
   }
@@ -132,7 +132,7 @@ public final class BrokerMachine {
     return outfit.quorumLoop();
   }
 
-  /// Shows each life's node to an observer, before it starts.
+  /// Passes each new node to an observer, before it starts.
   void onStart(Consumer<Node> observer) {
     onStart = observer;
   }
@@ -173,7 +173,7 @@ public final class BrokerMachine {
     return outfit.media();
   }
 
-  /// Starts the broker in this life of the machine, unless none is installed.
+  /// Starts the broker, if one is installed.
   public void start() {
     if (!installation.present()) {
       return;
@@ -220,7 +220,7 @@ public final class BrokerMachine {
             cause -> failed(life, "not started: " + cause.getMessage())));
   }
 
-  /// Ends this life, if there is a process, and begins the next after a while.
+  /// Ends the process, if one runs, and restarts it after a delay.
   public void end(Runnable how, long restartMs) {
     if (runs()) {
       downMs = restartMs;
@@ -228,7 +228,7 @@ public final class BrokerMachine {
     }
   }
 
-  /// Ends this life in one of several ways.
+  /// Kills the process, cuts its power or stops it cleanly.
   public void end(Event.Ending how, long restartMs) {
     switch (how) {
       case KILLED -> end(machine::kill, restartMs);
@@ -251,13 +251,12 @@ public final class BrokerMachine {
     }
   }
 
-  /// Whether the last life ended with everything in its place.
+  /// Whether the last process stopped cleanly, without a full disk or a disk failure.
   public boolean stoppedCleanly() {
     return stopped && !weather.wasFilled() && !weather.hasFailed();
   }
 
-  /// How long it takes at most until a checkpoint speaks of what was acknowledged, unless its disk
-  /// keeps it from that.
+  /// The longest time until a checkpoint covers an acknowledged record, if the disk works.
   public long checkpointMs() {
     return 2 * shape.logs().checkpointMs();
   }
@@ -286,12 +285,12 @@ public final class BrokerMachine {
     }
   }
 
-  /// Kills one of the next lives so many disk operations after its beginning.
+  /// Kills one of the next processes after the given number of disk operations.
   public void killNextStartAfter(int operations) {
     killStarts.add(operations);
   }
 
-  /// Lets all starts from now on live.
+  /// Cancels the planned kills of starting processes.
   public void startsAreSpared() {
     killStarts.clear();
   }
@@ -339,7 +338,7 @@ public final class BrokerMachine {
         });
   }
 
-  /// @throws Violation if this life met a bug, even if it was contained
+  /// @throws Violation if this process counted a bug, even a contained one
   public void requireNoBugs() {
     if (meter != null && meter.value(BUGS) > 0) {
       throw new Violation("no bug is met", machine.name() + " counted " + meter.value(BUGS));

@@ -33,10 +33,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A client's network with an ear on it: every request that leaves and every answer that arrives is
-/// told to the history. Owned by its client's node.
+/// Wraps a client's network and reports every request and response to the history. Owned by the
+/// client's node.
 public final class Tap implements Network {
-  /// What checkers look into; the rest is only counted.
+  /// The APIs that checkers inspect. Other requests are only counted.
   private static final Set<ApiKey> HEARD =
       EnumSet.of(
           ApiKey.PRODUCE,
@@ -53,7 +53,7 @@ public final class Tap implements Network {
           ApiKey.OFFSET_COMMIT,
           ApiKey.OFFSET_FETCH);
 
-  /// What clients ask again and again. What they get is told by those who read it.
+  /// The APIs that clients poll. They are logged only in a full trace.
   private static final Set<ApiKey> POLLED =
       EnumSet.of(ApiKey.FETCH, ApiKey.METADATA, ApiKey.HEARTBEAT, ApiKey.CONSUMER_GROUP_HEARTBEAT);
 
@@ -288,7 +288,7 @@ public final class Tap implements Network {
     }
   }
 
-  /// Hears what is sent.
+  /// A connection that reports the bytes that it sends.
   private record HeardConnection(Connection connection, Line line) implements Connection {
     @Override
     public Network.Address remote() {
