@@ -39,19 +39,19 @@ final class SafeguardCheck {
   /// @return how many were not noticed
   static int run(Plan plan, String words) throws IOException, InterruptedException {
     int missed = 0;
-    for (Safeguard defence : Safeguards.all()) {
-      Kind kind = SHOWN.get(defence.words());
-      if (kind != null && defence.words().contains(words)) {
-        missed += noticed(plan, defence, kind) == null ? 1 : 0;
+    for (Safeguard safeguard : Safeguards.all()) {
+      Kind kind = SHOWN.get(safeguard.words());
+      if (kind != null && safeguard.words().contains(words)) {
+        missed += noticed(plan, safeguard, kind) == null ? 1 : 0;
       }
     }
     return missed;
   }
 
-  private static @Nullable Violation noticed(Plan plan, Safeguard defence, Kind kind)
+  private static @Nullable Violation noticed(Plan plan, Safeguard safeguard, Kind kind)
       throws IOException, InterruptedException {
-    Path folder = plan.folder().resolve(defence.words().replaceAll("[^a-z]+", "-"));
-    Path home = MutantHome.make(plan.home(), folder.resolve("home"), defence.off());
+    Path folder = plan.folder().resolve(safeguard.words().replaceAll("[^a-z]+", "-"));
+    Path home = MutantHome.make(plan.home(), folder.resolve("home"), safeguard.off());
     Campaign campaign =
         new Campaign(
             plan.of(home, folder.resolve("run"), kind.name()),
@@ -61,7 +61,7 @@ final class SafeguardCheck {
     long seconds = (System.nanoTime() - begunNanos) / 1_000_000_000;
     System.out.printf(
         "%-50s %-7s %4d s %3d kills %3d power cuts: %s%n",
-        defence.words(),
+        safeguard.words(),
         kind,
         seconds,
         campaign.figures().counted(Killer.KILLS),

@@ -183,10 +183,10 @@ public final class Main {
     tally.words((System.nanoTime() - beganNanos) / 1e9).forEach(out::println);
     boolean metAll = true;
     for (Seeds range : Seeds.values()) {
-      long stories = tally.stories(range);
-      List<String> unmet = stories == 0 ? List.of() : tally.unmet(range);
+      long scenarios = tally.stories(range);
+      List<String> unmet = scenarios == 0 ? List.of() : tally.unmet(range);
       unmet.forEach(each -> out.println("never happened: " + each));
-      metAll &= unmet.isEmpty() || stories < SEEDS_THAT_MEET_ALL;
+      metAll &= unmet.isEmpty() || scenarios < SEEDS_THAT_MEET_ALL;
     }
     if (!tally.failed().isEmpty()) {
       out.println("play one of them alone to have it shrunk and told: " + tally.failed());

@@ -88,11 +88,11 @@ public final class Scene {
   ///
   /// @return how many steps there were
   static int atEveryStep(
-      Supplier<Scene> beginning, Predicate<Operation> which, Consumer<Scene> story) {
+      Supplier<Scene> beginning, Predicate<Operation> which, Consumer<Scene> scenario) {
     for (int step = 1; ; step++) {
       Scene scene = beginning.get();
       Snare snare = step % 2 == 0 ? scene.killAt(step, which) : scene.cutPowerAt(step, which);
-      story.accept(scene);
+      scenario.accept(scene);
       if (!snare.sprung()) {
         return step - 1;
       }
@@ -165,13 +165,13 @@ public final class Scene {
   }
 
   /// Tells somebody to do something.
-  void begin(Event.Deed deed) {
-    cast.act(deed);
+  void begin(Event.Deed action) {
+    cast.act(action);
   }
 
   /// Has somebody do something, and waits until it is done.
-  void have(Event.Deed deed) {
-    begin(deed);
+  void have(Event.Deed action) {
+    begin(action);
     settled();
   }
 

@@ -40,8 +40,8 @@ public final class Administrator extends Life {
   private int made;
 
   /// @param prefix the prefix of its topic names
-  Administrator(Stage stage, String prefix, Stage.Topic trimmed, SplittableRandom chance) {
-    super(stage, "a0", chance);
+  Administrator(Stage stage, String prefix, Stage.Topic trimmed, SplittableRandom random) {
+    super(stage, "a0", random);
     this.prefix = prefix;
     this.trimmed = trimmed;
   }

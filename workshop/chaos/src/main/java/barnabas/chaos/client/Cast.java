@@ -31,19 +31,19 @@ public final class Cast {
   private final Ledger ledger;
 
   /// @param prefix how all names begin
-  public Cast(Stage stage, LastLook look, String prefix, SplittableRandom chance) {
+  public Cast(Stage stage, LastLook look, String prefix, SplittableRandom random) {
     this.stage = stage;
     this.look = look;
     this.prefix = prefix;
-    this.chance = chance;
-    this.ledger = new Ledger(stage, "keys-" + prefix, chance.split());
+    this.chance = random;
+    this.ledger = new Ledger(stage, "keys-" + prefix, random.split());
   }
 
   /// The topics of a scenario: one with three partitions, one whose segments roll often, and one
   /// for DeleteRecords.
-  public static List<Stage.Topic> topics(String prefix, SplittableRandom chance) {
+  public static List<Stage.Topic> topics(String prefix, SplittableRandom random) {
     Map<String, String> rolls =
-        Map.of("segment.bytes", "1048576", "segment.ms", "" + (1_000 + chance.nextInt(9_000)));
+        Map.of("segment.bytes", "1048576", "segment.ms", "" + (1_000 + random.nextInt(9_000)));
     return List.of(
         new Stage.Topic(prefix + "t0", 3, false, new TreeMap<>()),
         new Stage.Topic(prefix + "t1", 1, false, new TreeMap<>(rolls)),

@@ -35,8 +35,8 @@ public final class CommittedReader extends Life {
       String name,
       TransactionHistory history,
       Library library,
-      SplittableRandom chance) {
-    super(stage, name, chance);
+      SplittableRandom random) {
+    super(stage, name, random);
     this.history = history;
     this.library = library;
   }

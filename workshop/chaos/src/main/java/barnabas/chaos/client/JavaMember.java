@@ -33,8 +33,8 @@ final class JavaMember extends Life {
       String group,
       List<String> topics,
       String assignor,
-      SplittableRandom chance) {
-    super(stage, name, chance);
+      SplittableRandom random) {
+    super(stage, name, random);
     this.group = group;
     this.topics = topics;
     this.assignor = assignor;

@@ -24,8 +24,8 @@ public final class JavaReader extends Life {
   private final Stage.Topic topic;
   private final Map<TopicPartition, Long> next = new ConcurrentHashMap<>();
 
-  JavaReader(Stage stage, String name, Stage.Topic topic, SplittableRandom chance) {
-    super(stage, name, chance);
+  JavaReader(Stage stage, String name, Stage.Topic topic, SplittableRandom random) {
+    super(stage, name, random);
     this.topic = topic;
   }
 
@@ -78,7 +78,7 @@ public final class JavaReader extends Life {
     return new TopicPartition(partition.topic(), partition.partition());
   }
 
-  static Map<String, Object> settings(String bootstrap, String session, SplittableRandom chance) {
+  static Map<String, Object> settings(String bootstrap, String session, SplittableRandom random) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("bootstrap.servers", bootstrap);
     settings.put("client.id", session);
@@ -86,10 +86,10 @@ public final class JavaReader extends Life {
     settings.put("value.deserializer", ByteArrayDeserializer.class);
     settings.put("enable.auto.commit", false);
     settings.put("auto.offset.reset", "earliest");
-    settings.put("max.poll.records", 1 + chance.nextInt(800));
-    settings.put("fetch.min.bytes", 1 << chance.nextInt(13));
-    settings.put("fetch.max.wait.ms", 20 + chance.nextInt(400));
-    settings.put("max.partition.fetch.bytes", 16_000 << chance.nextInt(7));
+    settings.put("max.poll.records", 1 + random.nextInt(800));
+    settings.put("fetch.min.bytes", 1 << random.nextInt(13));
+    settings.put("fetch.max.wait.ms", 20 + random.nextInt(400));
+    settings.put("max.partition.fetch.bytes", 16_000 << random.nextInt(7));
     settings.put("request.timeout.ms", 4_000);
     settings.put("default.api.timeout.ms", 20_000);
     settings.put("retry.backoff.ms", 20);

@@ -26,8 +26,8 @@ final class JavaWriter extends Life {
   /// The number of unacknowledged records of the current instance.
   private volatile AtomicLong open = new AtomicLong();
 
-  JavaWriter(Stage stage, String name, boolean idempotent, SplittableRandom chance) {
-    super(stage, name, chance);
+  JavaWriter(Stage stage, String name, boolean idempotent, SplittableRandom random) {
+    super(stage, name, random);
     this.idempotent = idempotent;
   }
 
@@ -93,18 +93,18 @@ final class JavaWriter extends Life {
   }
 
   static Map<String, Object> settings(
-      String bootstrap, String session, boolean idempotent, SplittableRandom chance) {
+      String bootstrap, String session, boolean idempotent, SplittableRandom random) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("bootstrap.servers", bootstrap);
     settings.put("client.id", session);
     settings.put("key.serializer", ByteArraySerializer.class);
     settings.put("value.serializer", ByteArraySerializer.class);
     settings.put("enable.idempotence", idempotent);
-    settings.put("acks", idempotent || chance.nextInt(3) > 0 ? "all" : "1");
-    settings.put("compression.type", CODECS[chance.nextInt(CODECS.length)]);
-    settings.put("batch.size", 500 << chance.nextInt(8));
-    settings.put("linger.ms", chance.nextInt(20));
-    settings.put("max.in.flight.requests.per.connection", 1 + chance.nextInt(5));
+    settings.put("acks", idempotent || random.nextInt(3) > 0 ? "all" : "1");
+    settings.put("compression.type", CODECS[random.nextInt(CODECS.length)]);
+    settings.put("batch.size", 500 << random.nextInt(8));
+    settings.put("linger.ms", random.nextInt(20));
+    settings.put("max.in.flight.requests.per.connection", 1 + random.nextInt(5));
     settings.put("request.timeout.ms", 4_000);
     settings.put("delivery.timeout.ms", 120_000);
     settings.put("retry.backoff.ms", 20);

@@ -40,10 +40,10 @@ public final class LastLook implements AutoCloseable {
   private final SplittableRandom chance;
 
   /// @param prefix the prefix of the scenario's topic and group names
-  public LastLook(String bootstrap, String prefix, SplittableRandom chance) {
+  public LastLook(String bootstrap, String prefix, SplittableRandom random) {
     this.bootstrap = bootstrap;
     this.prefix = prefix;
-    this.chance = chance;
+    this.chance = random;
     this.admin = Admin.create(Administrator.settings(bootstrap, prefix + "look"));
   }
 

@@ -41,8 +41,8 @@ public final class Ledger extends Life {
   private final Map<TopicPartition, ConcurrentMap<Long, Long>> places = new TreeMap<>();
   private long number;
 
-  Ledger(Stage stage, String topic, SplittableRandom chance) {
-    super(stage, topic, chance);
+  Ledger(Stage stage, String topic, SplittableRandom random) {
+    super(stage, topic, random);
     this.topic = topic;
     for (int index = 0; index < PARTITIONS; index++) {
       places.put(new TopicPartition(topic, index), new ConcurrentHashMap<>());

@@ -29,8 +29,8 @@ final class LibrdkafkaPlayer extends Life {
 
   private final Map<TopicPartition, Long> next = new ConcurrentHashMap<>();
 
-  LibrdkafkaPlayer(Stage stage, String name, Role role, SplittableRandom chance) {
-    super(stage, name, chance);
+  LibrdkafkaPlayer(Stage stage, String name, Role role, SplittableRandom random) {
+    super(stage, name, random);
     this.role = role;
   }
 

@@ -14,10 +14,10 @@ public abstract class Life implements Player {
   private volatile boolean stopping;
   private int life;
 
-  Life(Stage stage, String name, SplittableRandom chance) {
+  Life(Stage stage, String name, SplittableRandom random) {
     this.stage = stage;
     this.name = name;
-    this.chance = chance;
+    this.chance = random;
     this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
   }
 

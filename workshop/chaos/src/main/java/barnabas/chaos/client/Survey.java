@@ -29,9 +29,9 @@ public record Survey(SortedMap<Long, Long> values, SortedSet<Long> refused) {
   private static final String REFUSED = "Encountered corrupt message when fetching offset";
 
   public static Survey of(
-      String bootstrap, TopicPartition place, long start, long end, SplittableRandom chance) {
+      String bootstrap, TopicPartition place, long start, long end, SplittableRandom random) {
     Survey survey = new Survey(new TreeMap<>(), new TreeSet<>());
-    Map<String, Object> settings = JavaReader.settings(bootstrap, "survey", chance);
+    Map<String, Object> settings = JavaReader.settings(bootstrap, "survey", random);
     settings.put("auto.offset.reset", "none");
     settings.put("fetch.min.bytes", 1);
     var partition = new org.apache.kafka.common.TopicPartition(place.topic(), place.partition());

@@ -38,8 +38,8 @@ public final class TransactionalPlayer extends Life {
       TransactionHistory history,
       Library library,
       Role role,
-      SplittableRandom chance) {
-    super(stage, name, chance);
+      SplittableRandom random) {
+    super(stage, name, random);
     this.history = history;
     this.library = library;
     this.role = role;

@@ -28,13 +28,13 @@ public final class Calamities {
   private int floods;
 
   public Calamities(
-      Killer killer, Wiretap wiretap, Witness witness, Figures figures, SplittableRandom chance) {
+      Killer killer, Wiretap wiretap, Witness witness, Figures figures, SplittableRandom random) {
 
     this.killer = killer;
     this.wiretap = wiretap;
     this.witness = witness;
     this.figures = figures;
-    this.chance = chance;
+    this.chance = random;
   }
 
   /// The faults that are possible on this storage.

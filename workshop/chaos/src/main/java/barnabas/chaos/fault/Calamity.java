@@ -9,13 +9,13 @@ import java.util.SplittableRandom;
 /// @param weight its relative frequency
 public record Calamity(String name, int weight, Deed deed) {
   /// Picks a random fault, by weight.
-  static Calamity draw(List<Calamity> calamities, SplittableRandom chance) {
-    int draw = chance.nextInt(calamities.stream().mapToInt(Calamity::weight).sum());
+  static Calamity draw(List<Calamity> faults, SplittableRandom random) {
+    int draw = random.nextInt(faults.stream().mapToInt(Calamity::weight).sum());
     int index = 0;
-    while (draw >= calamities.get(index).weight) {
-      draw -= calamities.get(index++).weight;
+    while (draw >= faults.get(index).weight) {
+      draw -= faults.get(index++).weight;
     }
-    return calamities.get(index);
+    return faults.get(index);
   }
 
   /// Injects the fault.

@@ -36,12 +36,12 @@ public final class Cluster implements Target {
   private long term;
   private boolean wasWhole;
 
-  public Cluster(Stage stage, Machines machines, Admin admin, SplittableRandom chance) {
+  public Cluster(Stage stage, Machines machines, Admin admin, SplittableRandom random) {
     this.stage = stage;
     this.machines = machines;
     this.health = new Health(stage, admin, machines);
     this.replicas = new Replicas(admin, machines, stage.figures());
-    this.chance = chance;
+    this.chance = random;
   }
 
   public Health health() {
@@ -73,18 +73,18 @@ public final class Cluster implements Target {
   }
 
   @Override
-  public void play(List<Calamity> calamities, long untilNanos, int restMs)
+  public void play(List<Calamity> faults, long untilNanos, int restMs)
       throws IOException, InterruptedException {
     health.createProbe();
     rest(restMs);
     do {
       wasWhole = true;
-      Calamity.draw(calamities, chance).deed().strike();
+      Calamity.draw(faults, chance).deed().strike();
       wasWhole = false;
       // The next one may meet replicas that are still catching up.
       while (chance.nextInt(4) == 0 && System.nanoTime() < untilNanos) {
         awaitAnswers();
-        Calamity.draw(calamities, chance).deed().strike();
+        Calamity.draw(faults, chance).deed().strike();
       }
       awaitServing();
       rest(chance.nextInt(2 * restMs));

@@ -39,11 +39,11 @@ public final class ClusterCalamities {
   }
 
   public ClusterCalamities(
-      Stage stage, Cluster cluster, Machines machines, SplittableRandom chance) {
+      Stage stage, Cluster cluster, Machines machines, SplittableRandom random) {
     this.stage = stage;
     this.cluster = cluster;
     this.machines = machines;
-    this.chance = chance;
+    this.chance = random;
     faults.add(new Fault("SIGKILL", 50, victim -> cluster.kill(List.of(victim))));
     faults.add(new Fault("SIGTERM", 20, victim -> cluster.stop(List.of(victim))));
     faults.add(new Fault("SIGSTOP", 25, ClusterCalamities::pause));
@@ -80,13 +80,13 @@ public final class ClusterCalamities {
     return all;
   }
 
-  private Calamity counted(String name, int weight, Calamity.Deed deed) {
+  private Calamity counted(String name, int weight, Calamity.Deed action) {
     return new Calamity(
         name,
         weight,
         () -> {
           stage.figures().count("faults of a cluster: " + name);
-          deed.strike();
+          action.strike();
           stage.witness().ruin("over: " + name);
         });
   }

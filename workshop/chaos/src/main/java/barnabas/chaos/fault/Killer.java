@@ -27,21 +27,21 @@ public final class Killer implements Target {
   private final Figures figures;
   private final SplittableRandom chance;
 
-  public Killer(BrokerProcess broker, Witness witness, Figures figures, SplittableRandom chance) {
+  public Killer(BrokerProcess broker, Witness witness, Figures figures, SplittableRandom random) {
     this.broker = broker;
     this.witness = witness;
     this.figures = figures;
-    this.chance = chance;
+    this.chance = random;
   }
 
   @Override
-  public void play(List<Calamity> calamities, long untilNanos, int restMs)
+  public void play(List<Calamity> faults, long untilNanos, int restMs)
       throws IOException, InterruptedException {
 
     while (System.nanoTime() < untilNanos && witness.violation() == null) {
       Pause.ms(chance.nextInt(10) == 0 ? 0 : chance.nextInt(2 * restMs));
       broker.requireAlive();
-      Calamity.draw(calamities, chance).deed().strike();
+      Calamity.draw(faults, chance).deed().strike();
     }
   }
 

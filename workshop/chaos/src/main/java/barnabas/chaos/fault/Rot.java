@@ -20,9 +20,9 @@ public final class Rot {
   private final Path data;
   private final SplittableRandom chance;
 
-  public Rot(Path data, SplittableRandom chance) {
+  public Rot(Path data, SplittableRandom random) {
     this.data = data;
-    this.chance = chance;
+    this.chance = random;
   }
 
   /// Corrupts some files that recovery can rebuild.

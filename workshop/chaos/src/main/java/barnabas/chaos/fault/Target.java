@@ -11,7 +11,7 @@ public sealed interface Target permits Killer, Cluster, OperatedCluster {
   /// Injects one fault after the other.
   ///
   /// @param restMs the time between two of them, on average
-  void play(List<Calamity> calamities, long untilNanos, int restMs)
+  void play(List<Calamity> faults, long untilNanos, int restMs)
       throws IOException, InterruptedException;
 
   /// Kills one process under load, and starts it again.

@@ -52,12 +52,12 @@ public final class Racks implements Checker {
   }
 
   public Map<String, String> consumerSettings(
-      String clientId, Library library, SplittableRandom chance) {
+      String clientId, Library library, SplittableRandom random) {
     if (!used) {
       return Map.of();
     }
     consumers.put(clientId, library);
-    return Map.of("client.rack", of(chance.nextInt(COUNT)));
+    return Map.of("client.rack", of(random.nextInt(COUNT)));
   }
 
   @Override

@@ -31,18 +31,18 @@ public record Stage(
       String name, int partitions, boolean expires, TreeMap<String, String> configs) {}
 
   /// A topic at random.
-  public Topic anyTopic(SplittableRandom chance) {
-    return topics.get(chance.nextInt(topics.size()));
+  public Topic anyTopic(SplittableRandom random) {
+    return topics.get(random.nextInt(topics.size()));
   }
 
   /// How large the next record's value is: mostly small, now and then so large that its batch goes
   /// past the journal.
-  public static int valueBytes(SplittableRandom chance) {
-    int draw = chance.nextInt(1_000);
+  public static int valueBytes(SplittableRandom random) {
+    int draw = random.nextInt(1_000);
     if (draw < 3) {
-      return 70_000 + chance.nextInt(200_000);
+      return 70_000 + random.nextInt(200_000);
     }
-    return draw < 100 ? 1_000 + chance.nextInt(9_000) : 8 + chance.nextInt(400);
+    return draw < 100 ? 1_000 + random.nextInt(9_000) : 8 + random.nextInt(400);
   }
 
   /// What may turn true while one waits.
@@ -61,7 +61,7 @@ public record Stage(
     }
   }
 
-  public void rest(SplittableRandom chance) {
-    LockSupport.parkNanos((long) (pauseMs * 2_000_000.0 * chance.nextDouble()));
+  public void rest(SplittableRandom random) {
+    LockSupport.parkNanos((long) (pauseMs * 2_000_000.0 * random.nextDouble()));
   }
 }

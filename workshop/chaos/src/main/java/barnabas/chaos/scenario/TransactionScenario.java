@@ -54,23 +54,23 @@ public final class TransactionScenario implements Scenario {
   public TransactionScenario(
       Stage stage,
       Target target,
-      List<Calamity> calamities,
+      List<Calamity> faults,
       LastLook look,
       TransactionEnds ends,
-      SplittableRandom chance) {
+      SplittableRandom random) {
     this.stage = stage;
     this.target = target;
-    this.calamities = new ArrayList<>(calamities);
+    this.calamities = new ArrayList<>(faults);
     this.look = look;
     this.ends = ends;
-    this.chance = chance;
+    this.chance = random;
     this.calamities.add(new Calamity("kill at EndTxn", AIMED_WEIGHT, this::killAtEndTxn));
   }
 
   /// Input and output, whose segments roll often. The output is compacted: no key comes twice, so
   /// only aborted records may go.
-  public static List<Stage.Topic> topics(String prefix, SplittableRandom chance) {
-    var input = new TreeMap<>(Map.of("segment.ms", "" + (2_000 + chance.nextInt(18_000))));
+  public static List<Stage.Topic> topics(String prefix, SplittableRandom random) {
+    var input = new TreeMap<>(Map.of("segment.ms", "" + (2_000 + random.nextInt(18_000))));
     var output = new TreeMap<>(input);
     output.put("cleanup.policy", "compact");
     return List.of(

@@ -179,8 +179,8 @@ public final class BrokerMachine {
       return;
     }
     outfit = new Outfit(machine, installation.shape(), id());
-    int life = machine.lives();
-    startsTried = life;
+    int processRun = machine.lives();
+    startsTried = processRun;
 
     stampsAreWrong(machine);
     weather.restarted();
@@ -199,7 +199,7 @@ public final class BrokerMachine {
         new Node(
             build.ports().apply(outfit.ports()),
             outfit.settings(),
-            reason -> failed(life, reason.getMessage()));
+            reason -> failed(processRun, reason.getMessage()));
     node = made;
     made.interceptTransactions(transactions::around);
     onStart.accept(made);
@@ -217,7 +217,7 @@ public final class BrokerMachine {
               sightings.forEach(Sightings::serves);
               chronicle.say(() -> machine.name() + " serves");
             },
-            cause -> failed(life, "not started: " + cause.getMessage())));
+            cause -> failed(processRun, "not started: " + cause.getMessage())));
   }
 
   /// Ends the process, if one runs, and restarts it after a delay.
@@ -306,14 +306,14 @@ public final class BrokerMachine {
     if (running == null || !serves || stopping) {
       return;
     }
-    int life = machine.lives();
+    int processRun = machine.lives();
     stopping = true;
     serves = false;
     running.stop(
         () ->
             director.soon(
                 () -> {
-                  if (machine.lives() == life) {
+                  if (machine.lives() == processRun) {
                     stopped = true;
                     chronicle.say(() -> machine.name() + " has stopped");
                     end(machine::kill, restartMs);
@@ -322,14 +322,14 @@ public final class BrokerMachine {
   }
 
   /// The process ends itself, as it does where it can't go on.
-  private void failed(int life, String reason) {
+  private void failed(int processRun, String reason) {
     chronicle.say(() -> machine.name() + " gives up: " + reason);
     if (mustRefuse != null) {
       machine.world().count("start refused: " + mustRefuse);
     }
     director.soon(
         () -> {
-          if (machine.lives() == life) {
+          if (machine.lives() == processRun) {
             failedInARow++;
             end(
                 machine::kill,

@@ -38,8 +38,8 @@ public final class DiskWeather implements DiskFaults {
   private boolean wasFilled;
 
   /// @param lies the operations that this build leaves out while it says that it did them
-  DiskWeather(SimRandomness chance, Predicate<Operation> lies) {
-    this.chance = chance;
+  DiskWeather(SimRandomness random, Predicate<Operation> lies) {
+    this.chance = random;
     this.lies = lies;
   }
 

@@ -32,8 +32,8 @@ public final class Operator {
     this.insight = insight;
   }
 
-  public void act(Event.OfOperator act, BrokerMachine subject) {
-    switch (act) {
+  public void act(Event.OfOperator event, BrokerMachine subject) {
+    switch (event) {
       case Event.ChangeVoter _ -> changeVoter(subject.id());
       case Event.ElectPreferred _ -> submit(new ElectLeaders(false, null), _ -> {});
     }

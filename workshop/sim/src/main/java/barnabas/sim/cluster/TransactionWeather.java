@@ -77,16 +77,16 @@ public final class TransactionWeather {
   }
 
   private void carry(Loop loop, Runnable arrive) {
-    SimRandomness chance = world.chance();
+    SimRandomness random = world.chance();
     if (unsteady == null
         || world.nanos() >= steadyFromNanos
-        || !chance.chance(unsteady.percent())) {
+        || !random.chance(unsteady.percent())) {
       arrive.run();
       return;
     }
     long delayMs =
-        chance.upTo(chance.chance(50) ? unsteady.delayMsMax() : unsteady.delayMsMax() / 20);
-    switch (chance.nextInt(5)) {
+        random.upTo(random.chance(50) ? unsteady.delayMsMax() : unsteady.delayMsMax() / 20);
+    switch (random.nextInt(5)) {
       case 0 -> world.count(Sometimes.LINK_LOSES.words());
       case 1, 2 -> {
         world.count(Sometimes.LINK_DELAYS.words());

@@ -37,24 +37,24 @@ public final class Cluster {
   private boolean healed;
 
   public Cluster(
-      SimWorld world, Scenario story, Build build, Chronicle chronicle, History history) {
+      SimWorld world, Scenario scenario, Build build, Chronicle chronicle, History history) {
     this.world = world;
     this.director = new Director(world);
     this.chronicle = chronicle;
     this.rot = new Rotting(world, chronicle, history);
     this.processes = new ProcessTrouble(world);
     this.disks = new DiskTrouble(world, chronicle);
-    this.machines = story.machines();
+    this.machines = scenario.machines();
     this.links = new LinkTrouble(world, machines);
     this.swaps = new Swapping(world, chronicle, links);
-    for (Scenario.Broker shape : story.brokers()) {
+    for (Scenario.Broker shape : scenario.brokers()) {
       brokers.add(
           new BrokerMachine(world, shape, brokers.size(), build, chronicle, history.topics()));
     }
-    this.shared = story.clustered();
+    this.shared = scenario.clustered();
     this.peers = new PeerTrouble(world, brokers, machines);
     this.insight = new Insight(world, chronicle, brokers);
-    this.aiming = new Aiming(world, insight, story.topics().getFirst().name(), this::strike);
+    this.aiming = new Aiming(world, insight, scenario.topics().getFirst().name(), this::strike);
     this.operator = new Operator(world, chronicle, insight);
     this.losses = new Losses(world, chronicle, history, insight);
     if (shared) {

@@ -61,11 +61,11 @@ final class DiskTrouble {
           broker.media().forEach(medium -> medium.freezeUntil(world.nanos() + ms * NANOS_PER_MS));
       case Event.HangDisk(int _, long ms) -> {
         weather.hang();
-        int life = broker.machine().lives();
+        int processRun = broker.machine().lives();
         director.later(
             ms,
             () -> {
-              if (broker.machine().lives() == life) {
+              if (broker.machine().lives() == processRun) {
                 broker.end(broker.machine()::cutPower, 100);
               }
             });

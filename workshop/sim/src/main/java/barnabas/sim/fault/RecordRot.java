@@ -43,10 +43,10 @@ final class RecordRot {
   private final Map<String, Long> ends = new HashMap<>();
 
   /// @param idBound only batches of records before this one are damaged
-  RecordRot(Rot rot, SimRandomness chance, History history, Chronicle chronicle, long idBound) {
+  RecordRot(Rot rot, SimRandomness random, History history, Chronicle chronicle, long idBound) {
     this.idBound = idBound;
     this.rot = rot;
-    this.chance = chance;
+    this.chance = random;
     this.history = history;
     this.chronicle = chronicle;
   }

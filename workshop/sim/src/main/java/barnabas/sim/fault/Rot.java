@@ -25,9 +25,9 @@ final class Rot {
   private final SimMedium medium;
   private final SimRandomness chance;
 
-  Rot(SimMedium medium, SimRandomness chance) {
+  Rot(SimMedium medium, SimRandomness random) {
     this.medium = medium;
-    this.chance = chance;
+    this.chance = random;
   }
 
   /// Flips so many bits anywhere in files of some kind.

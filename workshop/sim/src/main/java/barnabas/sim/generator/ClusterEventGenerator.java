@@ -19,8 +19,8 @@ abstract sealed class ClusterEventGenerator extends EventGenerator
   protected final Layout layout;
 
   ClusterEventGenerator(
-      SimRandomness chance, ScenarioGenerator story, long safetyMs, Layout layout) {
-    super(chance, story, safetyMs);
+      SimRandomness random, ScenarioGenerator scenario, long safetyMs, Layout layout) {
+    super(random, scenario, safetyMs);
     this.layout = layout;
   }
 

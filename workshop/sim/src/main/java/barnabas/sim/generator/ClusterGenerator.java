@@ -32,15 +32,15 @@ final class ClusterGenerator {
   private final ScenarioGenerator story;
   private final Layout layout;
 
-  ClusterGenerator(SimRandomness chance, ScenarioGenerator story) {
-    this(chance, story, Layout.draw(chance));
+  ClusterGenerator(SimRandomness random, ScenarioGenerator scenario) {
+    this(random, scenario, Layout.draw(random));
   }
 
-  ClusterGenerator(SimRandomness chance, ScenarioGenerator story, Layout layout) {
-    this.chance = chance;
-    this.story = story;
+  ClusterGenerator(SimRandomness random, ScenarioGenerator scenario, Layout layout) {
+    this.chance = random;
+    this.story = scenario;
     this.layout = layout;
-    story.brokers().add(story.broker(0));
+    scenario.brokers().add(scenario.broker(0));
   }
 
   Scenario minutes() {

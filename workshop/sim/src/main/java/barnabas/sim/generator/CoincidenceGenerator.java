@@ -27,8 +27,8 @@ final class CoincidenceGenerator extends EventGenerator {
 
   private static final List<String> STEPS_OF_COMPACTION = List.of(".*\\.cleaned", ".*\\.swap");
 
-  CoincidenceGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    super(chance, story, safetyMs);
+  CoincidenceGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    super(random, scenario, safetyMs);
   }
 
   @Override

@@ -19,17 +19,17 @@ abstract sealed class EventGenerator
   protected final ScenarioGenerator story;
   protected final long safetyMs;
 
-  EventGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    this.chance = chance;
-    this.story = story;
+  EventGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    this.chance = random;
+    this.story = scenario;
     this.safetyMs = safetyMs;
   }
 
   abstract void draw();
 
   /// Adds an event, with its time clamped to the phase with faults.
-  final void add(long atMs, Event act) {
-    story.add(Math.clamp(atMs, 0, safetyMs - 1), act);
+  final void add(long atMs, Event event) {
+    story.add(Math.clamp(atMs, 0, safetyMs - 1), event);
   }
 
   final long anyTime() {

@@ -14,8 +14,8 @@ final class FaultGenerator extends EventGenerator {
   private static final long HOUR_MS = 3_600_000;
   private static final long YEAR_MS = 365 * 24 * HOUR_MS;
 
-  FaultGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    super(chance, story, safetyMs);
+  FaultGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    super(random, scenario, safetyMs);
   }
 
   @Override

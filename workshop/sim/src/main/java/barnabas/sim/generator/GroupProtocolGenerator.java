@@ -14,8 +14,8 @@ final class GroupProtocolGenerator {
 
   private final SimRandomness chance;
 
-  GroupProtocolGenerator(SimRandomness chance) {
-    this.chance = chance;
+  GroupProtocolGenerator(SimRandomness random) {
+    this.chance = random;
   }
 
   /// How long members of the consumer protocol may be silent is the broker's to say.

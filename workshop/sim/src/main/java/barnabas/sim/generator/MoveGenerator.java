@@ -28,13 +28,13 @@ final class MoveGenerator extends ClusterEventGenerator {
 
   /// @param losesNode whether a node may be gone for good
   MoveGenerator(
-      SimRandomness chance,
-      ScenarioGenerator story,
+      SimRandomness random,
+      ScenarioGenerator scenario,
       long safetyMs,
       Layout layout,
       boolean losesNode) {
-    super(chance, story, safetyMs, layout);
-    this.faults = new SwarmGenerator(chance, story, safetyMs, layout);
+    super(random, scenario, safetyMs, layout);
+    this.faults = new SwarmGenerator(random, scenario, safetyMs, layout);
     boolean loses =
         losesNode
             || layout.hazard() == Layout.Hazard.DESTROYED_DISKS

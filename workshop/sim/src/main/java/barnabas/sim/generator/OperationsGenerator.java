@@ -36,30 +36,30 @@ final class OperationsGenerator extends ClusterEventGenerator {
   private long atMs;
 
   private OperationsGenerator(
-      SimRandomness chance, ScenarioGenerator story, long safetyMs, Layout layout, Plot plot) {
-    super(chance, story, safetyMs, layout);
+      SimRandomness random, ScenarioGenerator scenario, long safetyMs, Layout layout, Plot plot) {
+    super(random, scenario, safetyMs, layout);
     this.plot = plot;
-    this.moves = new MoveGenerator(chance, story, safetyMs, layout, plot == Plot.REPLACEMENT);
+    this.moves = new MoveGenerator(random, scenario, safetyMs, layout, plot == Plot.REPLACEMENT);
   }
 
-  static Scenario story(SimRandomness chance, ScenarioGenerator story) {
+  static Scenario story(SimRandomness random, ScenarioGenerator scenario) {
     Plot plot =
-        chance.chance(25) ? Plot.MOVES : Plot.values()[chance.nextInt(Plot.values().length)];
-    Layout layout = layout(chance, plot);
-    Scenario plain = new ClusterGenerator(chance, story, layout).minutes();
-    new OperationsGenerator(chance, story, plain.safetyMs(), layout, plot).draw();
-    return story.story(
-        plain.tuning(), plain.safetyMs(), chance.chance(35) ? plain.outages() : List.of());
+        random.chance(25) ? Plot.MOVES : Plot.values()[random.nextInt(Plot.values().length)];
+    Layout layout = layout(random, plot);
+    Scenario plain = new ClusterGenerator(random, scenario, layout).minutes();
+    new OperationsGenerator(random, scenario, plain.safetyMs(), layout, plot).draw();
+    return scenario.story(
+        plain.tuning(), plain.safetyMs(), random.chance(35) ? plain.outages() : List.of());
   }
 
-  private static Layout layout(SimRandomness chance, Plot plot) {
+  private static Layout layout(SimRandomness random, Plot plot) {
     return switch (plot) {
       case GROWTH -> new Layout(THREE, THREE, THREE, THREE, THREE, 2, Layout.Hazard.NONE);
       case REPLACEMENT ->
           new Layout(THREE + 1, THREE, THREE, THREE + 1, THREE, 2, Layout.Hazard.NONE);
-      case UPGRADE -> Layout.draw(chance);
+      case UPGRADE -> Layout.draw(random);
       case MOVES ->
-          Stream.generate(() -> Layout.draw(chance))
+          Stream.generate(() -> Layout.draw(random))
               .filter(each -> each.brokers() > each.replicas())
               .findFirst()
               .orElseThrow();

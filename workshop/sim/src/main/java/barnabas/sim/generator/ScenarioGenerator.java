@@ -145,8 +145,8 @@ public final class ScenarioGenerator {
     return acts;
   }
 
-  void add(long atMs, Event act) {
-    acts.add(new Scenario.Timed(atMs, act));
+  void add(long atMs, Event event) {
+    acts.add(new Scenario.Timed(atMs, event));
   }
 
   private SimTuning tuning() {

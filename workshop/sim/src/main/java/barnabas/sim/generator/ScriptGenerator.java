@@ -28,8 +28,8 @@ final class ScriptGenerator extends EventGenerator {
 
   private static final String SWAP = ".*\\.swap";
 
-  ScriptGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    super(chance, story, safetyMs);
+  ScriptGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    super(random, scenario, safetyMs);
   }
 
   @Override

@@ -20,8 +20,8 @@ final class SequenceGenerator extends EventGenerator {
   /// Files of partitions: their folders are named by the topic's id and the partition's number.
   private static final String SEGMENTS = "[^/]{22}\\.\\d+/\\d+\\.log";
 
-  SequenceGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    super(chance, story, safetyMs);
+  SequenceGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    super(random, scenario, safetyMs);
   }
 
   @Override

@@ -32,8 +32,8 @@ final class SwarmGenerator extends ClusterEventGenerator {
   private static final List<Moment> MOMENTS =
       List.copyOf(EnumSet.range(Moment.NOW, Moment.ISR_GROWN));
 
-  SwarmGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs, Layout layout) {
-    super(chance, story, safetyMs, layout);
+  SwarmGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs, Layout layout) {
+    super(random, scenario, safetyMs, layout);
   }
 
   @Override

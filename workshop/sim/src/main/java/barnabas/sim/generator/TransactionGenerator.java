@@ -24,8 +24,8 @@ final class TransactionGenerator extends EventGenerator {
 
   private final List<TopicPartition> partitions = new ArrayList<>();
 
-  TransactionGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    super(chance, story, safetyMs);
+  TransactionGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    super(random, scenario, safetyMs);
   }
 
   @Override
@@ -227,9 +227,9 @@ final class TransactionGenerator extends EventGenerator {
   }
 
   /// Adds up to `countMax` events at random times.
-  private void some(int countMax, Supplier<Event> act) {
+  private void some(int countMax, Supplier<Event> event) {
     for (int left = chance.nextInt(countMax + 1); left > 0; left--) {
-      add(anyTime(), act.get());
+      add(anyTime(), event.get());
     }
   }
 }

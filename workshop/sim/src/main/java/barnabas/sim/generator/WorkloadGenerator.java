@@ -10,8 +10,8 @@ import java.util.TreeMap;
 final class WorkloadGenerator extends EventGenerator {
   private static final int BURST_RECORDS_MAX = 40;
 
-  WorkloadGenerator(SimRandomness chance, ScenarioGenerator story, long safetyMs) {
-    super(chance, story, safetyMs);
+  WorkloadGenerator(SimRandomness random, ScenarioGenerator scenario, long safetyMs) {
+    super(random, scenario, safetyMs);
   }
 
   @Override
@@ -57,13 +57,13 @@ final class WorkloadGenerator extends EventGenerator {
   private void members(int group) {
     add(chance.nextInt(5_000), new Event.Join(group));
     for (int left = chance.nextInt(20); left > 0; left--) {
-      Event.Deed deed =
+      Event.Deed action =
           switch (chance.nextInt(4)) {
             case 0 -> new Event.Leave(group);
             case 1 -> new Event.Die(group);
             default -> new Event.Join(group);
           };
-      add(anyTime(), deed);
+      add(anyTime(), action);
     }
   }
 

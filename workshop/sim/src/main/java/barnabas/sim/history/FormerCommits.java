@@ -28,8 +28,8 @@ public final class FormerCommits {
   }
 
   /// One of a group, or null if it has none.
-  public @Nullable OffsetCommitRequest any(String group, SimRandomness chance) {
+  public @Nullable OffsetCommitRequest any(String group, SimRandomness random) {
     SequencedMap<String, OffsetCommitRequest> kept = groups.get(group);
-    return kept == null ? null : List.copyOf(kept.values()).get(chance.nextInt(kept.size()));
+    return kept == null ? null : List.copyOf(kept.values()).get(random.nextInt(kept.size()));
   }
 }

@@ -33,14 +33,14 @@ final class MutantBuild extends ClassLoader {
   private final Safeguard defence;
   private final List<String> shared;
 
-  MutantBuild(Safeguard defence) {
+  MutantBuild(Safeguard safeguard) {
     super(MutantBuild.class.getClassLoader());
-    this.defence = defence;
+    this.defence = safeguard;
     this.shared =
         ROOMS.stream()
             .map(room -> "barnabas." + room + ".")
             .takeWhile(
-                room -> defence.off().stream().noneMatch(each -> each.className().startsWith(room)))
+                room -> safeguard.off().stream().noneMatch(each -> each.className().startsWith(room)))
             .toList();
   }
 

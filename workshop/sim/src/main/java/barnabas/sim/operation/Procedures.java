@@ -176,11 +176,11 @@ final class Procedures {
     until("a while", () -> stage.world().chance().chance(30));
   }
 
-  private void once(Runnable deed) {
+  private void once(Runnable action) {
     until(
         "its turn",
         () -> {
-          deed.run();
+          action.run();
           return true;
         });
   }

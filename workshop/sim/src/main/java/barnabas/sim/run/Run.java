@@ -61,31 +61,31 @@ public final class Run {
   private final Convergence convergence;
   private final @Nullable Operations operations;
 
-  private Run(Scenario story, Build build, int linesMax) {
-    this.story = story;
-    this.world = new SimWorld(story.seed(), story.tuning());
+  private Run(Scenario scenario, Build build, int linesMax) {
+    this.story = scenario;
+    this.world = new SimWorld(scenario.seed(), scenario.tuning());
     this.chronicle = new Chronicle(world, linesMax);
     Topics topics = new Topics();
     this.history = new History(topics, Checkers.all(topics));
-    this.cluster = new Cluster(world, story, build, chronicle, history);
+    this.cluster = new Cluster(world, scenario, build, chronicle, history);
     this.lines = new Tap.Lines(history, chronicle);
     this.stage = new Stage(world, cluster, history, chronicle, lines);
-    this.cast = new Cast(stage, story);
+    this.cast = new Cast(stage, scenario);
     this.convergence = new Convergence(world, cluster.insight());
-    this.operations = story.operated() ? new Operations(stage) : null;
+    this.operations = scenario.operated() ? new Operations(stage) : null;
   }
 
   /// Runs a scenario.
   ///
   /// @param build the variant of the product to test
   /// @param linesMax how many of the last events are logged
-  public static Verdict play(Scenario story, Build build, int linesMax) {
-    return play(new Run(story, build, linesMax));
+  public static Verdict play(Scenario scenario, Build build, int linesMax) {
+    return play(new Run(scenario, build, linesMax));
   }
 
   /// The same with the log lines of all processes among the events.
-  public static Verdict play(Scenario story, int linesMax, LogLines logs) {
-    Run run = new Run(story, Build.SOUND, linesMax);
+  public static Verdict play(Scenario scenario, int linesMax, LogLines logs) {
+    Run run = new Run(scenario, Build.SOUND, linesMax);
     logs.tell(run.world, run.chronicle);
     return play(run);
   }
@@ -193,13 +193,13 @@ public final class Run {
     }
   }
 
-  private void perform(Event act) {
-    switch (act) {
+  private void perform(Event event) {
+    switch (event) {
       case Event.Fault fault -> cluster.befall(fault);
       case Event.Aimed aimed -> cluster.aiming().arm(aimed);
       case Event.Operate(Operation operation) ->
           Objects.requireNonNull(operations).perform(operation);
-      case Event.Deed deed -> cast.act(deed);
+      case Event.Deed action -> cast.act(action);
     }
   }
 

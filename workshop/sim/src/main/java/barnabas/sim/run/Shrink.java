@@ -16,8 +16,8 @@ public final class Shrink {
   private int playsLeft;
   private Scenario shortest;
 
-  private Shrink(Scenario story, Build build, String promise, int playsMax) {
-    this.shortest = story;
+  private Shrink(Scenario scenario, Build build, String promise, int playsMax) {
+    this.shortest = scenario;
     this.build = build;
     this.promise = promise;
     this.playsLeft = playsMax;
@@ -62,8 +62,8 @@ public final class Shrink {
     }
   }
 
-  private boolean keepIfFailing(List<Scenario.Timed> acts) {
-    Scenario tried = shortest.withActs(acts);
+  private boolean keepIfFailing(List<Scenario.Timed> events) {
+    Scenario tried = shortest.withActs(events);
     playsLeft--;
     boolean fails = promise.equals(Run.play(tried, build, 0).promise());
     if (fails) {

@@ -31,17 +31,17 @@ public record Layout(
   private static final List<Integer> NODES =
       List.of(1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6, 7);
 
-  public static Layout draw(SimRandomness chance) {
-    int nodes = NODES.get(chance.nextInt(NODES.size()));
-    int voters = nodes < 3 || chance.chance(12) ? 1 : nodes >= 5 && chance.chance(50) ? 5 : 3;
-    int controllers = voters + (chance.chance(50) ? chance.nextInt(nodes - voters + 1) : 0);
+  public static Layout draw(SimRandomness random) {
+    int nodes = NODES.get(random.nextInt(NODES.size()));
+    int voters = nodes < 3 || random.chance(12) ? 1 : nodes >= 5 && random.chance(50) ? 5 : 3;
+    int controllers = voters + (random.chance(50) ? random.nextInt(nodes - voters + 1) : 0);
     int brokersMin = Math.max(nodes - controllers, nodes > 3 ? 3 : 1);
     int brokers =
-        chance.chance(nodes > 3 ? 40 : 90)
+        random.chance(nodes > 3 ? 40 : 90)
             ? nodes
-            : brokersMin + chance.nextInt(nodes - brokersMin + 1);
-    int replicas = chance.chance(80) ? Math.min(3, brokers) : 1 + chance.nextInt(brokers);
-    int inSyncMin = chance.chance(85) ? (replicas + 1) / 2 : 1 + chance.nextInt(replicas);
+            : brokersMin + random.nextInt(nodes - brokersMin + 1);
+    int replicas = random.chance(80) ? Math.min(3, brokers) : 1 + random.nextInt(brokers);
+    int inSyncMin = random.chance(85) ? (replicas + 1) / 2 : 1 + random.nextInt(replicas);
     List<Hazard> hazards =
         new ArrayList<>(List.of(Hazard.NONE, Hazard.CHANGED_VOTERS, Hazard.CHANGED_MINIMUM));
     if (replicas >= 3 && inSyncMin >= 2) {
@@ -55,7 +55,7 @@ public record Layout(
         brokers,
         replicas,
         inSyncMin,
-        hazards.get(chance.nextInt(hazards.size())));
+        hazards.get(random.nextInt(hazards.size())));
   }
 
   public Scenario.Roles roles(int node, boolean bootstraps, boolean sharedListener) {

@@ -191,8 +191,8 @@ public record Scenario(
     MIXED;
 
     /// Whether the next member speaks the classic protocol.
-    public boolean isClassic(SimRandomness chance) {
-      return this == CLASSIC || (this == MIXED && chance.chance(50));
+    public boolean isClassic(SimRandomness random) {
+      return this == CLASSIC || (this == MIXED && random.chance(50));
     }
   }
 

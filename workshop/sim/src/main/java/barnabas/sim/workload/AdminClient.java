@@ -228,11 +228,11 @@ final class AdminClient extends Client {
     }
   }
 
-  private void enqueue(Runnable deed) {
+  private void enqueue(Runnable action) {
     loop()
         .post(
             () -> {
-              waiting.add(deed);
+              waiting.add(action);
               next();
             });
   }
@@ -243,10 +243,10 @@ final class AdminClient extends Client {
   }
 
   private void next() {
-    Runnable deed = busy ? null : waiting.poll();
-    if (deed != null) {
+    Runnable action = busy ? null : waiting.poll();
+    if (action != null) {
       busy = true;
-      deed.run();
+      action.run();
     }
   }
 

@@ -18,42 +18,42 @@ public final class Cast {
   private final List<TransformerCrowd> pipelines = new ArrayList<>();
   private final List<AdminClient> admins = new ArrayList<>();
 
-  public Cast(Stage stage, Scenario story) {
+  public Cast(Stage stage, Scenario scenario) {
     this.stage = stage;
-    for (int i = 0; i < story.clusters(); i++) {
+    for (int i = 0; i < scenario.clusters(); i++) {
       admins.add(new AdminClient(stage, i));
     }
   }
 
   /// Makes the first topics.
-  public void prepare(Scenario story) {
-    story.topics().forEach(this::create);
+  public void prepare(Scenario scenario) {
+    scenario.topics().forEach(this::create);
   }
 
   /// Brings the others in, once the first topics are there.
-  public void enter(Scenario story) {
-    for (Scenario.Writer writer : story.writers()) {
+  public void enter(Scenario scenario) {
+    for (Scenario.Writer writer : scenario.writers()) {
       writers.add(new WriterClient(stage, writers.size(), writer));
     }
-    for (Scenario.Reader reader : story.readers()) {
+    for (Scenario.Reader reader : scenario.readers()) {
       int partitions =
-          story.topics().stream()
+          scenario.topics().stream()
               .filter(topic -> topic.name().equals(reader.topic()))
               .findFirst()
               .orElseThrow()
               .partitions();
       readers.add(new ReaderClient(stage, readers.size(), reader, partitions));
     }
-    for (Scenario.Group group : story.groups()) {
+    for (Scenario.Group group : scenario.groups()) {
       groups.add(new GroupCrowd(stage, groups.size(), group));
     }
-    for (Scenario.Repeater repeater : story.repeaters()) {
+    for (Scenario.Repeater repeater : scenario.repeaters()) {
       repeaters.add(new RepeaterClient(stage, repeaters.size(), repeater));
     }
-    for (Scenario.Transactor transactor : story.transactors()) {
+    for (Scenario.Transactor transactor : scenario.transactors()) {
       transactors.add(new TransactorClient(stage, transactors.size(), transactor));
     }
-    story.pipelines().forEach(pipeline -> pipelines.add(new TransformerCrowd(stage, pipeline)));
+    scenario.pipelines().forEach(pipeline -> pipelines.add(new TransformerCrowd(stage, pipeline)));
   }
 
   private void create(Scenario.Topic topic) {
@@ -61,9 +61,9 @@ public final class Cast {
   }
 
   /// Passes an action to its client.
-  public void act(Event.Deed deed) {
-    stage.chronicle().say(() -> "deed " + deed);
-    switch (deed) {
+  public void act(Event.Deed action) {
+    stage.chronicle().say(() -> "deed " + action);
+    switch (action) {
       case Event.Write write -> writers.get(write.writer()).write(write);
       case Event.RestartWriter(int writer) -> writers.get(writer).restart();
       case Event.Join(int group) -> groups.get(group).join();
@@ -118,10 +118,10 @@ public final class Cast {
   }
 
   /// Has every producer write once more, to a topic that stays.
-  public void writeOnceMore(Scenario story) {
+  public void writeOnceMore(Scenario scenario) {
     for (int i = 0; i < writers.size(); i++) {
-      int broker = story.writers().get(i).broker();
-      for (Scenario.Topic topic : story.topics()) {
+      int broker = scenario.writers().get(i).broker();
+      for (Scenario.Topic topic : scenario.topics()) {
         if (topic.broker() == broker) {
           writers.get(i).write(new Event.Write(i, topic.name(), 2, 20, true));
         }
@@ -132,7 +132,7 @@ public final class Cast {
     for (int i = 0; i < transactors.size(); i++) {
       act(
           new Event.Transact(
-              i, story.transactors().get(i).partitions(), true, 0, Event.Finish.COMMIT_AT_LAST));
+              i, scenario.transactors().get(i).partitions(), true, 0, Event.Finish.COMMIT_AT_LAST));
     }
   }
 

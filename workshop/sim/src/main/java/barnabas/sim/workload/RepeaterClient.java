@@ -80,18 +80,18 @@ final class RepeaterClient extends Client {
       return;
     }
     busy = true;
-    SimRandomness chance = stage.world().chance();
+    SimRandomness random = stage.world().chance();
     Batch stale = fenced;
-    if (!again && !answered.isEmpty() && chance.chance(RAISES_PERCENT)) {
+    if (!again && !answered.isEmpty() && random.chance(RAISES_PERCENT)) {
       raiseEpoch();
     }
     if (producerId < 0) {
       begin(again);
     } else if (again && !answered.isEmpty()) {
-      if (stale != null && chance.chance(FENCED_PERCENT)) {
+      if (stale != null && random.chance(FENCED_PERCENT)) {
         sendFenced(stale);
       } else {
-        repeat(List.copyOf(answered).get(chance.nextInt(answered.size())));
+        repeat(List.copyOf(answered).get(random.nextInt(answered.size())));
       }
     } else {
       first(batch());
@@ -138,14 +138,14 @@ final class RepeaterClient extends Client {
         answer -> {
           if (answer instanceof InitProducerIdResponse given && given.errorCode() == 0) {
             producerId = given.producerId();
-            SimRandomness chance = stage.world().chance();
-            boolean last = chance.chance(50);
+            SimRandomness random = stage.world().chance();
+            boolean last = random.chance(50);
             producerEpoch =
                 last
-                    ? (short) (Short.MAX_VALUE - chance.nextInt(EPOCHS_LEFT))
+                    ? (short) (Short.MAX_VALUE - random.nextInt(EPOCHS_LEFT))
                     : given.producerEpoch();
             nextSequence =
-                chance.chance(50) ? Integer.MAX_VALUE - chance.nextInt(SEQUENCES_LEFT) : 0;
+                random.chance(50) ? Integer.MAX_VALUE - random.nextInt(SEQUENCES_LEFT) : 0;
             waiting.addFirst(again);
             done();
           } else {
@@ -259,8 +259,8 @@ final class RepeaterClient extends Client {
     return topic.hasRot() || topic.losesFromStart();
   }
 
-  private void later(Runnable deed) {
-    loop().after(PAUSE_MS, deed);
+  private void later(Runnable action) {
+    loop().after(PAUSE_MS, action);
   }
 
   private void done() {

@@ -51,11 +51,11 @@ final class TransactorClient extends Client {
     return underWay == null && waiting.isEmpty();
   }
 
-  void transact(Event.Transact deed) {
+  void transact(Event.Transact action) {
     loop()
         .post(
             () -> {
-              waiting.add(deed);
+              waiting.add(action);
               if (underWay == null) {
                 next();
               }
@@ -78,9 +78,9 @@ final class TransactorClient extends Client {
     steps.remove().run();
   }
 
-  private void plan(Event.Transact deed) {
+  private void plan(Event.Transact action) {
     transaction = new TransactionFacts("transaction " + ++count + " of " + node.name());
-    stage.chronicle().say(() -> transaction + " begins: " + deed);
+    stage.chronicle().say(() -> transaction + " begins: " + action);
     if (count == 1) {
       ask(TransactionRequests::findCoordinator);
       ask(TransactionRequests::findGroup);
@@ -93,7 +93,7 @@ final class TransactorClient extends Client {
           beganNanos = loop().nanos();
           next();
         });
-    for (TopicPartition partition : deed.partitions()) {
+    for (TopicPartition partition : action.partitions()) {
       // An added partition gets a marker, even if the transaction ends before its first record.
       stage.history().topics().of(partition.topic()).takeTransactions();
       announce(requests -> requests.addPartition(partition));
@@ -102,14 +102,14 @@ final class TransactorClient extends Client {
         steps.add(() -> producer.sendFormer(this::next));
       }
     }
-    if (deed.offset()) {
+    if (action.offset()) {
       announce(TransactionRequests::addOffsets);
       steps.add(this::commitOffset);
       fetchOffset();
     }
-    steps.add(() -> loop().after(deed.openMs(), this::next));
-    planFinish(deed.finish());
-    if (deed.offset()) {
+    steps.add(() -> loop().after(action.openMs(), this::next));
+    planFinish(action.finish());
+    if (action.offset()) {
       fetchOffset();
     }
   }

@@ -94,8 +94,8 @@ final class TransformerClient extends Client implements ConsumerListener {
             consumer.assignment().stream().map(p -> p + " at " + consumer.position(p)).toList());
   }
 
-  void stall(Event.StallTransformer deed) {
-    stall = deed;
+  void stall(Event.StallTransformer action) {
+    stall = action;
   }
 
   @Override

@@ -45,8 +45,8 @@ public final class TransformerCrowd {
     }
   }
 
-  void stall(Event.StallTransformer deed) {
-    instances.get(pick()).stall(deed);
+  void stall(Event.StallTransformer action) {
+    instances.get(pick()).stall(action);
   }
 
   private int pick() {

@@ -55,12 +55,12 @@ public final class WriterClient extends Client {
     return undelivered;
   }
 
-  public void write(Event.Write deed) {
+  public void write(Event.Write action) {
     loop()
         .post(
             () -> {
-              for (int i = 0; i < deed.count(); i++) {
-                send(deed);
+              for (int i = 0; i < action.count(); i++) {
+                send(action);
               }
             });
   }
@@ -77,20 +77,20 @@ public final class WriterClient extends Client {
         || !"1".equals(shape.settings().get("acks"));
   }
 
-  private void send(Event.Write deed) {
-    if (!isPromised() && stage.history().topics().of(deed.topic()).compacted()) {
+  private void send(Event.Write action) {
+    if (!isPromised() && stage.history().topics().of(action.topic()).compacted()) {
       // Its tombstones would leave every key in doubt.
       return;
     }
     String session = session();
-    SentRecord record = stage.history().send(session, shape.idempotent(), deed.topic());
+    SentRecord record = stage.history().send(session, shape.idempotent(), action.topic());
     ProducerRecord given =
         new ProducerRecord(
-            deed.topic(),
+            action.topic(),
             ProducerRecord.ANY,
             ProducerRecord.NOW,
-            key(record, deed.keyed()),
-            Values.of(record, deed.valueBytes()),
+            key(record, action.keyed()),
+            Values.of(record, action.valueBytes()),
             Values.headers(record));
     undelivered++;
     boolean taken =

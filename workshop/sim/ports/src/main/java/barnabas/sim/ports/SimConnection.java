@@ -40,13 +40,13 @@ public final class SimConnection implements Connection {
 
   SimConnection(
       SimWorld world,
-      SimNode.Life life,
+      SimNode.Life processRun,
       SimLoop loop,
       Network.Address local,
       Network.Address remote,
       ConnectionHandler handler) {
     this.world = world;
-    this.life = life;
+    this.life = processRun;
     this.loop = loop;
     this.local = local;
     this.remote = remote;

@@ -33,9 +33,9 @@ public final class SimDisk implements Disk {
   private long slowNanos;
   private int openFiles;
 
-  SimDisk(SimWorld world, SimNode.Life life, String path, SimMedium medium) {
+  SimDisk(SimWorld world, SimNode.Life processRun, String path, SimMedium medium) {
     this.world = world;
-    this.life = life;
+    this.life = processRun;
     this.path = path;
     this.name = "disk " + path;
     this.medium = medium;

@@ -64,23 +64,23 @@ final class SimInode {
   }
 
   /// A sync that failed: a part reached the medium, the rest counts as clean and never will.
-  void failSync(SimRandomness chance) {
-    settle(chance, 512, Fate.values()[chance.nextInt(Fate.values().length)]);
+  void failSync(SimRandomness random) {
+    settle(random, 512, Fate.values()[random.nextInt(Fate.values().length)]);
     believedWrongly = true;
   }
 
   /// The process is gone. The cache stays, but for pages that no longer wait to be written: those
   /// may have been dropped, and what a failed sync left out is gone then.
-  void kill(SimRandomness chance) {
-    if (believedWrongly && unsynced.isEmpty() && chance.chance(50)) {
+  void kill(SimRandomness random) {
+    if (believedWrongly && unsynced.isEmpty() && random.chance(50)) {
       seen.become(held);
       believedWrongly = false;
     }
   }
 
-  void cutPower(SimRandomness chance) {
-    int unitBytes = chance.chance(50) ? 512 : 4096;
-    settle(chance, unitBytes, Fate.values()[chance.nextInt(Fate.values().length)]);
+  void cutPower(SimRandomness random) {
+    int unitBytes = random.chance(50) ? 512 : 4096;
+    settle(random, unitBytes, Fate.values()[random.nextInt(Fate.values().length)]);
     seen.become(held);
     believedWrongly = false;
   }
@@ -107,8 +107,8 @@ final class SimInode {
     held.resize(size);
   }
 
-  private void settle(SimRandomness chance, int unitBytes, Fate fate) {
-    int whole = fate == Fate.A_BEGINNING ? chance.nextInt(unsynced.size() + 1) : 0;
+  private void settle(SimRandomness random, int unitBytes, Fate fate) {
+    int whole = fate == Fate.A_BEGINNING ? random.nextInt(unsynced.size() + 1) : 0;
     for (int i = 0; i < unsynced.size(); i++) {
       Change change = unsynced.get(i);
       switch (fate) {
@@ -118,10 +118,10 @@ final class SimInode {
           if (i < whole) {
             apply(change);
           } else if (i == whole) {
-            tear(change, unitBytes, chance);
+            tear(change, unitBytes, random);
           }
         }
-        case PIECES -> tear(change, unitBytes, chance);
+        case PIECES -> tear(change, unitBytes, random);
         case LENGTH_ONLY -> {
           if (change instanceof Write write) {
             long end = write.position + write.bytes.length;
@@ -142,21 +142,21 @@ final class SimInode {
 
   /// Keeps some of the units that a change touches. The length may grow where content is lost, so
   /// that zeros stand there.
-  private void tear(Change change, int unitBytes, SimRandomness chance) {
+  private void tear(Change change, int unitBytes, SimRandomness random) {
     switch (change) {
       case Resize resize -> {
-        if (chance.chance(50)) {
+        if (random.chance(50)) {
           apply(resize);
         }
       }
       case Write(long position, byte[] bytes) -> {
-        if (chance.chance(30)) {
+        if (random.chance(30)) {
           held.resize(Math.max(held.size(), position + bytes.length));
         }
         for (int from = 0; from < bytes.length; ) {
           int toUnitEnd = (int) (unitBytes - (position + from) % unitBytes);
           int piece = Math.min(bytes.length - from, toUnitEnd);
-          if (chance.chance(50)) {
+          if (random.chance(50)) {
             held.write(position + from, bytes, from, piece);
           }
           from += piece;

@@ -29,9 +29,9 @@ public final class SimLoop implements Loop {
   private long blockedUntilNanos;
   private long turns;
 
-  SimLoop(SimWorld world, SimNode.Life life, String name, boolean mayBlock) {
+  SimLoop(SimWorld world, SimNode.Life processRun, String name, boolean mayBlock) {
     this.world = world;
-    this.life = life;
+    this.life = processRun;
     this.name = name;
     this.mayBlock = mayBlock;
   }

@@ -20,8 +20,8 @@ public final class SimMedium {
   private long capacityBytes = ROOMY_BYTES;
   private int filesMax = Integer.MAX_VALUE;
 
-  SimMedium(SimRandomness chance) {
-    this.chance = chance;
+  SimMedium(SimRandomness random) {
+    this.chance = random;
   }
 
   /// Lets every operation from now on pass through a hook.

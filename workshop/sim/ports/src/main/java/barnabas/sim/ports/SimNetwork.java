@@ -24,9 +24,9 @@ public final class SimNetwork implements Network {
   private final Set<SimConnection> connections = new LinkedHashSet<>();
   private int nextPort = FIRST_FREE_PORT;
 
-  SimNetwork(SimWorld world, SimNode.Life life) {
+  SimNetwork(SimWorld world, SimNode.Life processRun) {
     this.world = world;
-    this.life = life;
+    this.life = processRun;
   }
 
   @Override
@@ -141,9 +141,9 @@ public final class SimNetwork implements Network {
     private int accepted;
 
     SimListener(
-        SimWires wires, SimNode.Life life, Address address, List<Loop> loops, Acceptor acceptor) {
+        SimWires wires, SimNode.Life processRun, Address address, List<Loop> loops, Acceptor acceptor) {
       this.wires = wires;
-      this.life = life;
+      this.life = processRun;
       this.address = address;
       this.loops = loops;
       this.acceptor = acceptor;

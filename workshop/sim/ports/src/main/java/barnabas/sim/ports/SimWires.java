@@ -87,9 +87,9 @@ public final class SimWires {
     listeners.values().remove(listener);
   }
 
-  void removeAll(SimNode.Life life) {
+  void removeAll(SimNode.Life processRun) {
     for (Iterator<SimNetwork.SimListener> all = listeners.values().iterator(); all.hasNext(); ) {
-      if (all.next().life() == life) {
+      if (all.next().life() == processRun) {
         all.remove();
       }
     }

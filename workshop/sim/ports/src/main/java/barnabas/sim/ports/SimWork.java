@@ -13,9 +13,9 @@ public final class SimWork implements Work {
   private final SimWorld world;
   private final SimNode.Life life;
 
-  SimWork(SimWorld world, SimNode.Life life) {
+  SimWork(SimWorld world, SimNode.Life processRun) {
     this.world = world;
-    this.life = life;
+    this.life = processRun;
   }
 
   @Override
