@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
-/// Ruins a broker for some minutes, from a seed: `MINUTES [SEED]`. Exit code 1 says that a promise
-/// was broken. `mutants MINUTES [WORDS]` takes away one defence after the other for at most so
-/// long.
+/// Runs chaos tests for some minutes, from a seed: `MINUTES [SEED]`. Exit code 1 means that a check
+/// failed. `mutants MINUTES [WORDS]` removes one safeguard after the other, and runs each mutant
+/// for at most that long.
 ///
-/// `-Dbarnabas.home` names the folder of the launcher, `-Dchaos.folder` where everything is kept
-/// (`-Dchaos.keep=true` also if all held), `-Dchaos.only` the kinds of story to play, `-Dchaos.nodes`
-/// the size of clusters, `-Dchaos.faults` parts of the names of their faults, `-Dchaos.story` how
-/// many seconds a story takes, `-Dchaos.rest` how many ms the broker is left alone on average,
-/// `-Dchaos.pause` how many ms a writer rests between bursts, `-Dchaos.earlier` the launcher of the
-/// release that upgrades begin with.
+/// `-Dbarnabas.home` is the launcher's folder. `-Dchaos.folder` holds data and logs, which
+/// `-Dchaos.keep=true` keeps even if all checks pass. `-Dchaos.only` selects the kinds of scenario,
+/// `-Dchaos.nodes` the cluster size, and `-Dchaos.faults` the cluster faults, by parts of their
+/// names. `-Dchaos.story` is a scenario's duration in seconds, `-Dchaos.rest` the average ms
+/// between faults, and `-Dchaos.pause` a producer's pause in ms between bursts. `-Dchaos.earlier`
+/// is the launcher of the release that upgrades start from.
 public final class Main {
   private Main() {}
 
@@ -63,13 +63,13 @@ public final class Main {
     Runtime.getRuntime().addShutdownHook(new Thread(campaign::leaveNothing));
     Violation violation = campaign.play();
     long seconds = (System.nanoTime() - begun) / 1_000_000_000;
-    System.out.printf("%,12d  seconds, of %.0f minutes wanted%n", seconds, minutes);
+    System.out.printf("%,12d  seconds, of %.0f minutes requested%n", seconds, minutes);
     campaign.figures().lines().forEach(System.out::println);
     errors(plan.folder());
     System.out.println(
         "clients: kafka-clients " + AppInfoParser.getVersion() + ", " + librdkafka());
     if (violation == null) {
-      System.out.println("lost 0, doubled 0: every promise held");
+      System.out.println("lost 0, duplicated 0: all checks passed");
       if (!Boolean.getBoolean("chaos.keep")) {
         campaign.clean();
       }
@@ -77,7 +77,7 @@ public final class Main {
     return violation == null;
   }
 
-  /// Lines at ERROR that the broker printed; to many a ruin they are the right answer.
+  /// Prints the brokers' ERROR lines. Many faults rightly cause them.
   private static void errors(Path folder) throws IOException {
     List<String> errors = new ArrayList<>();
     try (var logs = Files.newDirectoryStream(folder, "broker*.log")) {
@@ -87,7 +87,7 @@ public final class Main {
         }
       }
     }
-    System.out.printf("%,12d  lines at ERROR of the broker%n", errors.size());
+    System.out.printf("%,12d  ERROR lines in the brokers' logs%n", errors.size());
     errors.stream().limit(5).forEach(line -> System.out.println("              " + line));
   }
 

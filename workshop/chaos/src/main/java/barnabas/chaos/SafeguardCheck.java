@@ -15,11 +15,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the harness: plays stories with a broker that lacks one of its defences, until a promise
-/// is seen to be broken.
+/// Tests the chaos harness itself: runs scenarios against a broker with one safeguard removed,
+/// until a check fails.
 final class SafeguardCheck {
-  /// The defences of the simulator's list whose lack a real process can show, with the kind of
-  /// story that does.
+  /// The simulator's safeguards whose removal a real process can reveal, each with the kind of
+  /// scenario that does.
   private static final Map<String, Kind> SHOWN =
       new LinkedHashMap<>(
           Map.of(

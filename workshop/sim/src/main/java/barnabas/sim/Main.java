@@ -22,36 +22,35 @@ public final class Main {
   private static final int ALL_LINES = 1_000_000;
   private static final int SHRINK_PLAYS_MAX = 150;
 
-  /// So many seeds of a kind have to meet everything that has to happen now and then.
+  /// With this many seeds of one kind, every coverage point must be reached.
   private static final int SEEDS_THAT_MEET_ALL = 200;
 
   private static final String USAGE =
       """
-      usage: barnabas sim                 play a seed drawn from the clock
-             barnabas sim SEED            play a seed; a failing one is shrunk and told
-             barnabas sim SEED COUNT      play so many seeds from this one on
+      usage: barnabas sim                 run a random seed
+             barnabas sim SEED            run a seed; if it fails, print a minimized trace
+             barnabas sim SEED COUNT      run COUNT consecutive seeds
              barnabas sim --spread COUNT [SEED]
-                                          play so many seeds from all over their range, the first
-                                          one drawn from the clock or given
+                                          run COUNT seeds spread over their range, starting
+                                          at SEED or at a random one
              barnabas sim --transactions COUNT [SEED]
-                                          the same with seeds that have transactions:
-                                          those from 1000000000 on
+                                          the same with transactions: seeds from 1000000000
              barnabas sim --clusters COUNT [SEED]
-                                          the same with clusters: from 2000000000 on
+                                          the same with clusters: from 2000000000
              barnabas sim --hours COUNT [SEED]
                                           the same with clusters that run for hours, mostly
-                                          idle: from 3000000000 on
+                                          idle: from 3000000000
              barnabas sim --operations COUNT [SEED]
                                           the same with clusters that grow, move replicas and
-                                          are upgraded: from 4000000000 on
+                                          are upgraded: from 4000000000
              barnabas sim --security COUNT [SEED]
-                                          the same with clusters that have logins and ACLs:
-                                          from 5000000000 on
-             barnabas sim --told SEED     play a seed and tell all that happens and is logged
+                                          the same with clusters that have authentication and
+                                          ACLs: from 5000000000
+             barnabas sim --told SEED     run a seed and print every event and log line
              barnabas sim --mutants [WORDS [STARTS]]
-                                          take away one defence of the product after the other,
-                                          or those with these words, until a checker notices;
-                                          with STARTS, from seeds 0, 1000, 2000 ... on
+                                          remove each safeguard in turn, or those whose name
+                                          contains WORDS, and run seeds until a checker fails;
+                                          with STARTS, starting at seeds 0, 1000, 2000 ...
       """;
 
   private final PrintStream out;
@@ -123,17 +122,17 @@ public final class Main {
       explain(verdict);
       return 1;
     }
-    out.println("every promise held");
+    out.println("all checks passed");
     return 0;
   }
 
-  /// Tells a failing story in the shortest form that still fails.
+  /// Prints the shortest version of a scenario that still fails.
   private void explain(Verdict failed) {
     out.println("FAILED: " + failed.words());
     Scenario shortest = Shrink.of(failed, Build.SOUND, SHRINK_PLAYS_MAX);
     Verdict told = Run.play(shortest, Build.SOUND, LINES_MAX);
     out.printf(
-        "%nIt fails with %d of its %d acts too:%n",
+        "%nIt still fails with %d of its %d events:%n",
         shortest.acts().size(), failed.story().acts().size());
     shortest.words().forEach(out::println);
     out.println("\nIts last events:");
@@ -154,7 +153,7 @@ public final class Main {
     verdict.story().words().forEach(out::println);
     verdict.lines().forEach(out::println);
     out.printf("trace %016x%n", verdict.hash());
-    out.println(verdict.held() ? "every promise held" : "FAILED: " + verdict.words());
+    out.println(verdict.held() ? "all checks passed" : "FAILED: " + verdict.words());
     return verdict.held() ? 0 : 1;
   }
 
@@ -168,7 +167,7 @@ public final class Main {
     }
     int count = Integer.parseInt(arguments.getFirst());
     long from = arguments.size() == 1 ? drawn() : Long.parseLong(arguments.getLast());
-    out.printf("%d seeds from all over their range, drawn from %d%n", count, from);
+    out.printf("%d seeds spread over their range, derived from %d%n", count, from);
     return many(seeds.apply(from, count));
   }
 
@@ -185,11 +184,11 @@ public final class Main {
     for (Seeds range : Seeds.values()) {
       long scenarios = tally.stories(range);
       List<String> unmet = scenarios == 0 ? List.of() : tally.unmet(range);
-      unmet.forEach(each -> out.println("never happened: " + each));
+      unmet.forEach(each -> out.println("not covered: " + each));
       metAll &= unmet.isEmpty() || scenarios < SEEDS_THAT_MEET_ALL;
     }
     if (!tally.failed().isEmpty()) {
-      out.println("play one of them alone to have it shrunk and told: " + tally.failed());
+      out.println("run one of these seeds alone to get a minimized trace: " + tally.failed());
       return 1;
     }
     return metAll ? 0 : 1;

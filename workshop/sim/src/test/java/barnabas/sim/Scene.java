@@ -229,7 +229,7 @@ public final class Scene {
   /// The last that the broker said when it gave up; empty if it didn't.
   String lastWords() {
     return chronicle.lines().stream()
-        .filter(line -> line.contains(" gives up: "))
+        .filter(line -> line.contains(" exits: "))
         .reduce("", (_, last) -> last);
   }
 

@@ -162,7 +162,7 @@ public final class Administrator extends Life {
         tell(change);
       } else {
         stage.figures().refused(cause(e));
-        stage.witness().say(change + " is open: " + cause(e));
+        stage.witness().say(change + " has an unknown outcome: " + cause(e));
         unsure.add(change.topic());
         stage.witness().changed(new Change.Open(change.topic()));
       }

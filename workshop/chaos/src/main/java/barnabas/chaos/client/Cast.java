@@ -122,7 +122,7 @@ public final class Cast {
   /// Waits until all writes are acknowledged and all consumers have caught up, and stops the
   /// clients.
   public void drain() throws InterruptedException {
-    stage.witness().say("RUIN  ends; everybody comes to an end");
+    stage.witness().say("CHAOS ends; stopping all clients");
     readers.forEach(Player::settle);
     end(writers);
     List<String> names = stage.topics().stream().map(Stage.Topic::name).toList();
@@ -144,10 +144,10 @@ public final class Cast {
     players.forEach(Player::stop);
     for (Player player : players) {
       if (!player.join(DRAIN_TIMEOUT_MS)) {
-        throw new Violation("a healed broker serves", player.name() + " does not come to its end");
+        throw new Violation("a healed broker serves", player.name() + " did not stop");
       }
       if (writers.contains(player) && !player.done(Map.of())) {
-        throw new Violation("a healed broker serves", player.name() + " has open records");
+        throw new Violation("a healed broker serves", player.name() + " has unacknowledged records");
       }
     }
   }

@@ -69,7 +69,7 @@ public final class Health {
       throw new Violation("the other nodes go on", fault + ": " + e.getCause());
     }
     long ms = (System.nanoTime() - begunNanos) / 1_000_000;
-    stage.witness().ruin("each partition has taken a record after " + ms + " ms");
+    stage.witness().ruin("each partition accepted a record after " + ms + " ms");
     stage.figures().time("until a new producer has written to each partition, " + fault, ms);
   }
 
@@ -106,7 +106,7 @@ public final class Health {
         throw new Violation("a cluster heals by itself", String.join("; ", flaws));
       }
     }
-    stage.witness().ruin("the cluster is whole");
+    stage.witness().ruin("the cluster is healthy");
   }
 
   private List<String> flaws() throws InterruptedException {

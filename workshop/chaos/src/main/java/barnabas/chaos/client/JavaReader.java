@@ -62,7 +62,7 @@ public final class JavaReader extends Life {
     }
   }
 
-  /// Tells the witness of a record.
+  /// Reports a consumed record.
   ///
   /// @return its id
   static long read(Stage stage, String reader, ConsumerRecord<byte[], byte[]> record) {

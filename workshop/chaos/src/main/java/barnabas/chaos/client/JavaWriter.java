@@ -52,7 +52,7 @@ final class JavaWriter extends Life {
       boolean last = isStopping();
       producer.close(last || chance.nextInt(3) > 0 ? LAST_FLUSH : Duration.ZERO);
       if (!last) {
-        // Nobody waits for what an earlier life left open, even if no other one follows.
+        // Nobody waits for what an earlier instance left open, even if no other one follows.
         open = new AtomicLong();
       }
     }
@@ -88,7 +88,7 @@ final class JavaWriter extends Life {
       return true;
     }
     stage.figures().refused(refused == null ? new IllegalStateException("no place") : refused);
-    stage.witness().say("%s is open: %s".formatted(record, refused));
+    stage.witness().say("%s has an unknown outcome: %s".formatted(record, refused));
     return false;
   }
 

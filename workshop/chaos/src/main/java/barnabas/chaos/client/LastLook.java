@@ -193,11 +193,11 @@ public final class LastLook implements AutoCloseable {
           .get()
           .offset();
     } catch (ExecutionException e) {
-      throw new Violation(PROMISE, place + " takes no records: " + e.getCause());
+      throw new Violation(PROMISE, place + " accepts no records: " + e.getCause());
     }
   }
 
-  /// Deletes the story's topics and groups.
+  /// Deletes the scenario's topics and groups.
   public void tidy(Collection<String> groups, String ledger) throws InterruptedException {
     got(admin.deleteConsumerGroups(groups).all());
     got(admin.deleteTopics(List.of(ledger)).all());

@@ -115,7 +115,7 @@ public final class Ledger extends Life {
   private ConcurrentMap<Long, Long> place(TopicPartition partition) {
     ConcurrentMap<Long, Long> found = places.get(partition);
     if (found == null) {
-      throw new Violation(PROMISE, partition + " is none of " + topic);
+      throw new Violation(PROMISE, partition + " is not a partition of " + topic);
     }
     return found;
   }
@@ -145,7 +145,7 @@ public final class Ledger extends Life {
           read++;
           Long before = latest.put(record.key()[0] & 0xff, number(record));
           if (before != null && before >= number(record)) {
-            throw new Violation(PROMISE, "entry " + before + " lies before " + number(record));
+            throw new Violation(PROMISE, "entry " + before + " is stored before " + number(record));
           }
         }
       }

@@ -68,7 +68,7 @@ final class LibrdkafkaPlayer extends Life {
         stage.figures().count("clients of librdkafka that did not end in time");
       }
       if (!last) {
-        // Nobody waits for what an earlier life left open, even if no other one follows.
+        // Nobody waits for what an earlier instance left open, even if no other one follows.
         open = new ConcurrentHashMap<>();
       }
     } catch (IOException e) {
@@ -137,7 +137,7 @@ final class LibrdkafkaPlayer extends Life {
           stage.witness().broken(new Violation("bytes are kept", String.join(" ", words)));
       case "left", "closed" -> {}
       case "fatal" -> {
-        stage.figures().count("told to clients: fatal, by librdkafka");
+        stage.figures().count("client errors: fatal, in librdkafka");
         own.clear();
         stage.witness().say(session + ": " + String.join(" ", words));
       }

@@ -86,7 +86,7 @@ public final class TransactionHistory {
     for (Content content : last.values()) {
       for (String key : content.keys.values()) {
         if (!keys.add(key)) {
-          throw new Violation(ONCE, key + " is there twice");
+          throw new Violation(ONCE, key + " is stored twice");
         }
       }
     }
@@ -106,7 +106,7 @@ public final class TransactionHistory {
     last.forEach(
         (partition, content) -> {
           if (content.unstable > 0) {
-            throw new Violation(ENDS, content.unstable + " offsets are held up in " + partition);
+            throw new Violation(ENDS, content.unstable + " offsets are above the last stable offset in " + partition);
           }
         });
   }

@@ -52,11 +52,11 @@ public final class TransactionalPlayer extends Life {
 
   @Override
   void live(String session) {
-    // With a new id, only the timeout ends what the last life left open.
+    // With a new id, only the timeout ends what the last process left open.
     ids += chance.nextInt(4) == 0 ? 1 : 0;
     began = false;
     try (ClientProcess process = process(session)) {
-      // On a busy machine the start alone may take as long as a life.
+      // On a busy machine the start alone may take as long as a process lives.
       while (!began && !isSettling() && process.isAlive()) {
         Pause.ms(TICK_MS);
       }
@@ -88,7 +88,7 @@ public final class TransactionalPlayer extends Life {
       process.signal("CONT");
       await(process, lifeEndNanos(2_000, 6_000));
     } else if (draw == 2) {
-      ruin(session, "given a rival");
+      ruin(session, "duplicated with the same transactional id");
       long end = lifeEndNanos(4_000, 8_000);
       try (ClientProcess rival = process(session + "r")) {
         while (System.nanoTime() < end && !isSettling() && rival.isAlive()) {
@@ -140,7 +140,7 @@ public final class TransactionalPlayer extends Life {
         stage.figures().count("transactions committed: " + library + " " + role);
         recovered = isSettling();
       }
-      case "refused" -> stage.figures().count("told to clients: " + words[1]);
+      case "refused" -> stage.figures().count("client errors: " + words[1]);
       default -> {}
     }
   }

@@ -61,10 +61,10 @@ public final class Calamities {
   /// A topic fills the disk, and is then deleted.
   private void flood() throws IOException, InterruptedException {
     String topic = "flood-" + ++floods;
-    witness.ruin(topic + " takes all room");
+    witness.ruin(topic + " fills the disk");
     try (Flood flood = new Flood(wiretap.bootstrap(), topic)) {
       long records = flood.rise();
-      witness.ruin(topic + " has taken " + records + " records, and is deleted");
+      witness.ruin(topic + " has accepted " + records + " records, and is deleted");
       figures.count("times that a topic filled the disk and was deleted");
       flood.delete();
     }
@@ -83,14 +83,14 @@ public final class Calamities {
     killer.kill();
     for (String done : new Rot(data, chance).damageRebuildable(1 + chance.nextInt(4))) {
       witness.ruin(done);
-      figures.count("files damaged that can be made anew");
+      figures.count("rebuildable files damaged");
     }
     killer.serve();
   }
 
   /// The file system forgets what was not synced, and refuses everything until it is mounted again.
   private void cutPower(Ground.PoweredDisk disk) throws IOException, InterruptedException {
-    witness.ruin("the power goes");
+    witness.ruin("power cut");
     figures.count(POWER_CUTS);
     disk.cutPower();
     Pause.ms(chance.nextInt(3) == 0 ? chance.nextInt(2_000) : 0);
@@ -118,7 +118,7 @@ public final class Calamities {
   /// by itself once there is free space again.
   private void fill(Ground.SmallDisk disk) throws IOException, InterruptedException {
     int left = chance.nextInt(3) == 0 ? 0 : chance.nextInt(600_000);
-    witness.ruin("the disk is full but for " + left + " bytes");
+    witness.ruin("the disk is full except for " + left + " bytes");
     figures.count("times that the disk was full");
     long before = witness.batchesAcknowledged();
     boolean serves = true;
@@ -129,18 +129,18 @@ public final class Calamities {
         figures.count("kills, of them while the disk was full");
         killer.kill();
         serves = killer.serveOrRefuse();
-        figures.count("starts on a full disk, " + (serves ? "well" : "refused in one line"));
+        figures.count("starts on a full disk, " + (serves ? "succeeded" : "refused in one line"));
         Pause.ms(chance.nextInt(FULL_MS_MAX));
       }
     } finally {
       ballast.remove();
     }
     long meanwhile = witness.batchesAcknowledged() - before;
-    witness.ruin("there is room again; " + meanwhile + " batches were acknowledged meanwhile");
+    witness.ruin("disk space is freed; " + meanwhile + " batches were acknowledged meanwhile");
     long begunNanos = System.nanoTime();
     if (!serves) {
       killer.serve();
     }
-    killer.awaitAcknowledged("from room on the disk to the next acknowledged batch", begunNanos);
+    killer.awaitAcknowledged("from freeing disk space to the next acknowledged batch", begunNanos);
   }
 }

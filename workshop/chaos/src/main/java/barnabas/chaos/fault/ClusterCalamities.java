@@ -75,7 +75,7 @@ public final class ClusterCalamities {
     }
     all.removeIf(each -> Stream.of(words.split("\\|")).noneMatch(each.name()::contains));
     if (all.isEmpty()) {
-      throw new IllegalArgumentException("no fault that is possible here is called " + words);
+      throw new IllegalArgumentException("no available fault matches " + words);
     }
     return all;
   }

@@ -60,7 +60,7 @@ final class Flood implements AutoCloseable {
       try {
         var _ = producer.send(new ProducerRecord<>(topic, new byte[RECORD_BYTES])).get();
         if (++taken > RECORDS_MAX) {
-          throw new IllegalStateException("the disk has more room than was meant");
+          throw new IllegalStateException("the disk has more free space than intended");
         }
       } catch (ExecutionException full) {
         if (full.getCause() instanceof TimeoutException

@@ -184,7 +184,7 @@ public final class BrokerProcess implements AutoCloseable {
       return process.exitValue();
     }
     kill();
-    throw new Violation("SIGTERM ends it", "it was still there after a minute");
+    throw new Violation("SIGTERM ends it", "it was still running after a minute");
   }
 
   /// SIGSTOP: it gets no time until [#resume].

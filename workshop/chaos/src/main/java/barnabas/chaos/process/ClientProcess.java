@@ -105,7 +105,7 @@ public final class ClientProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /// Ends its input, which is the sign to end, and waits until all that it printed was heard.
+  /// Closes its input, which tells it to exit, and waits until all its output has been read.
   ///
   /// @return whether it ended in time
   public boolean end(long timeoutMs) throws InterruptedException {
@@ -123,7 +123,7 @@ public final class ClientProcess implements AutoCloseable {
     return ended;
   }
 
-  /// SIGKILL; what it had printed is still heard. By its handle, since [Process#destroyForcibly]
+  /// SIGKILL; what it had printed is still read. By its handle, since [Process#destroyForcibly]
   /// closes the streams too.
   @Override
   public void close() {

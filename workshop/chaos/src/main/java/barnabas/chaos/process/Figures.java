@@ -39,7 +39,7 @@ public final class Figures {
     boolean stated = refused instanceof KafkaException;
     StackTraceElement[] trace = refused.getStackTrace();
     String place = stated || trace.length == 0 ? "" : " at " + trace[0];
-    count("told to clients: " + refused.getClass().getSimpleName() + place);
+    count("client errors: " + refused.getClass().getSimpleName() + place);
   }
 
   /// The middle one of the times, or a guess if none was taken.

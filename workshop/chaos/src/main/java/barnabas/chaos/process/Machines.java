@@ -156,7 +156,7 @@ public final class Machines implements AutoCloseable {
         .findAny()
         .orElseThrow(
             () ->
-                new Violation("a removed node is gone", "the cluster still counts on node " + id));
+                new Violation("a removed node is gone", "the cluster still refers to node " + id));
   }
 
   /// Null if the nodes share this process's network and disk.

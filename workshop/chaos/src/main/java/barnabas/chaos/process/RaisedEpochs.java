@@ -48,7 +48,7 @@ final class RaisedEpochs implements Checker {
         && exchange.request() instanceof ProduceRequest produce) {
       List<Sent> batches = batches(exchange.client(), produce);
       if (batches.stream().anyMatch(this::isSentAnew)) {
-        figures.count("batches that librdkafka sends anew under a higher epoch");
+        figures.count("batches that librdkafka resent with a higher epoch");
         topics.mayRepeat(exchange.client());
       }
       unanswered.put(request, batches);

@@ -52,10 +52,10 @@ public record Stage(
 
   public void await(String what, Condition condition) throws InterruptedException {
     long deadline = System.nanoTime() + AWAIT_TIMEOUT_MS * 1_000_000;
-    witness.say("RUIN  waits until " + what);
+    witness.say("CHAOS waits until " + what);
     while (witness.violation() == null && !condition.holds()) {
       if (System.nanoTime() > deadline) {
-        throw new Violation("a healed broker serves", "not in two minutes: " + what);
+        throw new Violation("a healed broker serves", "timed out after two minutes waiting until " + what);
       }
       Pause.ms(200);
     }

@@ -54,7 +54,7 @@ public final class Wiretap implements AutoCloseable {
         Thread.ofVirtual().start(() -> connect(client, broker));
       } catch (IOException e) {
         if (!server.isClosed()) {
-          witness.say("the wiretap can't accept: " + e);
+          witness.say("the proxy can't accept: " + e);
         }
       }
     }

@@ -55,7 +55,7 @@ public final class Witness implements AutoCloseable {
     this.schedule = schedule;
   }
 
-  /// The story has a cluster.
+  /// The scenario has a cluster.
   public synchronized void replicated() {
     topics.replicate();
   }
@@ -141,7 +141,7 @@ public final class Witness implements AutoCloseable {
   }
 
   public synchronized void ended(Inventory inventory) {
-    tell(() -> "the last look", history -> history.ended(inventory));
+    tell(() -> "the final snapshot", history -> history.ended(inventory));
   }
 
   public synchronized void restarted(String how, Inventory before, Inventory after) {
@@ -155,7 +155,7 @@ public final class Witness implements AutoCloseable {
 
   /// Logs a fault, in the campaign's schedule too.
   public synchronized void ruin(String words) {
-    say("RUIN  " + words);
+    say("CHAOS " + words);
     schedule.println(tail.getLast());
   }
 
@@ -163,7 +163,7 @@ public final class Witness implements AutoCloseable {
   public synchronized void broken(Violation found) {
     if (violation == null) {
       violation = found;
-      note("BROKEN: " + found.getMessage());
+      note("VIOLATION: " + found.getMessage());
     }
   }
 

@@ -87,7 +87,7 @@ public record DamageScenario(
   private void rebuildable(Rot rot, Inventory before) throws IOException, InterruptedException {
     List<String> done = rot.damageRebuildable(1 + chance.nextInt(5));
     done.forEach(stage.witness()::ruin);
-    stage.figures().count("files damaged that can be made anew", done.size());
+    stage.figures().count("rebuildable files damaged", done.size());
     killer.serve();
     requireAsBefore(before);
   }
@@ -140,7 +140,7 @@ public record DamageScenario(
     }
   }
 
-  /// A segment of one of the story's partitions.
+  /// A segment of one of the scenario's partitions.
   private record Segment(Path file, TopicPartition place, long base) {
     /// Where the next segment begins.
     long end(List<Path> all, long partitionEnd) {
@@ -202,7 +202,7 @@ public record DamageScenario(
         throw new Violation("the rest stays readable", place + " " + offset + " can't be read");
       }
       if (!survey.values().containsKey(offset) && !survey.refused().contains(offset)) {
-        throw new Violation("damage is reported", place + " " + offset + " is passed over");
+        throw new Violation("damage is reported", place + " " + offset + " is skipped silently");
       }
     }
     stage.figures().count("offsets refused for damage", survey.refused().size());
@@ -213,7 +213,7 @@ public record DamageScenario(
   private void append(TopicPartition place, long end) throws InterruptedException {
     long offset = look.append(place);
     if (offset < end) {
-      throw new Violation("no offset is given twice", place + " gives " + offset + " anew");
+      throw new Violation("no offset is given twice", place + " assigns offset " + offset + " again");
     }
   }
 }

@@ -38,7 +38,7 @@ public record KillScenario(
   }
 
   private void lastLook() throws IOException, InterruptedException {
-    stage.witness().say("RUIN  the last look");
+    stage.witness().say("CHAOS reads the final state");
     Inventory before = look.take(cast.groups());
     stage.witness().ended(before);
     cast.ledger().audit();

@@ -21,7 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /// Reads replica assignments and voters through the Java admin client. Nodes learn of a change at
 /// different times, so each check waits for its condition.
 public record Placement(Stage stage, Admin admin, Health health) {
-  /// Of the topics that the players write to.
+  /// The replicas of the workload topics.
   Map<TopicPartition, List<Integer>> replicas() throws InterruptedException {
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
     for (TopicDescription topic :
@@ -39,7 +39,7 @@ public record Placement(Stage stage, Admin admin, Health health) {
     return partition.replicas().stream().map(Node::id).toList();
   }
 
-  /// Whether a replica of the players' topics is on its way to another node.
+  /// Whether a replica of the workload topics is on its way to another node.
   boolean isMoving() throws InterruptedException {
     return LastLook.got(admin.listPartitionReassignments().reassignments()).keySet().stream()
         .anyMatch(each -> topics().contains(each.topic()));

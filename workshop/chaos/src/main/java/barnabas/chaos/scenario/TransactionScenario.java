@@ -112,7 +112,7 @@ public final class TransactionScenario implements Scenario {
           new NewTopic(topic.name(), topic.partitions(), stage.replicas()).configs(topic.configs());
       LastLook.got(look.admin().createTopics(List.of(made)).all());
     }
-    // The names, and so the transactional ids, are the same in each story: they grow old too.
+    // The names, and so the transactional ids, are the same in each scenario, so they age too.
     for (Library library : Library.values()) {
       String name = library.name().toLowerCase(Locale.ROOT);
       writers.add(player(name + "-w0", library, Role.WRITER));
@@ -170,7 +170,7 @@ public final class TransactionScenario implements Scenario {
     players.forEach(Player::stop);
     for (Player player : players) {
       if (!player.join(END_TIMEOUT_MS)) {
-        throw new Violation("a healed broker serves", player.name() + " does not come to its end");
+        throw new Violation("a healed broker serves", player.name() + " did not stop");
       }
     }
   }

@@ -53,10 +53,10 @@ public final class AcknowledgedIsReadable implements Checker {
   private Inventory.Content partition(Inventory inventory, TopicPartition name) {
     Inventory.Content found = inventory.partition(name);
     if (found == null) {
-      throw new Violation(PROMISE, name + " is gone with all that it held");
+      throw new Violation(PROMISE, name + " is missing, with all of its records");
     }
     if (found.start() > topics.of(name.topic()).startMax(name.partition())) {
-      throw new Violation(PROMISE, name + " begins at " + found.start() + ", unasked");
+      throw new Violation(PROMISE, name + " starts at offset " + found.start() + ", but no deletion was requested");
     }
     return found;
   }
@@ -75,7 +75,7 @@ public final class AcknowledgedIsReadable implements Checker {
   private static void checkAnywhere(
       TopicPartition name, Inventory.Content found, Set<Long> expected) {
     if (found.start() == 0 && !found.values().values().containsAll(expected)) {
-      throw new Violation(PROMISE, name + " lacks some of " + expected + ", acknowledged");
+      throw new Violation(PROMISE, name + " lacks some of the acknowledged records " + expected);
     }
   }
 }

@@ -23,7 +23,7 @@ public final class AnswersInOrder implements Checker {
     if (expected == null || expected != correlationId) {
       throw new Violation(
           PROMISE,
-          "connection %d brings an answer to %d when %s was due"
+          "connection %d got a response to request %d, expected %s"
               .formatted(connection, correlationId, expected));
     }
   }

@@ -108,7 +108,7 @@ public final class CompactionKeeps implements Checker {
     if (there != null || !mayGo) {
       throw new Violation(
           PROMISE,
-          "the last record of key %d in %s is %s, and there is %s"
+          "the last record of key %d in %s should be %s, but found %s"
               .formatted(key, name, last, there == null ? "none" : there));
     }
   }

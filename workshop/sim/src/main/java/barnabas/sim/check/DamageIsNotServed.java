@@ -35,7 +35,7 @@ public final class DamageIsNotServed implements Checker {
         if (!batch.crcIsValid()) {
           throw new Violation(
               PROMISE,
-              "%s-%d gives a damaged batch at %d"
+              "%s-%d returned a corrupt batch at offset %d"
                   .formatted(topic, answer.partitionIndex(), batch.baseOffset()));
         }
       }
@@ -47,7 +47,7 @@ public final class DamageIsNotServed implements Checker {
       if (!behind && !topics.of(topic).isRotten(answer.partitionIndex(), asked)) {
         throw new Violation(
             PROMISE,
-            "%s-%d refuses %d, which nothing has damaged"
+            "%s-%d reports offset %d as corrupt, but it was not corrupted"
                 .formatted(topic, answer.partitionIndex(), asked));
       }
     }

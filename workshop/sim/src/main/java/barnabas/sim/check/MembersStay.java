@@ -32,7 +32,7 @@ public final class MembersStay implements Checker {
     if (isUnknown && silentMs >= 0) {
       throw new Violation(
           PROMISE,
-          "group %s no longer knows %s, who was in it %d ms ago and may be silent for %d"
+          "group %s dropped %s, which was a member %d ms ago and has a timeout of %d ms"
               .formatted(group, member, silentMs, presence.patienceMs(member)));
     }
   }

@@ -36,14 +36,14 @@ public final class MetadataIsKept implements Checker {
 
   private static void check(String name, Expected expected, Inventory.@Nullable Topic found) {
     if (expected.deleted) {
-      require(found == null, name + " was deleted and is there");
+      require(found == null, name + " was deleted but still exists");
       return;
     }
     if (!expected.exists) {
       return;
     }
     if (found == null) {
-      throw new Violation(PROMISE, name + " was made and is gone");
+      throw new Violation(PROMISE, name + " was created but is missing");
     }
     int count = found.partitions().size();
     require(count == expected.partitions, "%s has %d partitions".formatted(name, count));

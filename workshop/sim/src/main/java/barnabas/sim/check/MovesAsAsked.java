@@ -46,7 +46,7 @@ public final class MovesAsAsked {
             ? known.stream().anyMatch(is.replicas()::containsAll)
             : known.contains(Set.copyOf(is.replicas()));
     if (!whole) {
-      throw new Violation(PROMISE, "%s was %s, and nobody asked for %s".formatted(name, was, is));
+      throw new Violation(PROMISE, "%s was %s, and changed without a request to %s".formatted(name, was, is));
     }
     boolean shrunk = !is.replicas().containsAll(was.replicas());
     // One image may show the end of a move and then the growth of an internal topic.
@@ -61,7 +61,7 @@ public final class MovesAsAsked {
         && is.adding().stream()
             .anyMatch(id -> is.original().contains(id) && !was.original().contains(id))) {
       throw new Violation(
-          PROMISE, "%s was %s, and has left for empty replicas: %s".formatted(name, was, is));
+          PROMISE, "%s was %s, and has moved to empty replicas: %s".formatted(name, was, is));
     }
     if (shrunk && hasCompleteReplica(was) && !hasCompleteReplica(is)) {
       throw new Violation(

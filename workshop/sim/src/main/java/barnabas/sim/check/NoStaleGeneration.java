@@ -57,7 +57,7 @@ public final class NoStaleGeneration implements Checker {
           if (formed < exchange.sentNanos()) {
             throw new Violation(
                 PROMISE,
-                "group %s takes a commit of %s in generation %d, after %d had begun"
+                "group %s accepted a commit of %s in generation %d, after %d had begun"
                     .formatted(request.groupId(), request.memberId(), generation, later));
           }
         });

@@ -15,7 +15,7 @@ public final class OneLeader {
     String known = leaders.computeIfAbsent(what, _ -> new HashMap<>()).putIfAbsent(epoch, process);
     if (known != null && !known.equals(process)) {
       throw new Violation(
-          PROMISE, "%s and %s lead %s in %d".formatted(known, process, what, epoch));
+          PROMISE, "both %s and %s lead %s in epoch %d".formatted(known, process, what, epoch));
     }
   }
 }

@@ -32,7 +32,7 @@ public final class OneValuePerOffset implements Checker {
   @Override
   public void ended(Inventory inventory) {
     inventory.forEachValue(
-        (partition, offset, id) -> check("the last look", partition, offset, id));
+        (partition, offset, id) -> check("the final snapshot", partition, offset, id));
   }
 
   private void check(String who, TopicPartition partition, long offset, long id) {

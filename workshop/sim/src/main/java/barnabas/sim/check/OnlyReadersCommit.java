@@ -40,7 +40,7 @@ public final class OnlyReadersCommit implements Checker {
     if (other != null) {
       throw new Violation(
           PROMISE,
-          "group %s takes a commit of %s by %s at epoch %d, while %s reads it"
+          "group %s accepted a commit of %s by %s at epoch %d, while %s reads it"
               .formatted(
                   request.groupId(),
                   partition,

@@ -41,7 +41,7 @@ public final class SumsAreConserved implements Checker {
           if (sum != (offset < committed ? CENTS : 0)) {
             throw new Violation(
                 PROMISE,
-                "group %s is at %d of %s, and has made %d cents of record %d at %d"
+                "group %s committed %d of %s, but outputs have %d cents for record %d at %d"
                     .formatted(group, committed, partition, sum, id, offset));
           }
         });

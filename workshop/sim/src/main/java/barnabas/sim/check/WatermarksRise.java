@@ -41,7 +41,7 @@ public final class WatermarksRise implements Checker {
           topic + "-" + answer.partitionIndex() + (topics.replicated() ? " in epoch " + epoch : "");
       check("the high watermark", ends, exchange, name, answer.highWatermark());
       check("the last stable offset", stables, exchange, name, answer.lastStableOffset());
-      check("the start", starts, exchange, name, answer.logStartOffset());
+      check("the log start offset", starts, exchange, name, answer.logStartOffset());
     }
   }
 
@@ -67,7 +67,7 @@ public final class WatermarksRise implements Checker {
     if (before != null && before.getValue() > offset) {
       throw new Violation(
           PROMISE,
-          "%s of %s is %d for %s, and was %d before it asked"
+          "%s of %s is %d for %s, but was %d before its request"
               .formatted(what, name, offset, exchange.client(), before.getValue()));
     }
     if (known.isEmpty() || known.lastEntry().getValue() < offset) {

@@ -323,7 +323,7 @@ public final class BrokerMachine {
 
   /// The process ends itself, as it does where it can't go on.
   private void failed(int processRun, String reason) {
-    chronicle.say(() -> machine.name() + " gives up: " + reason);
+    chronicle.say(() -> machine.name() + " exits: " + reason);
     if (mustRefuse != null) {
       machine.world().count("start refused: " + mustRefuse);
     }

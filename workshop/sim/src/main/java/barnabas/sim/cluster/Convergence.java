@@ -109,7 +109,7 @@ public final class Convergence {
   }
 
   private String lag(QuorumStatus.Member voter) {
-    return voter.endIndex() < insight.quorum().commitIndex() ? "a voter is behind: " + voter : "";
+    return voter.endIndex() < insight.quorum().commitIndex() ? "a voter lags: " + voter : "";
   }
 
   private String lag(PartitionId id) {

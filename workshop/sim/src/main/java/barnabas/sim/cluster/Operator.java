@@ -47,7 +47,7 @@ public final class Operator {
                 command,
                 TIMEOUT_MS,
                 answer -> {
-                  chronicle.say(() -> "the operator hears " + answer + " of " + command);
+                  chronicle.say(() -> "the operator receives " + answer + " of " + command);
                   listener.accept(answer);
                 }));
   }
@@ -104,7 +104,7 @@ public final class Operator {
 
   private Consumer<@Nullable Refusal> counting(Sometimes success) {
     return refusal -> {
-      chronicle.say(() -> "the operator hears: " + (refusal == null ? success.words() : refusal));
+      chronicle.say(() -> "the operator receives: " + (refusal == null ? success.words() : refusal));
       if (refusal == null) {
         world.count(success.words());
       }

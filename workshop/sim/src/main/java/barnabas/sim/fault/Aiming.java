@@ -58,7 +58,7 @@ public final class Aiming {
       return;
     }
     armed.remove(due);
-    world.count("a fault comes at " + moment);
+    world.count("fault triggered by " + moment);
     if (due.fault() instanceof Event.CutPowerMidway || due.fault() instanceof Event.KillMidway) {
       fire(due, nodeId);
     } else {

@@ -58,7 +58,7 @@ final class Rotting {
   /// Damages what a broker stores, if it has served since it was damaged last.
   void befall(Event.Rot fault, BrokerMachine broker) {
     if (Integer.valueOf(broker.starts()).equals(startsBefore.get(broker))) {
-      chronicle.say(() -> "nothing rots: " + broker.machine().name() + " has not served since");
+      chronicle.say(() -> "no corruption injected: " + broker.machine().name() + " has not served since the last one");
       return;
     }
     startsBefore.put(broker, broker.starts());
@@ -151,7 +151,7 @@ final class Rotting {
     repairs.in(
         ms,
         () -> {
-          chronicle.say(() -> path + " is put right");
+          chronicle.say(() -> path + " is restored");
           rot.flip(path, position, bit);
           broker.mayServe();
         });

@@ -68,7 +68,7 @@ final class Swapping {
     Image own = medium.image();
     medium.become(other);
     if (refused) {
-      broker.mustRefuse("a disk of another day");
+      broker.mustRefuse("an outdated disk");
     }
     repairs.in(
         ms,

@@ -102,7 +102,7 @@ final class CoincidenceGenerator extends EventGenerator {
 
   /// Group members die while the broker is down.
   private void membersDieWithIt(int broker, long atMs) {
-    // Late in the story nobody comes or goes any more who would have the others notice.
+    // Late in the scenario, no other join or leave triggers a rebalance.
     long endMs = chance.chance(50) ? safetyMs - 1 - chance.nextInt(5_000) : atMs;
     for (int group : groups(broker)) {
       add(endMs - 20_000, new Event.Join(group));

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 ///
 /// It has its own random source, so that it does not affect the rest of the scenario.
 final class GroupProtocolGenerator {
-  /// Shorter than any session and any rebalance timeout that is drawn.
+  /// Shorter than any session and any rebalance timeout that is generated.
   private static final int HANDOVER_MS_SPAN = 4_000;
 
   private final SimRandomness chance;

@@ -72,7 +72,7 @@ final class TransactionGenerator extends EventGenerator {
     }
   }
 
-  /// @param forgets whether idle producers and transactional ids expire within the story
+  /// @param forgets whether idle producers and transactional ids expire within the scenario
   private void keys(SortedMap<String, String> keys, boolean forgets) {
     keys.put("log.retention.ms", "-1");
     keys.put("offsets.topic.num.partitions", "" + (1 + chance.nextInt(2)));

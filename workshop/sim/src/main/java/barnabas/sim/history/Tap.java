@@ -192,7 +192,7 @@ public final class Tap implements Network {
 
     private void sent(Payload payload) {
       if (!(payload instanceof Payload.Memory memory)) {
-        throw new IllegalStateException("a client sends memory");
+        throw new IllegalStateException("a client can only send in-memory payloads");
       }
       leaving.take(memory.bytes().duplicate());
       for (ByteBuffer frame; (frame = leaving.next()) != null; ) {

@@ -64,10 +64,10 @@ public final class Words {
       case SyncGroupResponse r -> code(r.errorCode());
       case HeartbeatResponse r -> code(r.errorCode());
       case ConsumerGroupHeartbeatRequest r ->
-          "%s epoch %d member %s reads %s"
+          "%s epoch %d member %s owns %s"
               .formatted(r.groupId(), r.memberEpoch(), r.memberId(), r.topicPartitions());
       case ConsumerGroupHeartbeatResponse r ->
-          "%s epoch %d is to read %s"
+          "%s epoch %d is assigned %s"
               .formatted(code(r.errorCode()), r.memberEpoch(), r.assignment());
       case OffsetCommitRequest request -> of(request);
       case OffsetCommitResponse response -> of(response);
@@ -148,6 +148,6 @@ public final class Words {
 
   private static String code(short number) {
     ErrorCode code = ErrorCode.of(number);
-    return code == ErrorCode.NONE ? "well" : code.toString();
+    return code == ErrorCode.NONE ? "ok" : code.toString();
   }
 }

@@ -66,7 +66,7 @@ final class MutantBuild extends ClassLoader {
     return new Notice(seeds.length, -1, null);
   }
 
-  /// A seed that fails with all defences in place proves nothing.
+  /// A seed that fails with all safeguards in place proves nothing.
   private static boolean holdsUnbroken(long seed) {
     return HOLDS.computeIfAbsent(seed, _ -> Player.brokenPromise(seed, "") == null);
   }

@@ -48,7 +48,7 @@ public record Mutation(String in, String method, @Nullable String callee, @Nulla
     return "barnabas." + in;
   }
 
-  /// The class without the defence.
+  /// The class without the safeguard.
   public byte[] switchOff(byte[] classFile) {
     ClassModel sound = ClassFile.of().parse(classFile);
     int[] changed = {0};

@@ -29,7 +29,7 @@ public record Safeguard(
     return new Safeguard(words, true, List.of(), paths, 0);
   }
 
-  /// The same for the stories of another range of seeds.
+  /// The same for the scenarios of another range of seeds.
   Safeguard in(Seeds range) {
     return new Safeguard(
         range.name().toLowerCase(Locale.ROOT) + ": " + words, few, off, unsynced, range.first());

@@ -134,7 +134,7 @@ final class Drills {
         });
     meanwhile.run();
     if (!world.runUntil(() -> !answers.isEmpty(), thenMs)) {
-      throw new Violation(NEAR, "node %d lets a fetch wait: %s".formatted(broker.id(), state()));
+      throw new Violation(NEAR, "node %d did not answer a fetch in time: %s".formatted(broker.id(), state()));
     }
     return answers.getFirst().responses().getFirst().partitions().getFirst();
   }
@@ -178,7 +178,7 @@ final class Drills {
     Operation.Rate rate =
         world.chance().chance(50) ? Operation.Rate.LEADER : Operation.Rate.FOLLOWER;
     convergence.await(
-        THROTTLES, () -> throttling.set(name.topic(), rate, 1) ? "" : "it is not set");
+        THROTTLES, () -> throttling.set(name.topic(), rate, 1) ? "" : "the throttle is not set");
     boolean starves = !target.equals(before) && segments() > 3;
     client.reassign(name, target);
     for (int left = 4; left > 0; left--) {
@@ -193,7 +193,7 @@ final class Drills {
       world.count(Sometimes.MOVE_THROTTLED.words());
       world.runFor(world.chance().chance(3) ? 2 * HOUR_MS : 0);
     }
-    convergence.await(THROTTLES, () -> throttling.lift(rate) ? "" : "it is not lifted");
+    convergence.await(THROTTLES, () -> throttling.lift(rate) ? "" : "the throttle is not removed");
   }
 
   /// Of the leader's log. A throttle lets a first read pass, which ends with its segment at the

@@ -92,11 +92,11 @@ final class MoveClient extends Client {
   }
 
   private void directoryAnswered(@Nullable ResponseMessage answer) {
-    stage.chronicle().say(() -> "the operator hears " + answer);
+    stage.chronicle().say(() -> "the operator receives " + answer);
     if (answer instanceof AlterReplicaLogDirsResponse moved
         && moved.results().getFirst().partitions().getFirst().errorCode() == 0) {
       if (!Oversight.isFinalized(insight.image())) {
-        throw new Violation(Oversight.PROMISE, "a directory is changed before it is raised");
+        throw new Violation(Oversight.PROMISE, "a directory move was accepted before the level was raised");
       }
       stage.world().count(Sometimes.DIRECTORY_ACCEPTED.words());
     }
@@ -146,7 +146,7 @@ final class MoveClient extends Client {
   }
 
   private void answered(Move move, boolean wasMoving, ErrorCode code) {
-    stage.chronicle().say(() -> "the operator hears " + code + " of " + move);
+    stage.chronicle().say(() -> "the operator receives " + code + " of " + move);
     if (code == ErrorCode.NONE) {
       checker.accepted(move.name, move.target);
       Sometimes begun = wasMoving ? Sometimes.MOVE_REDIRECTED : Sometimes.MOVE_ACCEPTED;

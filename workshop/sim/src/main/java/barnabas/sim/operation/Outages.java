@@ -17,7 +17,7 @@ import java.util.Objects;
 public final class Outages {
   private static final String PROMISE = "writes go on without one node";
 
-  /// The largest `replica.lag.time.max.ms` of any story.
+  /// The largest `replica.lag.time.max.ms` of any scenario.
   public static final long LAG_MS_MAX = 10_000;
 
   public static final long OUTAGE_MS = 30_000;
@@ -108,7 +108,7 @@ public final class Outages {
       int index = probe.waiting().first();
       throw new Violation(
           PROMISE,
-          "%s-%d takes none for %d ms %s: %s"
+          "%s-%d accepted no write for %d ms %s: %s"
               .formatted(topic, index, ms, when, partitions().get(index)));
     }
   }

@@ -72,7 +72,7 @@ final class Oversight {
 
   private void raised(ClusterImage before) {
     if (!levelAsked && insight.nodes().size() > 1) {
-      throw new Violation(PROMISE, "nobody has asked");
+      throw new Violation(PROMISE, "the level was raised without a request");
     }
     for (BrokerMachine node : insight.nodes()) {
       boolean known =
@@ -123,7 +123,7 @@ final class Oversight {
       moves.accepted(name, null);
     }
     if (is.move() != null && !isFinalized(insight.image())) {
-      throw new Violation(PROMISE, name + " moves before it is raised: " + is);
+      throw new Violation(PROMISE, name + " moves before the level is raised: " + is);
     }
     moves.changed(name, was, is);
     if (!internal) {

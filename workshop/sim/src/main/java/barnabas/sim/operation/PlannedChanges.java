@@ -44,7 +44,7 @@ public final class PlannedChanges {
     this.topic = topic;
   }
 
-  /// @param writerNumber one that no writer of the story has
+  /// @param writerNumber one that no writer of the scenario has
   public void run(int writerNumber) {
     PartitionState state = Objects.requireNonNull(insight.partition(topic, 0));
     BrokerMachine leader = insight.node(state.leader());

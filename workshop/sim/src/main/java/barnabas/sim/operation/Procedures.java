@@ -34,7 +34,7 @@ final class Procedures {
     this.resizing = resizing;
   }
 
-  /// Each includes what it depends on, so that a story can be told without some of them.
+  /// Each procedure includes its prerequisites, so that a scenario can run with some removed.
   void add(Operation.Procedure procedure) {
     if (steps.isEmpty()) {
       director.soon(this::proceed);

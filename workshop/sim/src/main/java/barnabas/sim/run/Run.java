@@ -188,8 +188,8 @@ public final class Run {
     } else if (way == 1) {
       world.count("all disks swapped for older ones");
       cluster.restartOn(copies);
-      awaitStart("a start on disks of an earlier day");
-      history.restarted("disks of an earlier day", before, inventory());
+      awaitStart("a start on older disks");
+      history.restarted("older disks", before, inventory());
     }
   }
 
@@ -222,7 +222,7 @@ public final class Run {
     cast.groups().forEach(group -> history.caughtUp(group.shape().name(), group.shape().topics()));
     var overdue = lines.overdue(world.nanos(), ANSWER_NANOS_MAX);
     if (!overdue.isEmpty()) {
-      throw new Violation(LIVENESS, "not answered: " + overdue);
+      throw new Violation(LIVENESS, "unanswered requests: " + overdue);
     }
   }
 
@@ -296,7 +296,7 @@ public final class Run {
   private void await(long ms, BooleanSupplier condition, Supplier<String> words) {
     for (long leftMs = ms; !condition.getAsBoolean(); leftMs -= LOOK_MS) {
       if (leftMs <= 0) {
-        throw new Violation(LIVENESS, "not within %d s: %s".formatted(ms / 1000, words.get()));
+        throw new Violation(LIVENESS, "timed out after %d s waiting for: %s".formatted(ms / 1000, words.get()));
       }
       world.runFor(LOOK_MS);
     }

@@ -30,7 +30,7 @@ public final class Shrink {
   public static Scenario of(Verdict failed, Build build, int playsMax) {
     String promise = failed.promise();
     if (promise == null) {
-      throw new IllegalArgumentException("a story that holds is not shrunk");
+      throw new IllegalArgumentException("cannot shrink a scenario that passes");
     }
     Shrink shrink = new Shrink(failed.story(), build, promise, playsMax);
     shrink.leaveOutTheEnd(failed.simulatedMs());

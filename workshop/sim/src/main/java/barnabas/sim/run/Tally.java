@@ -62,7 +62,7 @@ public final class Tally {
                 sum(Verdict::batchesAcknowledged),
                 sum(Verdict::recordsRead)));
     lines.add(
-        "%d events, %d faults; %d processes ended: %d power cuts, the others killed"
+        "%d events, %d faults; %d processes ended (%d by power cuts, the rest killed)"
             .formatted(
                 sum(Verdict::events),
                 sum(Verdict::faults),

@@ -172,7 +172,7 @@ public final class StockConsumer {
           }
           position.validatedEpoch = leader.epoch();
           if (answer.endOffset() < position.offset) {
-            lost(position, "is behind the end of its epoch, " + answer.endOffset());
+            lost(position, "is past the end of its epoch, " + answer.endOffset());
             position.seek(Math.max(answer.endOffset(), Position.UNKNOWN));
           }
           resume(position);

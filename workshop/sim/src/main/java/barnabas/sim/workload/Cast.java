@@ -62,7 +62,7 @@ public final class Cast {
 
   /// Passes an action to its client.
   public void act(Event.Deed action) {
-    stage.chronicle().say(() -> "deed " + action);
+    stage.chronicle().say(() -> "ACTION " + action);
     switch (action) {
       case Event.Write write -> writers.get(write.writer()).write(write);
       case Event.RestartWriter(int writer) -> writers.get(writer).restart();

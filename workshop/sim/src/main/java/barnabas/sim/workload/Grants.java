@@ -125,7 +125,7 @@ final class Grants {
     return new Acl(pattern, principal, Acl.ANY_HOST, Operation.DESCRIBE, Permission.ALLOW);
   }
 
-  /// @param lives of all machines at that moment
+  /// @param lives the number of process runs of each machine at that moment
   private record Acknowledged(int nodeId, List<Integer> lives) {}
 
   /// An ACL that is asked for once, so that no late copy can bring it back.

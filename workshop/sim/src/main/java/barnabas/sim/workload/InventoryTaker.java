@@ -170,7 +170,7 @@ public final class InventoryTaker {
       }
       rest(broker.host(), 0, listed.errorCode());
     }
-    throw new Violation(PROMISE, broker + " tells no groups");
+    throw new Violation(PROMISE, broker + " does not list its groups");
   }
 
   private Inventory.Topic topic(String name, MetadataResponse.MetadataResponseTopic topic) {
@@ -216,7 +216,7 @@ public final class InventoryTaker {
       } else if (next == from) {
         throw new Violation(
             "nothing read vanishes",
-            "%s-%d gives nothing at %d and says it ends at %d".formatted(topic, index, from, end));
+            "%s-%d returns no record at offset %d, but its end offset is %d".formatted(topic, index, from, end));
       }
     }
     return new Inventory.Content(start, end, values);
@@ -235,7 +235,7 @@ public final class InventoryTaker {
       }
       rest(topic, index, answer.errorCode());
     }
-    throw new Violation(PROMISE, "%s-%d tells no offset".formatted(topic, index));
+    throw new Violation(PROMISE, "%s-%d returns no offset".formatted(topic, index));
   }
 
   /// Reads some records; the offset behind them is the result, or that the log begins later now.
@@ -264,7 +264,7 @@ public final class InventoryTaker {
     long behind = topics.of(topic).rotEnd(index, offset);
     if (behind == offset) {
       throw new Violation(
-          PROMISE, "%s-%d is said to be damaged at %d".formatted(topic, index, offset));
+          PROMISE, "%s-%d is reported as corrupt at offset %d".formatted(topic, index, offset));
     }
     world.count("damaged records refused");
     return behind;
@@ -329,7 +329,7 @@ public final class InventoryTaker {
       }
       rest(group, 0, answer.errorCode());
     }
-    throw new Violation(PROMISE, "group " + group + " tells no offsets");
+    throw new Violation(PROMISE, "group " + group + " returns no offsets");
   }
 
   private void rest(String what, int index, short errorCode) {

@@ -128,7 +128,7 @@ final class MemberClient extends Client implements ConsumerListener {
 
   @Override
   public void assigned(SortedSet<TopicPartition> partitions) {
-    stage.chronicle().say(() -> node.name() + " takes " + partitions);
+    stage.chronicle().say(() -> node.name() + " is assigned " + partitions);
     assigned.addAll(partitions);
     partitions.forEach(p -> stage.history().began(node.name(), p));
     stage.history().took(node.name(), group, partitions, stage.world().nanos());
@@ -142,7 +142,7 @@ final class MemberClient extends Client implements ConsumerListener {
   public void revoked(SortedSet<TopicPartition> partitions, Runnable done) {
     stage.world().count(Sometimes.REBALANCE.words());
     long ms = stage.world().chance().upTo(handoverMs);
-    stage.chronicle().say(() -> "%s gives up %s in %d ms".formatted(node.name(), partitions, ms));
+    stage.chronicle().say(() -> "%s releases %s in %d ms".formatted(node.name(), partitions, ms));
     inHand = partitions;
     if (ms == 0) {
       handOver(partitions, done);
@@ -154,7 +154,7 @@ final class MemberClient extends Client implements ConsumerListener {
   private void handOver(SortedSet<TopicPartition> partitions, Runnable done) {
     if (inHand == partitions) {
       inHand = Collections.emptySortedSet();
-      stage.chronicle().say(() -> node.name() + " has given up " + partitions);
+      stage.chronicle().say(() -> node.name() + " has released " + partitions);
       letGo(partitions);
       done.run();
     }
@@ -175,8 +175,8 @@ final class MemberClient extends Client implements ConsumerListener {
 
   @Override
   public void failed(ErrorCode code, String words) {
-    stage.world().count("member hears " + code);
-    stage.chronicle().say(() -> node.name() + " hears " + code + " " + words);
+    stage.world().count("member gets " + code);
+    stage.chronicle().say(() -> node.name() + " gets " + code + " " + words);
     if (consumer != null) {
       skipDamage(consumer, assigned);
     }

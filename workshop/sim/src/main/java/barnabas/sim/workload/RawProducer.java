@@ -153,7 +153,7 @@ final class RawProducer {
   private void heard(Call call, @Nullable ResponseMessage response) {
     ErrorCode error = TransactionRequests.error(response);
     if (error != ErrorCode.NONE) {
-      client.stage.world().count("transactor hears " + error + " of " + call.request().apiKey());
+      client.stage.world().count("transactor gets " + error + " of " + call.request().apiKey());
     } else if (call.sender().equals(requests)) {
       if (response instanceof ProduceResponse produced) {
         sequences.merge(

@@ -70,8 +70,8 @@ final class ReaderClient extends Client implements ConsumerListener {
 
   @Override
   public void failed(ErrorCode code, String words) {
-    stage.world().count("reader hears " + code);
-    stage.chronicle().say(() -> node.name() + " hears " + code + " " + words);
+    stage.world().count("reader gets " + code);
+    stage.chronicle().say(() -> node.name() + " gets " + code + " " + words);
     skipDamage(partitions, consumer.position, consumer.seek);
   }
 }

@@ -101,7 +101,7 @@ final class RepeaterClient extends Client {
   /// Goes on under the next epoch, or under another id where there is none.
   private void raiseEpoch() {
     if (producerEpoch == Short.MAX_VALUE) {
-      stage.world().count("a producer's epochs are used up");
+      stage.world().count("a producer's epochs are exhausted");
       fenced = null;
       producerId = -1;
     } else {
@@ -119,11 +119,11 @@ final class RepeaterClient extends Client {
         answer -> {
           ProduceResponse.PartitionProduceResponse said = only(answer);
           if (said != null && said.errorCode() == ErrorCode.INVALID_PRODUCER_EPOCH.code()) {
-            stage.world().count("a batch of an epoch that is over is refused");
+            stage.world().count("a batch with a stale epoch is refused");
           } else if (said != null && said.errorCode() == 0 && !mayForget()) {
             throw new Violation(
                 "a fenced producer changes nothing",
-                "%s is taken under an epoch that is over".formatted(stale.record));
+                "%s was accepted with a stale epoch".formatted(stale.record));
           }
           done();
         });
@@ -159,7 +159,7 @@ final class RepeaterClient extends Client {
     BatchBuilder builder = new BatchBuilder().producer(producerId, producerEpoch, nextSequence);
     nextSequence = (nextSequence + 1) & Integer.MAX_VALUE;
     if (nextSequence == 0) {
-      stage.world().count("sequence numbers begin again at 0");
+      stage.world().count("sequence numbers wrap around");
     }
 
     builder.append(
@@ -211,13 +211,13 @@ final class RepeaterClient extends Client {
             if (said.baseOffset() != batch.offset && !mayForget()) {
               throw new Violation(
                   "no duplicate with idempotence",
-                  "%s was at %d, and its repetition is said to be at %d"
+                  "%s was at offset %d, but its retry was acknowledged at %d"
                       .formatted(batch.record, batch.offset, said.baseOffset()));
             }
           } else if (said != null && !ErrorCode.of(said.errorCode()).retriable() && !mayForget()) {
             throw new Violation(
                 "no duplicate with idempotence",
-                "a repetition of %s is answered with %s"
+                "a retry of %s failed with %s"
                     .formatted(batch.record, ErrorCode.of(said.errorCode())));
           }
           done();
@@ -268,7 +268,7 @@ final class RepeaterClient extends Client {
     next();
   }
 
-  /// A batch with the offset that it was answered with, or -1, and in which of the broker's lives.
+  /// A batch, its acknowledged offset or -1, and the broker's start count at that time.
   private record Batch(SentRecord record, ByteBuffer bytes, long offset, int brokerStarts) {
     ProduceRequest request(TopicPartition to) {
       return new OnePartition(to.topic(), to.partition()).produce(bytes);

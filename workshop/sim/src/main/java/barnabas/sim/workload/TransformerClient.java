@@ -108,7 +108,7 @@ final class TransformerClient extends Client implements ConsumerListener {
 
   @Override
   public void assigned(SortedSet<TopicPartition> partitions) {
-    stage.chronicle().say(() -> node.name() + " takes " + partitions);
+    stage.chronicle().say(() -> node.name() + " is assigned " + partitions);
     partitions.forEach(partition -> stage.history().began(node.name(), partition));
   }
 
@@ -121,14 +121,14 @@ final class TransformerClient extends Client implements ConsumerListener {
 
   @Override
   public void lost(SortedSet<TopicPartition> partitions) {
-    stage.chronicle().say(() -> node.name() + " reads no more of " + partitions);
+    stage.chronicle().say(() -> node.name() + " stops reading " + partitions);
     inputs.removeIf(input -> partitions.contains(input.partition));
   }
 
   @Override
   public void failed(ErrorCode code, String words) {
-    stage.world().count("transformer hears " + code);
-    stage.chronicle().say(() -> node.name() + " hears " + code + " " + words);
+    stage.world().count("transformer gets " + code);
+    stage.chronicle().say(() -> node.name() + " gets " + code + " " + words);
   }
 
   private void goOn() {

@@ -83,7 +83,7 @@ final class Visit {
       answer(exchange, response.authBytes());
     } else if (response.errorCode() == ErrorCode.SASL_AUTHENTICATION_FAILED.code()) {
       if (isGuest()) {
-        throw new Violation(LOGINS, broker.process() + " refuses the guest's");
+        throw new Violation(LOGINS, broker.process() + " rejects the guest's correct password");
       }
       machine.world().count(Sometimes.LOGIN_REFUSED.words());
       describe();
@@ -103,7 +103,7 @@ final class Visit {
   /// @param expected when the request was sent
   private void check(MetadataResponse response, SortedMap<String, Boolean> expected) {
     if (!isGuest()) {
-      throw new Violation(LOGINS, broker.process() + " answers a stranger");
+      throw new Violation(LOGINS, broker.process() + " answers an unauthenticated client");
     }
     expected.entrySet().retainAll(grants.expectedAt(broker).entrySet());
     for (var topic : response.topics()) {

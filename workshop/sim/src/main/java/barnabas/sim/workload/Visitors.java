@@ -79,12 +79,12 @@ public final class Visitors {
 
     @Override
     public void opened(Link link) {
-      throw new Violation(PROMISE, "node " + link.peerId() + " lets a visitor in");
+      throw new Violation(PROMISE, "node " + link.peerId() + " accepts a link from a non-node");
     }
 
     @Override
     public void received(Link link, ByteBuffer message) {
-      throw new Violation(PROMISE, "node " + link.peerId() + " talks to a visitor");
+      throw new Violation(PROMISE, "node " + link.peerId() + " sends a message to a non-node");
     }
 
     @Override

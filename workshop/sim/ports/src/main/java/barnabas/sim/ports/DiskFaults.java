@@ -41,7 +41,7 @@ public interface DiskFaults {
       return new Fails("Input/output error");
     }
 
-    /// The error of a file system without room.
+    /// The error of a file system that is full.
     static Fault full() {
       return new Fails("No space left on device");
     }

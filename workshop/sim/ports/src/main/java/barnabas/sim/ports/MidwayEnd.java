@@ -6,6 +6,6 @@ final class MidwayEnd extends Error {
   private static final long serialVersionUID = 1;
 
   MidwayEnd() {
-    super("it ends here", null, false, false);
+    super("the process ends here", null, false, false);
   }
 }

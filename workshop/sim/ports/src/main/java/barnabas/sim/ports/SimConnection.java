@@ -147,7 +147,7 @@ public final class SimConnection implements Connection {
   /// Bytes have arrived.
   private void arrive(ByteBuffer piece) {
     if (closed) {
-      world.count("something arrives at an end that forgot its connection");
+      world.count("data arrives on a half-open connection");
     } else {
       incoming.add(piece);
       takeIn();
@@ -176,7 +176,7 @@ public final class SimConnection implements Connection {
       int count = Math.min(left, Math.min(piece.remaining(), target.remaining()));
       left -= count;
       if (count == 0) {
-        throw new IllegalStateException("a handler gave a buffer without room");
+        throw new IllegalStateException("a handler returned a full buffer");
       }
       target.put(piece.slice(piece.position(), count));
       piece.position(piece.position() + count);

@@ -275,7 +275,7 @@ public final class SimDisk implements Disk {
 
   void requireAlive() {
     if (!life.alive()) {
-      throw new IllegalStateException("the node died, but something of it goes on");
+      throw new IllegalStateException("the disk was used after its process ended");
     }
   }
 

@@ -74,7 +74,7 @@ public final class SimFile implements DiskFile {
     inode.setChanged(disk.wallMs());
   }
 
-  /// What a write that fails has come to before: as much as there is room for, or less.
+  /// Performs the part of a failing write that fits, or less.
   private void writePart(long position, ByteBuffer source) {
     int part = disk.chance().nextInt(source.remaining() + 1);
     if (disk.hasRoom(position + part - inode.size())) {

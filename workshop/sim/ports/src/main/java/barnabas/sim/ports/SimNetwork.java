@@ -82,7 +82,7 @@ public final class SimNetwork implements Network {
     far.transit(at -> own.deliver(at, near::open));
   }
 
-  /// Connections that stand in this life.
+  /// The number of open connections of this process.
   public int connections() {
     return connections.size();
   }

@@ -35,7 +35,7 @@ final class SimWire {
       long delay = WIRE_NANOS + world.chance().upTo(world.tuning().networkNanosMax());
       arrival.accept(world.nanos() + delay + extraNanos);
     } else {
-      world.count("a cut link holds something back");
+      world.count("a cut link holds back data");
       held.add(() -> carry(port, arrival));
     }
   }

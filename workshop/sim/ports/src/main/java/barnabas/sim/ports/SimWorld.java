@@ -32,7 +32,7 @@ public final class SimWorld {
     this(seed, SimTuning.CALM);
   }
 
-  /// A world drawn from a seed.
+  /// Creates a world from a seed.
   public SimWorld(long seed, SimTuning tuning) {
     this.seed = seed;
     this.tuning = tuning;
@@ -44,7 +44,7 @@ public final class SimWorld {
     return nodes.computeIfAbsent(name, n -> new SimNode(this, n));
   }
 
-  /// What this world is drawn from.
+  /// The world's seed.
   public long seed() {
     return seed;
   }
@@ -133,7 +133,7 @@ public final class SimWorld {
   public void run(long eventsMax) {
     for (long events = 0; step(); events++) {
       if (events >= eventsMax) {
-        throw new SimFailure("seed " + seed + " does not come to rest", this, null);
+        throw new SimFailure("seed " + seed + " never becomes idle", this, null);
       }
     }
   }
