@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Generates `docs/compat.md`, which lists each client's scenarios and their results.
+/// Generates `scenarios.md`, which lists each client's scenarios and their results.
 final class Page {
 
   static final Path FILE = BuiltBroker.ROOT.resolve("workshop/compat/scenarios.md");

@@ -1,4 +1,4 @@
 /// Coverage-guided fuzzing of Barnabas' own parsers. Start with [Targets], which lists the fuzz
-/// targets. docs/verification.md explains how to run them.
+/// targets. docs/internals/verification.md explains how to run them.
 @org.jspecify.annotations.NullMarked
 package barnabas.fuzz;
