@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Batches on their way into a log: they have their offsets and their place in a segment. Owned by
-/// the log's loop; the journal reads what doesn't change.
+/// A pending append: batches that have been assigned offsets and a position in a segment. Owned by
+/// the log's loop; the journal reads only the immutable fields.
 final class Append extends Durable implements JournalEntry {
 
   final Segment segment;
@@ -22,22 +22,22 @@ final class Append extends Durable implements JournalEntry {
   private @Nullable DiskFile file;
   boolean written;
 
-  /// How far the log was durable when the journal got it.
+  /// The log's synced offset when this append was handed to the journal.
   long durableEnd;
 
-  /// Whether the journal keeps it.
+  /// Whether the journal makes it durable.
   boolean journaled;
 
-  /// Whether it is made durable later, with others.
+  /// Whether it is synced later, together with other appends.
   boolean relaxed;
 
-  /// Whether it has records or a marker of a transaction.
+  /// Whether it contains transactional records or a marker.
   boolean transactional;
 
-  /// Whether the journal gets it only once it is written.
+  /// Whether it is handed to the journal only after the file write completes.
   boolean writtenFirst;
 
-  /// How many operations have its bytes, and what runs when they are free.
+  /// The number of operations that still use the bytes, and the callback for when none does.
   int holders;
 
   final @Nullable Runnable released;
@@ -61,12 +61,12 @@ final class Append extends Durable implements JournalEntry {
     this.released = released;
   }
 
-  /// Whether the batches came from a leader: only those are lent.
+  /// Whether the batches came from a leader. Only those use borrowed buffers.
   boolean isCopy() {
     return released != null;
   }
 
-  /// Keeps the file that it is written to, which the segment may close.
+  /// Captures the target file, because the segment may close it later.
   void begin() {
     file = segment.file();
   }

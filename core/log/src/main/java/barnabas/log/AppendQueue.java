@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The way of appends to the disk, in order. An append of a synced log goes into its segment's file
-/// and is made durable at the same time; it is synced when both are done. A relaxed log syncs its
-/// files after so many records or so long. Tells the log's listener how far records are safe. Owned
-/// by the log's loop.
+/// Writes a log's appends to disk, in order, and reports the safe offset to the log's listener. In
+/// a synced log, an append is written to its segment file and made durable concurrently, and counts
+/// as synced when both are done. A relaxed log (`flush.messages` above 1) syncs after a number of
+/// records or a delay. Owned by the log's loop.
 ///
-/// What belongs to a transaction is safe only once it is synced, in a relaxed log too: its
-/// coordinator and other partitions go on from it, and would not lose their part with it.
+/// Transactional records and markers are safe only once synced, even in a relaxed log: the
+/// coordinator and the other partitions proceed on that basis, and a crash would not undo their
+/// part of the transaction.
 final class AppendQueue {
 
   private final LogState state;
@@ -31,7 +32,7 @@ final class AppendQueue {
   private final Loop loop;
   private final Listener listener;
 
-  /// Has its place, but its segment's file isn't open yet.
+  /// Appends that have a position, but whose segment file is not open yet.
   private final ArrayDeque<Append> waiting = new ArrayDeque<>(0);
 
   private final ArrayDeque<Append> writing = new ArrayDeque<>(0);
@@ -40,16 +41,16 @@ final class AppendQueue {
   /// Appends of transactions that are not synced yet.
   private final ArrayDeque<Append> transactional = new ArrayDeque<>(0);
 
-  /// Segments with bytes that nothing makes durable yet.
+  /// Segments with bytes for which no sync has been started.
   private final LinkedHashSet<Segment> unsynced = new LinkedHashSet<>();
 
   private long unsyncedRecords;
   private Loop.@Nullable Timer flush;
 
-  /// How far the journal knows the log to be durable.
+  /// The durable end offset last recorded in the journal.
   private long notedOffset;
 
-  /// Operations that still have the bytes of an append.
+  /// The number of operations that still use an append's bytes.
   private int underWay;
 
   private final List<Runnable> quiet = new ArrayList<>();
@@ -63,22 +64,22 @@ final class AppendQueue {
     this.listener = listener;
   }
 
-  /// Who goes on where the queue has come to.
+  /// Receives the append queue's progress.
   interface Listener {
 
-    /// More is in the files.
+    /// The written offset has advanced.
     void written();
 
-    /// The disk had no room for `append`. It and all behind it are dropped from the queue.
+    /// The disk had no space for `append`. It and all later appends are dropped from the queue.
     void noRoom(Append append, IOException cause);
   }
 
-  /// The log whose appends they are.
+  /// The id of the log.
   LogId log() {
     return state.id();
   }
 
-  /// Takes notice of changed settings; going from relaxed to synced syncs first.
+  /// Applies changed settings. Switching from relaxed to synced syncs first.
   void settingsChanged(LogSettings before) {
     if (!state.settings().synced()) {
       safe(safeEnd());
@@ -95,7 +96,7 @@ final class AppendQueue {
     pump();
   }
 
-  /// Goes on with what waited for a segment to be opened.
+  /// Starts the appends that were waiting for a segment to open.
   void pump() {
     while (!state.isClosed() && !waiting.isEmpty() && waiting.getFirst().segment.isOpen()) {
       Append append = waiting.removeFirst();
@@ -111,8 +112,8 @@ final class AppendQueue {
     return batch.isTransactional();
   }
 
-  /// Whether there are appends for which no sync was begun. What follows them can't be made durable
-  /// alone.
+  /// Whether there are appends for which no sync has been started. A later append cannot be made
+  /// durable without them.
   private boolean followsRelaxed() {
     return !unsynced.isEmpty() || (!writing.isEmpty() && writing.getLast().relaxed);
   }
@@ -137,7 +138,7 @@ final class AppendQueue {
     }
   }
 
-  /// A follower's copy that nobody reads would only push the leaders' records out of the cache.
+  /// A follower's unread copy bypasses the page cache, where it would only evict leaders' records.
   private void write(Append append) {
     Outcome<Long> outcome = Outcome.of(_ -> written(append), cause -> failedToWrite(append, cause));
     if (append.isCopy() && !append.relaxed && !state.wasReadLately(loop.nanos())) {
@@ -151,8 +152,8 @@ final class AppendQueue {
     }
   }
 
-  /// Small appends become durable in the journal, large ones in their own file. Neither if the
-  /// write has failed inside its call, and the directory with it.
+  /// Small appends become durable in the journal, large ones in their own file. Does nothing if the
+  /// write failed synchronously and took the directory offline.
   private void makeDurable(Append append) {
     if (state.isClosed()) {
       ended(append);
@@ -173,7 +174,7 @@ final class AppendQueue {
     }
   }
 
-  /// Whether everything that was added is in the files.
+  /// Whether all appends have been written to their files.
   boolean settled() {
     return waiting.isEmpty() && writing.isEmpty();
   }
@@ -184,7 +185,7 @@ final class AppendQueue {
         || writing.stream().anyMatch(append -> append.segment == segment);
   }
 
-  /// How many bytes of a segment are in its file, or are about to be undone.
+  /// The number of a segment's bytes that are in its file, or are about to be rolled back.
   int writtenBytes(Segment segment) {
     return Stream.concat(writing.stream(), waiting.stream())
         .filter(append -> append.segment == segment)
@@ -193,17 +194,17 @@ final class AppendQueue {
         .orElse(segment.size());
   }
 
-  /// Whether nothing but a sync of the segment's file would make it durable.
+  /// Whether the segment has bytes that only a sync of its file would make durable.
   boolean isUnsynced(Segment segment) {
     return unsynced.contains(segment);
   }
 
-  /// Leaves out a segment that is given up.
+  /// Stops tracking a deleted segment.
   void forget(Segment segment) {
     unsynced.remove(segment);
   }
 
-  /// Has the journal note how far the log is durable, if it doesn't know.
+  /// Records the log's durable end in the journal, if it has advanced.
   void note() {
     Segment active = segments.active();
     if (active.isOpen() && state.takesAppends() && offsets.synced() > notedOffset) {
@@ -212,7 +213,7 @@ final class AppendQueue {
     }
   }
 
-  /// Hears nothing and does nothing from here on: the log is closed.
+  /// Stops all activity, because the log is closed.
   void stop() {
     dropWaiting();
     if (flush != null) {
@@ -220,7 +221,7 @@ final class AppendQueue {
     }
   }
 
-  /// Drops what still waits for its segment to be opened, because that can't be done.
+  /// Fails the appends that are waiting for a segment that could not be opened.
   void failWaiting(IOException cause) {
     if (!waiting.isEmpty() && !state.isClosed()) {
       Append first = waiting.getFirst();
@@ -229,14 +230,13 @@ final class AppendQueue {
     }
   }
 
-  /// Runs `task` once nothing has bytes of an append any more and none waits, never before this
-  /// call returns.
+  /// Runs `task` once no append is waiting or in progress; never before this call returns.
   void whenQuiet(Runnable task) {
     quiet.add(task);
     tellQuiet();
   }
 
-  /// Goes on at the log's end after a cut, up to which everything is in the files and synced.
+  /// Resumes at the log's end after a cut. Everything before it is written and synced.
   void restart() {
     dropWaiting();
     notedOffset = Math.min(notedOffset, offsets.synced());
@@ -248,7 +248,7 @@ final class AppendQueue {
     safe(offsets.synced());
   }
 
-  /// Syncs what is not synced. Its outcome is the move of the synced offset.
+  /// Syncs all unsynced segments, and then advances the synced offset.
   void syncUnsynced() {
     if (flush != null) {
       flush.cancel();
@@ -259,7 +259,7 @@ final class AppendQueue {
     }
     Durable point = new Durable(offsets.written());
     syncing.addLast(point);
-    // One that is closed by now was deleted, or a synced copy took its place.
+    // A segment that is closed by now was deleted, or replaced by a synced copy.
     List<DiskFile> files = unsynced.stream().filter(Segment::isOpen).map(Segment::file).toList();
     unsynced.clear();
     unsyncedRecords = 0;
@@ -374,7 +374,7 @@ final class AppendQueue {
     waiting.clear();
   }
 
-  /// By a message: whoever hears of it may append again.
+  /// Posted as a message, because the callback may append again.
   private void release(Append append) {
     if (append.released != null) {
       loop.post(append.released);

@@ -2,14 +2,14 @@ package barnabas.log;
 
 import barnabas.wire.Refusal;
 
-/// What became of an append, known at once. Whether it lasts is heard from [LogListener].
+/// The immediate result of an append. Durability is reported later, to the [LogListener].
 public sealed interface AppendResult {
 
-  /// The batches have their place.
+  /// The batches were assigned a position in the log.
   ///
   /// @param baseOffset the first record's offset
-  /// @param endOffset the offset behind the last record: the append is safe once
-  ///   [PartitionLog#safeOffset] has come here
+  /// @param endOffset the offset after the last record; the append is safe once
+  /// [PartitionLog#safeOffset] reaches it
   record Appended(long baseOffset, long endOffset) implements AppendResult {}
 
   /// Nothing was appended.

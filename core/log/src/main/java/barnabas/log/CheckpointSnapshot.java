@@ -16,13 +16,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What a log holds at a moment, as values, for a task that makes it safe: the segment's file is
-/// synced, its blocks, the leader epochs and the producers are stored.
+/// An immutable snapshot of a log's state for a checkpoint. Its disk task syncs the active segment
+/// and stores the block index, the leader epochs and the producer state.
 ///
-/// @param entry what the checkpoint may say of the log once that is done
-/// @param epochs none if those that are stored are still right
-/// @param keepFrom older producer snapshots are not needed any more
-/// @param committedOffset how far back the log may be truncated; -1 if it has no other replicas
+/// @param entry the log's checkpoint entry, valid once the task has succeeded
+/// @param epochs empty if the stored epochs are still current
+/// @param keepFrom producer snapshots before this offset are no longer needed
+/// @param committedOffset the lowest offset to which the log may be truncated; -1 if it is not
+/// replicated
 record CheckpointSnapshot(
     LogId log,
     DiskFile file,
@@ -58,7 +59,7 @@ record CheckpointSnapshot(
         log.listener().isReplicated() ? log.offsets().committed() : -1);
   }
 
-  /// @return false if there was no space
+  /// @return false if the disk was full
   boolean run(Folder folder) throws IOException {
     file.sync();
     long base = entry.point().segmentBase();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prepares a log for checkpoints, one [CheckpointSnapshot] after the other, and remembers how far
-/// the last one went. Owned by the log's loop.
+/// Prepares a log for checkpoints, one [CheckpointSnapshot] at a time, and tracks the last
+/// checkpointed position. Owned by the log's loop.
 public final class CheckpointSnapshots {
 
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointSnapshots.class);
@@ -25,7 +25,7 @@ public final class CheckpointSnapshots {
   private List<EpochHistory.Entry> storedEpochs = List.of();
   private @Nullable Capturing capturing;
 
-  /// The last recovery point before the present one at which no producer was known.
+  /// The last recovery point before the current one at which the producer state was empty.
   private long blankOffset;
 
   CheckpointSnapshots(
@@ -43,18 +43,18 @@ public final class CheckpointSnapshots {
     this.checkpointed = checkpointed;
   }
 
-  /// What the last checkpoint says of this log.
+  /// This log's entry in the last checkpoint.
   public Checkpoint.Entry checkpointed() {
     return checkpointed;
   }
 
-  /// What the next checkpoint may say of a replicated log.
+  /// The next checkpoint entry of a replicated log, with its committed offset.
   public Checkpoint.Entry withCommitted() {
     return checkpointed.withCommittedOffset(
         Math.min(state.offsets().committed(), checkpointed.durableEnd()));
   }
 
-  /// A late offset, up to `limit`, at which no producer was known.
+  /// A recent offset, at most `limit`, at which the producer state was empty.
   long blankOffset(long limit) {
     if (state.producers().isBlank() && limit >= state.offsets().committed()) {
       return limit;
@@ -68,23 +68,23 @@ public final class CheckpointSnapshots {
     return !checkpointed.hasProducers() && checkpointed.generation() == state.facts().generation();
   }
 
-  /// Whether there is more in the log than the last checkpoint says.
+  /// Whether the log has changed since the last checkpoint.
   public boolean isDirty() {
     RecoveryPoint point = checkpointed.point();
     return state.offsets().end() != point.offset()
         || segments.active().baseOffset() != point.segmentBase();
   }
 
-  /// Whether one has begun and has not ended.
+  /// Whether a snapshot is in progress.
   boolean underWay() {
     return capturing != null;
   }
 
-  /// Syncs the log's files and stores what a start needs to know of it, as it is now: as soon as
-  /// all that was appended so far is written.
+  /// Syncs the log's files and stores its current recovery state, as soon as all appends so far are
+  /// written.
   ///
-  /// @param captured hears the entry for the checkpoint file; the old one if the log's file can't
-  ///   be opened or the disk is too full for a new one
+  /// @param captured receives the entry for the checkpoint file; the previous entry if the segment
+  /// cannot be opened or the disk is full
   public void capture(Outcome<Checkpoint.Entry> captured) {
     environment.loop().requireCurrent();
     if (capturing != null || !isDirty() || !state.takesAppends()) {
@@ -95,7 +95,7 @@ public final class CheckpointSnapshots {
         segments.active(),
         cause -> {
           if (cause != null) {
-            LOG.warn("{}: not checkpointed", state.name(), cause);
+            LOG.warn("{}: checkpoint skipped: cannot open the active segment", state.name(), cause);
             captured.done(checkpointed);
           } else if (capturing != null || !state.takesAppends()) {
             captured.done(checkpointed);
@@ -117,8 +117,8 @@ public final class CheckpointSnapshots {
     advance();
   }
 
-  /// Goes on with what waits for writes: closed segments are synced first, then what is being
-  /// captured.
+  /// Continues the work that waits for writes: first syncs the closed segments, then the pending
+  /// snapshot.
   void advance() {
     if (!roller.seal()) {
       return;
@@ -161,7 +161,7 @@ public final class CheckpointSnapshots {
     }
   }
 
-  /// Gives up what is under way, because the log is not what it was.
+  /// Abandons the snapshot in progress, because the log has changed under it.
   void abandon() {
     Capturing pending = capturing;
     capturing = null;
@@ -170,8 +170,8 @@ public final class CheckpointSnapshots {
     }
   }
 
-  /// Has the log, and each snapshot that is written from now on, forget the aborted transactions
-  /// that end before an offset.
+  /// Drops the aborted transactions that end before an offset, from the log and from all future
+  /// snapshots.
   public void forgetAbortedBefore(long offset) {
     boolean changed = state.producers().ended().forgetAbortedBefore(offset);
     if (changed && capturing != null && !capturing.started) {
@@ -179,14 +179,14 @@ public final class CheckpointSnapshots {
     }
   }
 
-  /// Gives up what is under way with a segment that is deleted.
+  /// Abandons the snapshot in progress if its segment is deleted.
   void forget(Segment deleted) {
     if (capturing != null && capturing.segment == deleted) {
       abandon();
     }
   }
 
-  /// Goes on with what the files hold after a cut.
+  /// Resumes from the state recovered after a cut.
   void restart(Checkpoint.Entry found) {
     checkpointed = found;
     blankOffset = 0;
@@ -194,7 +194,7 @@ public final class CheckpointSnapshots {
     abandon();
   }
 
-  /// A capture on its way. Owned by the log's loop.
+  /// A snapshot in progress. Owned by the log's loop.
   private static final class Capturing {
     private final CheckpointSnapshot capture;
     private final Segment segment;

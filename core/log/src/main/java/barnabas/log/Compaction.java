@@ -1,20 +1,20 @@
 package barnabas.log;
 
-/// When a log is compacted: of each key only the latest record stays.
+/// The compaction settings of a log. Compaction keeps only the latest record of each key.
 ///
-/// @param enabled whether `cleanup.policy` has `compact`
-/// @param lagMinMs `min.compaction.lag.ms`: younger records are left alone
-/// @param lagMaxMs `max.compaction.lag.ms`: older ones are not left alone for long
-/// @param dirtyRatioMin `min.cleanable.dirty.ratio`: the share of the log, in bytes, that was not
-///   compacted yet, above which it is
-/// @param deleteRetentionMs `delete.retention.ms`: how long a tombstone stays after the compaction
-///   that took away what it deletes
+/// @param enabled whether `cleanup.policy` includes `compact`
+/// @param lagMinMs `min.compaction.lag.ms`: younger records are not compacted
+/// @param lagMaxMs `max.compaction.lag.ms`: older records make the log eligible for compaction
+/// @param dirtyRatioMin `min.cleanable.dirty.ratio`: the log is compacted when a larger share of
+/// its bytes is uncompacted
+/// @param deleteRetentionMs `delete.retention.ms`: how long a tombstone is kept after the pass that
+/// removed the records it deletes
 public record Compaction(
     boolean enabled, long lagMinMs, long lagMaxMs, double dirtyRatioMin, long deleteRetentionMs) {
 
   private static final long DAY_MS = 24L * 60 * 60 * 1000;
 
-  /// Not compacted; the rest as Kafka has it.
+  /// Compaction disabled, with Kafka's defaults otherwise.
   static final Compaction OFF = new Compaction(false, 0, Long.MAX_VALUE, 0.5, DAY_MS);
 
   /// Compacted, with Kafka's defaults.

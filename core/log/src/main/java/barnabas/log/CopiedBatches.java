@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks and divides batches that come from another replica, whose segments and compaction may
-/// differ.
+/// Validates batches received from another replica and splits them at segment boundaries. The other
+/// replica's segments and compaction progress may differ.
 public final class CopiedBatches {
   private CopiedBatches() {}
 
-  /// Why batches can't continue a log; null if they can.
+  /// Why the batches cannot be appended to a log; null if they can.
   ///
-  /// @param endOffset where the log ends
-  /// @param latestEpoch the leader epoch of its last batch
+  /// @param endOffset the log end offset
+  /// @param latestEpoch the leader epoch of the log's last batch
   public static @Nullable Refusal fault(ByteBuffer batches, long endOffset, int latestEpoch) {
     long next = endOffset;
     int epoch = latestEpoch;
@@ -28,7 +28,7 @@ public final class CopiedBatches {
     while (cursor.hasNext()) {
       RecordBatch batch = cursor.next();
       if (!isSound(batch)) {
-        return corrupt(next, "is damaged");
+        return corrupt(next, "is corrupt");
       }
       boolean overlaps =
           next == endOffset && batch.baseOffset() < next && batch.nextOffset() > next;
@@ -42,12 +42,12 @@ public final class CopiedBatches {
       }
       if (batch.partitionLeaderEpoch() < epoch) {
         return corrupt(
-            next, "has leader epoch " + batch.partitionLeaderEpoch() + " behind " + epoch);
+            next, "has leader epoch " + batch.partitionLeaderEpoch() + ", lower than the preceding epoch " + epoch);
       }
       next = batch.nextOffset();
       epoch = batch.partitionLeaderEpoch();
     }
-    return cursor.tail() == RecordBatches.Tail.NONE ? null : corrupt(next, "is not whole");
+    return cursor.tail() == RecordBatches.Tail.NONE ? null : corrupt(next, "is truncated");
   }
 
   private static boolean isSound(RecordBatch batch) {
@@ -60,8 +60,8 @@ public final class CopiedBatches {
     return new Refusal(ErrorCode.CORRUPT_MESSAGE, "the batch for offset " + offset + " " + what);
   }
 
-  /// Divides faultless batches where a new segment has to begin. A batch that is larger than a
-  /// segment gets one of its own.
+  /// Splits validated batches where a new segment must start. A batch larger than a segment gets
+  /// its own.
   static List<ByteBuffer> pieces(ByteBuffer batches, SegmentFacts active, int segmentBytes) {
     List<ByteBuffer> pieces = new ArrayList<>(1);
     long segmentBase = active.baseOffset();
@@ -91,7 +91,7 @@ public final class CopiedBatches {
     return pieces;
   }
 
-  /// The part of a placeholder that stands for the offsets from `from` to before `to`.
+  /// The part of a placeholder batch that covers the offsets [`from`, `to`).
   public static RecordBatch within(BatchHeader placeholder, long from, long to) {
     return BatchFilter.placeholder(
         from, to - 1, placeholder.partitionLeaderEpoch(), placeholder.maxTimestamp());

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How far a log's segments are copied to another directory. What a cut or a repair changes counts
-/// as not copied. Owned by the log's loop.
+/// Tracks how much of each segment has been copied to another log directory. Bytes changed by a
+/// truncation or a repair count as not copied. Owned by the log's loop.
 final class CopyProgress {
   private static final Copied NOTHING = new Copied(0, false, 0);
 
   private Map<Long, Copied> byBase = new TreeMap<>();
 
-  /// @param whole whether the segment grows no more, and its blocks are copied too
+  /// @param whole whether the segment is closed and its block index is copied too
   /// @param verifiedBytes how many of the bytes were read again and compared
   record Copied(int bytes, boolean whole, int verifiedBytes) {}
 
@@ -24,12 +24,12 @@ final class CopyProgress {
     byBase.put(segment.baseOffset(), copied);
   }
 
-  /// These segments get other bytes.
+  /// Notes that these segments are being rewritten.
   void rewritten(List<Segment> segments) {
     segments.forEach(segment -> byBase.remove(segment.baseOffset()));
   }
 
-  /// The log was cut, and these segments are left. The last one grows again.
+  /// Notes a cut that left these segments. The last one is active again.
   void cut(List<SegmentFacts> left) {
     Map<Long, Copied> kept = new TreeMap<>();
     for (SegmentFacts segment : left) {

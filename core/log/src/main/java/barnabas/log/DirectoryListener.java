@@ -2,22 +2,22 @@ package barnabas.log;
 
 import java.io.IOException;
 
-/// What the logs of one loop tell the directory that they lie in. Called on that loop.
+/// Receives the events that one loop's logs report to their log directory. Called on that loop.
 public interface DirectoryListener {
 
-  /// So many bytes were appended to a log.
+  /// This many bytes were appended to a log.
   void appended(int bytes);
 
-  /// A log remembers more producers than before.
+  /// A log's producer state has grown by `count` producers.
   void producersCame(int count);
 
-  /// Something waits for a checkpoint.
+  /// Requests an early checkpoint.
   void checkpointSoon();
 
-  /// Something waits for compaction that only a checkpoint holds up.
+  /// Requests a checkpoint, followed by a compaction check.
   void compactSoon();
 
-  /// It was found out what there is to compact.
+  /// A log's compaction state or segment times have been loaded.
   void knowsMore();
 
   /// Damaged segments of a log were replaced.

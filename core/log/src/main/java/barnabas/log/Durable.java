@@ -1,7 +1,7 @@
 package barnabas.log;
 
-/// Something that makes a log durable up to an offset: one append, or a sync of all that was
-/// written. Owned by the log's loop.
+/// A pending operation that makes a log durable up to an offset: either one append, or a sync of
+/// everything written so far. Owned by the log's loop.
 class Durable {
 
   final long endOffset;

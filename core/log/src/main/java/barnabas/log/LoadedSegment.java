@@ -17,22 +17,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An opened segment with its blocks: handed from the task that opened it to the loop that owns it.
+/// An opened segment file with its block index, passed from the disk task that opened it to the
+/// owning loop.
 ///
-/// @param damages those in the part that had to be scanned
+/// @param damages the corruption found in the part that had to be scanned
 record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, List<Damage> damages) {
 
-  /// Opens a segment and reads its blocks. What the block file doesn't tell is scanned. A disk
-  /// task's work.
+  /// Opens a segment and reads its block index, scanning the part that the index does not cover.
+  /// Runs in a disk task.
   ///
-  /// @param facts the part of it that counts
-  /// @param epochs which leader epochs wrote it
+  /// @param facts the valid range of the segment
+  /// @param epochs the log's leader epochs
   static LoadedSegment load(Folder folder, LogId log, SegmentFacts facts, EpochHistory epochs)
       throws IOException {
     long base = facts.baseOffset();
     String path = LogFiles.segment(log, base);
     if (facts.size() > 0 && !folder.exists(path)) {
-      throw new IOException(path + " is gone");
+      throw new IOException(path + " is missing");
     }
     DiskFile file = folder.open(path);
     try {
@@ -56,7 +57,7 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, Lis
     if (scan.endOffset() < facts.nextOffset()) {
       damages.add(
           new Damage(
-              scan.endOffset(), facts.nextOffset(), "no sound batch at " + blocks.endPosition()));
+              scan.endOffset(), facts.nextOffset(), "no valid batch at position " + blocks.endPosition()));
     }
     if (blocks.endPosition() < facts.size()) {
       blocks.skip(facts.size(), (int) (facts.nextOffset() - base));

@@ -8,10 +8,10 @@ import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Gives batches their place in a log and notes their epochs and producers. Owned by the log's
-/// loop.
+/// Assigns batches a position in a log, and updates its leader epochs and producer state. Owned by
+/// the log's loop.
 final class LogAppends {
-  /// With so many pages of aborted transactions in memory, a checkpoint is asked for.
+  /// A checkpoint is requested when this many pages of aborted transactions are only in memory.
   private static final int UNSTORED_PAGES_MAX = 8;
 
   private final LogState state;
@@ -42,7 +42,7 @@ final class LogAppends {
     int size = batches.remaining();
     if (size > state.settings().segmentBytes()) {
       String reason =
-          size + " bytes don't fit into a segment of " + state.settings().segmentBytes();
+          size + " bytes exceed the segment size of " + state.settings().segmentBytes();
       return new AppendResult.Refused(new Refusal(ErrorCode.RECORD_LIST_TOO_LARGE, reason));
     }
     long base = state.offsets().end();
@@ -79,7 +79,7 @@ final class LogAppends {
     return new AppendResult.Appended(base, end);
   }
 
-  /// Appends batches to one segment, and gives the offset behind them.
+  /// Appends batches to one segment, and returns the offset after them.
   private long place(ByteBuffer batches, @Nullable Runnable released) {
     int size = batches.remaining();
     long base = state.offsets().end();
@@ -88,7 +88,7 @@ final class LogAppends {
     int records = 0;
     for (RecordBatch batch : RecordBatches.in(batches)) {
       if (batch.baseOffset() != next) {
-        throw new IllegalArgumentException(batch + " doesn't begin at " + next);
+        throw new IllegalArgumentException(batch + " does not start at the log end offset " + next);
       }
       next = batch.nextOffset();
       maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
@@ -96,7 +96,7 @@ final class LogAppends {
       size -= batch.sizeInBytes();
     }
     if (size != 0 || next == base) {
-      throw new IllegalArgumentException(size + " bytes are no whole batch");
+      throw new IllegalArgumentException(size + " bytes do not form a complete batch");
     }
     roller.makeRoom(batches.remaining(), next, maxTimestamp);
     long nowNanos = environment.loop().nanos();

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes of a log's facts, one after the other: moves of its start, leave to write segments anew,
-/// truncations, and the undoing of appends that found no space. While one of the last two is due
-/// the log takes no appends. Owned by the log's loop.
+/// Serializes changes to a log's metadata: advancing the start offset, releasing segments for
+/// compaction, truncating, and rolling back appends that failed on a full disk. The log rejects
+/// appends while a truncation or rollback is pending. Owned by the log's loop.
 final class LogChanges {
   private static final Logger LOG = LoggerFactory.getLogger(LogChanges.class);
 
@@ -37,21 +37,21 @@ final class LogChanges {
   private final SegmentCloser closer;
   private final LogEnvironment environment;
 
-  /// Those that wait for their turn, and whether one is under way.
+  /// The queued changes, and whether one is in progress.
   private final ArrayDeque<Runnable> changes = new ArrayDeque<>(0);
 
   private boolean changing;
 
-  /// Those that wait until no cut is due.
+  /// Tasks that wait until no cut is pending.
   private final ArrayDeque<Runnable> holds = new ArrayDeque<>(0);
 
-  /// The first append that found no space, while others are still under way.
+  /// The first append that failed on a full disk, while other appends are still in progress.
   private @Nullable Append undoing;
 
-  /// Cuts that are not done yet.
+  /// The number of pending cuts.
   private int cuts;
 
-  /// Who waits for those of them that were asked for.
+  /// The callbacks of the pending cuts that a caller requested.
   private final ArrayDeque<Outcome<Long>> asking = new ArrayDeque<>(0);
 
   LogChanges(
@@ -71,8 +71,8 @@ final class LogChanges {
     this.environment = environment;
   }
 
-  /// Moves the log's start, durably, and deletes the segments before it. Takes no room on a full
-  /// disk; if it fails nevertheless, nothing has changed.
+  /// Durably advances the log's start offset, and deletes the segments before it. Needs no free
+  /// space; if it fails anyway, nothing has changed.
   void moveStart(long offset, Outcome<Long> moved) {
     changes.addLast(() -> moveStartNow(offset, moved));
     changeNext();
@@ -81,7 +81,7 @@ final class LogChanges {
   private void moveStartNow(long offset, Outcome<Long> moved) {
     Refusal closed = state.closed();
     if (closed != null) {
-      // The folder may be that of a new log by now.
+      // The folder may belong to a new log by now.
       changed();
       moved.failed(new IOException(closed.reason()));
       return;
@@ -100,7 +100,7 @@ final class LogChanges {
             },
             Outcome.of(
                 start -> {
-                  LOG.debug("log {}: moves its start to {}", state.id(), start);
+                  LOG.debug("log {}: start offset advanced to {}", state.id(), start);
                   state.facts(facts);
                   closer.deleteBeforeStart();
                   changed();
@@ -115,10 +115,10 @@ final class LogChanges {
                 }));
   }
 
-  /// Says durably that nothing which the journal or a checkpoint tells of segments that begin
-  /// before an offset counts any more: compaction may write them anew.
+  /// Durably invalidates the journal and checkpoint entries for segments that start before an
+  /// offset, so that compaction may rewrite them.
   ///
-  /// @param freed whether that is so now; not while the stored checkpoint isn't that far
+  /// @param freed receives false if the stored checkpoint has not reached that offset yet
   void freeBefore(long offset, Outcome<Boolean> freed) {
     if (cuts > 0) {
       freed.done(false);
@@ -156,8 +156,8 @@ final class LogChanges {
                 }));
   }
 
-  /// Cuts away an append that found no space, with all behind it, as soon as nothing is under way
-  /// any more. The log's listener hears of it once no start will find it.
+  /// Rolls back an append that failed on a full disk, and all later ones, once no append is in
+  /// progress. The listener is notified when the rollback is durable.
   void undo(Append append, IOException cause) {
     String reason = OutOfRoom.words(cause) + " in " + environment.disk().path();
     Refusal refusal = new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, reason);
@@ -177,15 +177,15 @@ final class LogChanges {
     }
   }
 
-  /// Where not even that has room it is done again and again, while the log's start may move in
-  /// between.
+  /// If the rollback itself fails for lack of space, it is retried. The start offset may advance
+  /// between attempts.
   private void undo(Append append, Runnable undone) {
     changes.addLast(() -> cut(append, undone));
     changeNext();
   }
 
   private void cut(Append lost, Runnable undone) {
-    // Another cut may have come first: it leaves none of the old segments in the list.
+    // An earlier cut replaces all segment objects, and has already removed this append.
     if (!segments.has(lost.segment)) {
       cuts--;
       changed();
@@ -201,9 +201,9 @@ final class LogChanges {
     alone(floor -> rebuild(cutAt(placeOf(lost), floor), _ -> undone.run(), noRoom));
   }
 
-  /// Where an append was to begin; behind the segment before, if it would have been the first of a
-  /// segment whose file may not be there. Never where offsets are missing in between: a batch
-  /// behind a gap would not be found again.
+  /// The position where an append would have started. If it would have been the first in a segment
+  /// whose file may not exist, this is the end of the previous segment, unless there is an offset
+  /// gap: recovery would not find a batch after a gap.
   private RecoveryPoint placeOf(Append lost) {
     Segment segment = lost.segment;
     int index = segments.list().indexOf(segment);
@@ -216,23 +216,23 @@ final class LogChanges {
     return new RecoveryPoint(segment.baseOffset(), lost.position, lost.baseOffset);
   }
 
-  /// Cuts the log at an offset; the journal's older entries are void for it from then on.
+  /// Truncates the log to an offset, and invalidates its older journal entries.
   void truncate(long offset, Outcome<Long> truncated) {
     ask(floor -> truncation(offset, floor), truncated);
   }
 
-  /// Empties the log, which then begins at an offset.
+  /// Empties the log and restarts it at an offset.
   void restartAt(long offset, Outcome<Long> restarted) {
     ask(floor -> new LogRestart(state.id(), state.facts(), offset, floor), restarted);
   }
 
-  /// Does what `rebuild` makes of a cut at the log's end.
+  /// Runs the operation that `rebuild` derives from a cut at the log's end.
   void rebuildAtEnd(Function<LogTruncation, LogRebuild> rebuild, Outcome<Long> done) {
     ask(floor -> rebuild.apply(within(state.offsets().end(), floor)), done);
   }
 
-  /// Runs `task` once no cut is due. Until [#release], nothing changes the log's facts or looks for
-  /// its segments by their names.
+  /// Runs `task` once no cut is pending. Until [#release], nothing else changes the log's metadata
+  /// or opens its segments by name.
   void hold(Runnable task) {
     holds.addLast(() -> segments.gate().swap(task));
     changeNext();
@@ -243,7 +243,7 @@ final class LogChanges {
     changed();
   }
 
-  /// Tells those who wait for a cut that the log is closed.
+  /// Fails the callers that are waiting for a cut, because the log is closed.
   void closed(Refusal refusal) {
     while (!asking.isEmpty()) {
       asking.removeFirst().failed(new IOException(refusal.reason()));
@@ -251,7 +251,7 @@ final class LogChanges {
   }
 
   private LogRebuild truncation(long offset, long floor) {
-    LOG.debug("log {}: is cut at {}", state.id(), offset);
+    LOG.debug("log {}: truncating to offset {}", state.id(), offset);
     if (offset < state.offsets().start()) {
       return new LogRestart(state.id(), state.facts(), offset, floor);
     }
@@ -269,10 +269,11 @@ final class LogChanges {
         state.id(), state.facts(), point, syncedBefore, floor, state.epochs().entries());
   }
 
-  /// @param rebuild made of the journal floor, once it is its turn and no append is under way
+  /// @param rebuild is called with the journal floor, when this change is next and no append is in
+  /// progress
   private void ask(LongFunction<LogRebuild> rebuild, Outcome<Long> done) {
     state.refuseAppends(
-        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "being truncated or repaired"));
+        new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the log is being truncated or repaired"));
     cuts++;
     asking.addLast(done);
     changes.addLast(() -> queue.whenQuiet(() -> alone(floor -> insist(rebuild.apply(floor)))));
@@ -290,7 +291,7 @@ final class LogChanges {
         () -> environment.tryAgain(() -> insist(rebuild)));
   }
 
-  /// Gives `then` the journal floor once nobody else looks for segments by their names.
+  /// Calls `then` with the journal floor, once no other task is opening segments by name.
   private void alone(LongConsumer then) {
     environment
         .journal()
@@ -317,7 +318,7 @@ final class LogChanges {
     changeNext();
   }
 
-  /// @param noRoom runs with the gate still shut
+  /// @param noRoom runs if the disk is full, with the gate still closed
   private void rebuild(LogRebuild rebuild, LongConsumer done, Runnable noRoom) {
     if (state.isClosed()) {
       segments.gate().swapped();
@@ -349,7 +350,7 @@ final class LogChanges {
                 }));
   }
 
-  /// Goes on with what the files hold after a cut.
+  /// Resumes from the state recovered after a cut.
   void adopt(RecoveredLog recovered) {
     segments.list().forEach(segments::close);
     segments.replace(recovered.segments());

@@ -5,10 +5,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// The damage that is known in a log, in the order in which it is to be repaired. Owned by the
-/// log's loop.
+/// The known corrupt offset ranges of a log, in repair order. Owned by the log's loop.
 final class LogDamages {
-  /// What is found beyond so many is found again when it is read or scrubbed.
+  /// Ranges beyond this count are dropped, and found again by a later read or scrub.
   private static final int COUNT_MAX = 256;
 
   private final List<Damage> known;
@@ -17,13 +16,13 @@ final class LogDamages {
     this.known = new ArrayList<>(recovered);
   }
 
-  /// What is known from an offset on.
+  /// The known ranges from an offset on.
   List<Damage> from(long startOffset) {
     known.removeIf(damage -> damage.toOffset() <= startOffset);
     return List.copyOf(known);
   }
 
-  /// Notes damage, and tells the listener if it is news.
+  /// Records a range, and notifies the listener if it is new.
   void found(Damage damage, LogListener listener) {
     boolean news = damage.toOffset() > damage.fromOffset() && !knows(damage);
     if (news && known.size() < COUNT_MAX) {
@@ -36,12 +35,12 @@ final class LogDamages {
     return known.stream().anyMatch(each -> each.covers(damage));
   }
 
-  /// Lets all others come before the first one.
+  /// Moves the first range to the end of the repair order.
   void postpone() {
     Collections.rotate(known, -1);
   }
 
-  /// Keeps the part of what is known that lies outside the offsets from `from` to before `to`.
+  /// Removes the offsets [`from`, `to`) from the known ranges.
   void clear(long from, long to) {
     List<Damage> before = List.copyOf(known);
     known.clear();

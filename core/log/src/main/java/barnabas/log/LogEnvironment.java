@@ -12,29 +12,29 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What the logs share that one loop owns in one directory: its disk, its journal, the files that
-/// they may hold open, the time, and who hears what concerns the directory. Owned by that loop.
+/// The resources shared by one loop's logs in one directory: the disk, the journal writer, the
+/// open-file limit, the clock and the directory listener. Owned by that loop.
 ///
-/// Each log has a view of its own, which follows it when it moves.
+/// Each log has its own view, which is redirected when the log moves to another directory.
 public final class LogEnvironment {
 
   private static final long NOTE_MS = 50;
 
-  /// How long after something found no room it is tried again.
+  /// The retry backoff after an operation failed for lack of space.
   private static final long AGAIN_MS = 500;
 
   private final Loop loop;
   private final Randomness randomness;
   private Place place;
 
-  /// When retention looks for the first time, and how long after a look it looks again.
+  /// The time of the first retention check, and the interval between checks.
   private final long firstLookNanos;
 
   private final long lookIntervalNanos;
 
-  /// @param filesMax how many files of segments may be open
-  /// @param retentionDelayMs how long from now on retention deletes nothing
-  /// @param retentionIntervalMs how long after a look retention looks again
+  /// @param filesMax the limit on open segment files
+  /// @param retentionDelayMs the delay before the first retention check
+  /// @param retentionIntervalMs the interval between retention checks
   public LogEnvironment(
       Loop loop,
       Disk disk,
@@ -90,7 +90,7 @@ public final class LogEnvironment {
     return place.journal;
   }
 
-  /// Who hears what concerns the directory.
+  /// The listener for directory-level events.
   public DirectoryListener directory() {
     return place.directory;
   }
@@ -103,7 +103,7 @@ public final class LogEnvironment {
     return place.segmentFiles;
   }
 
-  /// The wall clock, where it may be acted upon.
+  /// The wall-clock time, guarded against jumps; see [TrustedClock].
   public long trustedWallMs() {
     return place.clock.wallMs(loop.wallMs(), loop.nanos());
   }
@@ -113,18 +113,17 @@ public final class LogEnvironment {
     return Long.remainderUnsigned(randomness.nextLong(), bound);
   }
 
-  /// When retention is to look at a log that was opened just now.
+  /// The time of the first retention check for a log that was just opened.
   long firstLookNanos() {
     return loop.nanos() - firstLookNanos < 0 ? firstLookNanos : nextLookNanos();
   }
 
-  /// When retention is to look at a log again that it has looked at now.
+  /// The time of the next retention check for a log that was just checked.
   long nextLookNanos() {
     return loop.nanos() + lookIntervalNanos;
   }
 
-  /// Lets the journal note how far a log is durable, unless it hears of it by itself in the
-  /// meantime.
+  /// Records a log's durable end in the journal shortly, unless an append does so first.
   void noteSoon(AppendQueue log) {
     Set<AppendQueue> toNote = place.toNote;
     if (toNote.isEmpty()) {
@@ -157,7 +156,8 @@ public final class LogEnvironment {
             }));
   }
 
-  /// Tries something again that found no room: when there is some, nobody tells.
+  /// Schedules a retry of an operation that failed for lack of space. Nothing signals when space is
+  /// freed.
   public void tryAgain(Runnable attempt) {
     loop.after(AGAIN_MS, attempt);
   }
@@ -174,7 +174,7 @@ public final class LogEnvironment {
     }
   }
 
-  /// What differs from one directory to another.
+  /// The resources that are specific to one directory.
   private record Place(
       Disk disk,
       JournalWriter journal,

@@ -3,45 +3,45 @@ package barnabas.log;
 import barnabas.log.file.LogId;
 import barnabas.wire.Refusal;
 
-/// Who hears what becomes of a log. Called on the log's loop, possibly before the call returns that
-/// caused it.
+/// Receives a log's events. Called on the log's loop, possibly before the triggering call returns.
 public interface LogListener {
 
-  /// What people call the log. Its own id says the topic's id and not its name.
+  /// The log's display name. Its id contains only the topic id, not the topic name.
   default String name(LogId log) {
     return "log " + log;
   }
 
-  /// Whether the log has other replicas, so that what is not committed may be truncated.
+  /// Whether the log has other replicas, so that uncommitted records may be truncated.
   default boolean isReplicated() {
     return false;
   }
 
-  /// Whether followers wait for what is appended. Then [#written] is heard before the journal's
-  /// write begins, so that they sync at the same time.
+  /// Whether followers are waiting for appends. If so, [#written] is called before the journal
+  /// write starts, so that they sync in parallel.
   default boolean hasFollowers() {
     return false;
   }
 
-  /// [PartitionLog#writtenOffset] has moved forward to `end`. What is written is never undone.
+  /// [PartitionLog#writtenOffset] has advanced to `end`. Written records are never rolled back.
   default void written(long end) {}
 
-  /// [PartitionLog#safeOffset] has moved forward to `end`.
+  /// [PartitionLog#safeOffset] has advanced to `end`.
   void safe(long end);
 
-  /// The records from offset `from` on, none of them safe, are undone: there was no space. No start
-  /// will find them, so that whoever hears of it may write them anew under another name.
+  /// The records from offset `from` on, none of them safe, were rolled back because the disk was
+  /// full. Recovery will not find them, so the caller may write them again with different
+  /// identifiers.
   void undone(long from, Refusal refusal);
 
   /// [PartitionLog#isSwitching] is over, whether the log has moved or not.
   default void switchEnded() {}
 
-  /// More was added to [PartitionLog#damages].
+  /// A range was added to [PartitionLog#damages].
   default void damaged() {}
 
   /// Retention has deleted the log's oldest records.
   default void removed(LogRemoval removal) {}
 
-  /// The directory's disk failed: the log serves nothing any more.
+  /// The directory's disk has failed, and the log is offline.
   void failed(Refusal refusal);
 }

@@ -1,8 +1,7 @@
 package barnabas.log;
 
-/// The offsets that bound a log: start ≤ safe ≤ written ≤ end, and synced ≤ written. They change
-/// here only, and each moves forward, but for records that are undone and for a cut. Owned by the
-/// log's loop.
+/// The offsets of a log: start ≤ safe ≤ written ≤ end, and synced ≤ written. They change only here,
+/// and move back only on a rollback or truncation. Owned by the log's loop.
 final class LogOffsets {
 
   private long start;
@@ -27,17 +26,17 @@ final class LogOffsets {
     return start;
   }
 
-  /// Up to where records stay, whatever happens to the process.
+  /// Records before this offset survive a crash of the process.
   long safe() {
     return safe;
   }
 
-  /// Up to where records are on the disk.
+  /// Records before this offset are on disk.
   long synced() {
     return synced;
   }
 
-  /// Up to where records are in their files.
+  /// Records before this offset are written to their files.
   long written() {
     return written;
   }
@@ -47,37 +46,37 @@ final class LogOffsets {
     return end;
   }
 
-  /// Up to where records are known to be committed.
+  /// Records before this offset are known to be committed.
   long committed() {
     return Math.max(start, committed);
   }
 
-  /// Records are committed up to `to`, as far as they are safe here.
+  /// Advances the committed offset to `to`, but not beyond the safe offset.
   void committed(long to) {
     committed = Math.max(committed, Math.min(to, safe));
   }
 
-  /// Records were appended up to `to`.
+  /// Advances the end offset.
   void appended(long to) {
     require(to > end);
     end = to;
   }
 
-  /// Records are in their files up to `to`.
+  /// Advances the written offset.
   void written(long to) {
     require(to >= written && to <= end);
     written = to;
   }
 
-  /// Records are on the disk up to `to`.
+  /// Advances the synced offset.
   void synced(long to) {
     require(to >= synced && to <= written);
     synced = to;
   }
 
-  /// Records stay up to `to`.
+  /// Advances the safe offset.
   ///
-  /// @return whether that is news
+  /// @return whether it changed
   boolean safe(long to) {
     require(to <= written);
     boolean forward = to > safe;
@@ -85,19 +84,20 @@ final class LogOffsets {
     return forward;
   }
 
-  /// The records from `from` on are undone. None of them was written.
+  /// Rolls back the records from `from` on, none of which was written.
   void undone(long from) {
     require(from >= written && from <= end);
     end = from;
   }
 
-  /// Records before `offset` may not be read any more.
+  /// Advances the start offset.
   void startsAt(long offset) {
     require(offset <= safe);
     start = Math.max(start, offset);
   }
 
-  /// The log was cut. What is left is synced, and to be said to be safe.
+  /// Resets the offsets after a cut. The remaining records are synced; the caller still has to mark
+  /// them safe.
   void cut(long from, long to) {
     require(from <= to);
     start = from;
@@ -110,7 +110,7 @@ final class LogOffsets {
 
   private void require(boolean holds) {
     if (!holds) {
-      throw new IllegalStateException("the offsets of a log are out of order: " + this);
+      throw new IllegalStateException("log offsets are out of order: " + this);
     }
   }
 

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads from a log's segments: at once where the place is known and was written or read lately, by
-/// way of the directory's threads where not. Owned by the log's loop.
+/// Reads from a log's segments: directly if the position is known and was recently written or read,
+/// otherwise on the directory's I/O threads. Owned by the log's loop.
 final class LogReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
-  /// A read that needs more rounds than this goes in circles.
+  /// A read that needs more attempts than this is failed, since it makes no progress.
   private static final int ROUNDS_MAX = 8;
 
   private static final Payload NOTHING = Payload.of(ByteBuffer.allocate(0));
@@ -36,7 +36,7 @@ final class LogReader {
     this.environment = environment;
   }
 
-  /// What is read where there is nothing yet.
+  /// An empty result.
   static ReadResult nothingAt(long offset) {
     return new ReadResult.Batches(NOTHING, offset);
   }
@@ -55,7 +55,7 @@ final class LogReader {
       return;
     }
     if (rounds == 0) {
-      result.accept(refused(new IOException("the place is not found")));
+      result.accept(refused(new IOException("cannot find the offset's position in the segment")));
       return;
     }
     if (!segment.isOpen()) {
@@ -109,8 +109,8 @@ final class LogReader {
             cause -> failed(cause, segment, wanted, result, rounds)));
   }
 
-  /// No segment holds the offset: the start has moved or the log was cut since the read began, or
-  /// else it was lost.
+  /// No segment contains the offset: the start has advanced or the log was cut since the read
+  /// began, or the segment was lost.
   private void notThere(ReadPlan.Wanted wanted, Consumer<ReadResult> result) {
     if (wanted.offset() < state.offsets().start()) {
       result.accept(new ReadResult.OutOfRange());
@@ -118,12 +118,11 @@ final class LogReader {
       result.accept(nothingAt(wanted.offset()));
     } else {
       refuse(
-          new Damage(wanted.offset(), segments.baseBehind(wanted.offset()), "no segment"), result);
+          new Damage(wanted.offset(), segments.baseBehind(wanted.offset()), "their segment is missing"), result);
     }
   }
 
-  /// Begins again if the segment was given up meanwhile: a cut puts others in the place of all, a
-  /// move of the start deletes the first ones.
+  /// Retries if the segment was removed meanwhile, by a cut or an advance of the start offset.
   private void failed(
       IOException cause,
       Segment segment,
@@ -139,7 +138,7 @@ final class LogReader {
   }
 
   private void report(Damage damage) {
-    // Other replicas ask again and again, and the repair tells of what is known.
+    // Replicas retry constantly, and the repair already logs known damage.
     if (!(state.listener().isReplicated() && state.damages().knows(damage))) {
       LOG.error("{}: {}", state.name(), damage);
     }
@@ -151,11 +150,11 @@ final class LogReader {
     result.accept(damaged(damage));
   }
 
-  /// What is read where the aborted transactions can't be found out.
+  /// The result of a read whose aborted transactions cannot be determined.
   ReadResult withoutIndex(IOException cause) {
     if (cause instanceof AbortedPageDamaged && !indexDamageTold) {
       indexDamageTold = true;
-      LOG.error("{}: read_committed is refused: {}", state.name(), cause.getMessage());
+      LOG.error("{}: rejecting read_committed fetches: {}", state.name(), cause.getMessage());
     }
     return refused(cause);
   }

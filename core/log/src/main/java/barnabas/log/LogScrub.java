@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One walk over the closed blocks of a log, in pieces, each read and checked as for a consumer.
-/// What is damaged is refused from then on. Owned by the log's loop.
+/// One scrub of a log: reads its closed blocks in chunks and verifies them as a fetch would. Later
+/// reads of corrupt ranges are rejected. Owned by the log's loop.
 public final class LogScrub {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogScrub.class);
@@ -24,10 +24,10 @@ public final class LogScrub {
   private final SegmentCloser closer;
   private final LogEnvironment environment;
 
-  /// What lies before it was read.
+  /// The next offset to scrub.
   private long offset;
 
-  /// The segment whose file was opened for this walk, and when; null if others had it open.
+  /// The segment whose file this scrub opened, and when; null if it was already open.
   private @Nullable Segment opened;
 
   private long openedNanos;
@@ -40,13 +40,13 @@ public final class LogScrub {
     this.offset = state.offsets().start();
   }
 
-  /// What was read at once.
+  /// The result of scrubbing one chunk.
   ///
-  /// @param damages how many were found
-  /// @param ended whether it was the log's last piece
+  /// @param damages the number of corrupt ranges found
+  /// @param ended whether this was the log's last chunk
   public record Piece(long bytes, int damages, boolean ended) {}
 
-  /// Reads some blocks, and tells what came of it; possibly before this call returns.
+  /// Scrubs the next chunk and reports the result, possibly before this call returns.
   public void piece(Consumer<Piece> read) {
     if (state.isClosed() || offset >= state.offsets().written()) {
       read.accept(new Piece(0, 0, true));
@@ -75,7 +75,7 @@ public final class LogScrub {
 
   private void passOver(Segment segment, @Nullable IOException cause) {
     if (cause != null && segments.has(segment)) {
-      LOG.warn("{}: segment {} can't be scrubbed", state.name(), segment.baseOffset(), cause);
+      LOG.warn("{}: cannot scrub segment {}", state.name(), segment.baseOffset(), cause);
       state.unreadable(offset, offset + 1, cause);
     }
     offset = Math.max(offset + 1, segment.nextOffset());
@@ -107,8 +107,7 @@ public final class LogScrub {
             }));
   }
 
-  /// The closed blocks from the offset on that make a piece: one at least, if there is one whose
-  /// bytes are all in the file.
+  /// The closed blocks of the next chunk: at least one, if any is completely written.
   private List<BlockCheck.Block> blocks(Segment segment) {
     BlockTable table = segment.blocks().table();
     int first =
@@ -122,7 +121,7 @@ public final class LogScrub {
     return BlockCheck.Block.from(table, first, end);
   }
 
-  /// Takes in what was found, unless the segment is not the log's any more or is being cut.
+  /// Records the results, unless the segment was removed or the log is being cut.
   private int take(Segment segment, List<BlockCheck.Found> found) {
     if (!segment.isOpen() || !segments.has(segment) || !state.takesAppends()) {
       return 0;
@@ -138,7 +137,8 @@ public final class LogScrub {
     return damages;
   }
 
-  /// Finds records that are missing behind a segment's last batch, and gives the number of damages.
+  /// Checks for records missing after a segment's last batch, and returns the number of corrupt
+  /// ranges.
   private int checkEnd(Segment segment) {
     long end = segment.baseOffset() + segment.blocks().endDelta();
     long next = Math.min(segment.nextOffset(), state.offsets().written());
@@ -154,7 +154,7 @@ public final class LogScrub {
     state.found(damage);
   }
 
-  /// Goes on behind a segment, and closes its file if nobody else came for it.
+  /// Moves past a segment, and closes its file if nothing else has used it.
   private void leave(Segment segment) {
     offset = Math.max(offset + 1, segment.nextOffset());
     if (segment == opened && segment.usedNanos() == openedNanos) {

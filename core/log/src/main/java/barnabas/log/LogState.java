@@ -12,13 +12,13 @@ import barnabas.world.OutOfRoom;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// What a log is at the moment, besides its segments. What works on the log holds this, and this
-/// holds nothing of it. Owned by the log's loop.
+/// The mutable state of a log, apart from its segments. Shared by the log's components; it holds no
+/// reference back to them. Owned by the log's loop.
 final class LogState {
   private static final long READ_LATELY_NANOS = 60_000_000_000L;
 
   private static final Refusal SWITCHING =
-      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "being moved to another log directory");
+      new Refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the log is being moved to another log directory");
 
   private final LogId id;
   private final LogOffsets offsets;
@@ -30,10 +30,10 @@ final class LogState {
   private final LogDamages damages;
   private long purgedOffset;
 
-  /// Why appends are refused; null as a rule.
+  /// Why appends are rejected; normally null.
   private @Nullable Refusal closedForAppends;
 
-  /// Why everything is refused: the directory is offline or the log was closed.
+  /// Why all operations are rejected: the directory is offline or the log was closed.
   private @Nullable Refusal closed;
 
   private boolean switching;
@@ -57,7 +57,7 @@ final class LogState {
     return id;
   }
 
-  /// What people call it.
+  /// The log's display name.
   String name() {
     return listener.name(id);
   }
@@ -74,7 +74,7 @@ final class LogState {
     settings = changed;
   }
 
-  /// Who hears of it.
+  /// The log's listener.
   LogListener listener() {
     return listener;
   }
@@ -83,15 +83,15 @@ final class LogState {
     listener = hearing;
   }
 
-  /// What its folder says of it.
+  /// The log's persistent metadata.
   LogMetadata facts() {
     return facts;
   }
 
-  /// Takes facts that are durable.
+  /// Adopts metadata that has been stored durably.
   void facts(LogMetadata stored) {
     if (stored.generation() != facts.generation() || stored.startOffset() < facts.startOffset()) {
-      throw new IllegalStateException("log " + id + " goes back from " + facts + " to " + stored);
+      throw new IllegalStateException("log " + id + ": metadata regressed from " + facts + " to " + stored);
     }
     facts = stored;
     offsets.startsAt(stored.startOffset());
@@ -124,21 +124,21 @@ final class LogState {
     return damages;
   }
 
-  /// Notes damage, unless the log is being cut: then its files are not what is known of them.
+  /// Records damage, unless the log is being cut, when its files differ from the in-memory state.
   void found(Damage damage) {
     if (takesAppends() && damage.fromOffset() < offsets.written()) {
       damages.found(damage, listener);
     }
   }
 
-  /// Notes offsets that can't be read, unless that is for want of room.
+  /// Records unreadable offsets as damage, unless the cause is lack of space or file descriptors.
   void unreadable(long from, long to, IOException cause) {
     if (!OutOfRoom.causedBy(cause)) {
       found(new Damage(from, to, String.valueOf(cause.getMessage())));
     }
   }
 
-  /// Why no appends are taken, null if they are.
+  /// Why appends are rejected; null if they are accepted.
   @Nullable Refusal refusal() {
     if (closed != null) {
       return closed;
@@ -159,17 +159,17 @@ final class LogState {
     return refusal() == null;
   }
 
-  /// Refuses appends, for the time of a cut.
+  /// Rejects appends for the duration of a cut.
   void refuseAppends(Refusal refusal) {
     closedForAppends = refusal;
   }
 
-  /// Takes appends again after a cut.
+  /// Accepts appends again after a cut.
   void takeAppends() {
     closedForAppends = null;
   }
 
-  /// Why everything is refused, null if it isn't.
+  /// Why all operations are rejected; null if the log is open.
   @Nullable Refusal closed() {
     return closed;
   }
@@ -183,10 +183,10 @@ final class LogState {
     closed = refusal;
   }
 
-  /// Takes what the files hold after a cut.
+  /// Adopts the state recovered after a cut.
   void replace(RecoveredLog recovered, long nowNanos) {
     if (recovered.facts().generation() <= facts.generation()) {
-      throw new IllegalStateException("log " + id + " was cut, and has " + recovered.facts());
+      throw new IllegalStateException("log " + id + " was truncated, but its generation did not advance: " + recovered.facts());
     }
     facts = recovered.facts();
     epochs = recovered.epochs();

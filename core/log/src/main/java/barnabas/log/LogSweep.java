@@ -7,14 +7,14 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a log does every few seconds: it deletes by time and size, begins a new segment where
-/// records would keep out of that or of compaction for too long, and closes idle files. Owned by
+/// A log's periodic maintenance, run every few seconds: applies time and size retention, rolls the
+/// active segment if it delays retention or compaction too long, and closes idle files. Owned by
 /// the log's loop.
 final class LogSweep {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogSweep.class);
 
-  /// How long a segment stays active at least, however old its records are.
+  /// The minimum time that a segment stays active, however old its records are.
   private static final long ROLL_PAUSE_MS = 10_000;
 
   /// How far a timestamp may lie in the future without a warning: as far as topics allow by
@@ -29,7 +29,7 @@ final class LogSweep {
   private final LogChanges changes;
   private final LogEnvironment environment;
 
-  /// When retention looks next.
+  /// The time of the next retention check.
   private long nextLookNanos;
 
   private boolean learning;
@@ -38,7 +38,8 @@ final class LogSweep {
   private long stableOffset;
   private long everywhereOffset;
 
-  /// That of the log's facts at the last sweep: after a cut, its offsets may be other records'.
+  /// The log's generation at the last sweep. After a cut, the same offsets may refer to other
+  /// records.
   private int generation;
 
   private boolean purgedUnstored;
@@ -61,7 +62,7 @@ final class LogSweep {
     this.nextLookNanos = environment.firstLookNanos();
   }
 
-  /// Up to where records were committed and their transactions decided the last time.
+  /// The last stable offset at the last sweep.
   long stableOffset() {
     return generation == state.facts().generation() ? stableOffset : 0;
   }
@@ -76,7 +77,7 @@ final class LogSweep {
     }
   }
 
-  /// Stores the purged offset; on a full disk with a later sweep, and not while the folder changes.
+  /// Stores the purged offset. On a full disk or during a directory switch, a later sweep does it.
   void storePurged() {
     purgedUnstored = state.isSwitching();
     if (purgedUnstored) {
@@ -99,7 +100,7 @@ final class LogSweep {
                 }));
   }
 
-  /// @param highWatermark records at or behind it stay
+  /// @param highWatermark records at or after it are kept
   void run(long highWatermark, long everywhere) {
     generation = state.facts().generation();
     everywhereOffset = everywhere;
@@ -122,7 +123,7 @@ final class LogSweep {
     return state.takesAppends() && queue.settled();
   }
 
-  /// Whether records keep out of compaction for too long, only because their segment is active.
+  /// Whether records exceed the maximum compaction lag only because their segment is active.
   private boolean waitsTooLong(Segment active) {
     Compaction compaction = state.settings().compaction();
     long lagMs = compaction.lagMaxMs();
@@ -133,7 +134,7 @@ final class LogSweep {
       learnTimes(active, () -> {});
       return false;
     }
-    // Records that are old when they come must not make a segment each.
+    // Records that arrive with old timestamps must not each get their own segment.
     long pauseMs = Math.min(lagMs, ROLL_PAUSE_MS);
     return roller.activeMs() >= lagMs
         || roller.activeMs() >= pauseMs && environment.trustedWallMs() - active.firstMs() >= lagMs;
@@ -166,15 +167,15 @@ final class LogSweep {
     boolean ahead = state.settings().retentionMs() >= 0 && oldest.newestMs() - nowMs > AHEAD_MS_MAX;
     if (ahead && !warnedOfFuture) {
       LOG.warn(
-          "{}: retention.ms deletes nothing before {}, the timestamp of a record in the oldest segment",
+          "{}: retention.ms is blocked by a future timestamp, {}, in the oldest segment",
           state.name(),
           Instant.ofEpochMilli(oldest.newestMs()));
     }
     warnedOfFuture = ahead;
   }
 
-  /// Finds out how old a segment is, without keeping its file open, so that a start with many logs
-  /// stays small.
+  /// Loads a segment's timestamps without keeping its file open, which keeps a startup with many
+  /// logs cheap.
   private void learnTimes(Segment segment, Runnable then) {
     if (learning) {
       return;
@@ -192,7 +193,7 @@ final class LogSweep {
             cause -> {
               learning = false;
               nextLookNanos = environment.nextLookNanos();
-              String words = "{}: segment {} can't be read";
+              String words = "{}: cannot read segment {}";
               LOG.warn(words, state.name(), segment.baseOffset(), cause);
             }));
   }

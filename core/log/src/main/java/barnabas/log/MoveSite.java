@@ -29,11 +29,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What one move to another directory may do with a log: read its files piece by piece, pause it,
-/// and have it go on in the copy. Owned by the log's loop.
+/// The operations that a move to another log directory performs on a log: read its files in chunks,
+/// pause it, and switch it to the copy. Owned by the log's loop.
 ///
-/// The switch is a cut at the log's end, made in the copy. So whoever holds the log keeps it, and
-/// nothing is written in the old directory, which may be full.
+/// The switch is a truncation at the log's end, performed in the copy. References to the log
+/// therefore stay valid, and nothing is written to the old directory, which may be full.
 public final class MoveSite {
   private static final int PIECES_MAX = 32;
 
@@ -47,7 +47,7 @@ public final class MoveSite {
   private final LogEnvironment environment;
   private final CopyProgress progress = new CopyProgress();
 
-  /// Whether nothing else touches the log's files.
+  /// Whether this move has exclusive access to the log's files.
   private boolean alone;
 
   private boolean ended;
@@ -77,7 +77,7 @@ public final class MoveSite {
     return segments.list().stream().mapToLong(each -> progress.of(each).bytes()).sum();
   }
 
-  /// About how many offsets the copy lacks.
+  /// The approximate number of offsets that the copy lacks.
   public long offsetLag() {
     long lag = 0;
     for (Segment each : segments.list()) {
@@ -95,14 +95,14 @@ public final class MoveSite {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Reads the next pieces of segments and their blocks; none if nothing is left for now. They
-  /// count as copied from here on.
+  /// Reads the next chunks of the segments and their block files; empty if the copy has caught up.
+  /// They count as copied from now on.
   public void read(int bytesMax, Outcome<List<FilePiece>> outcome) {
     read(bytesMax, this::plan, outcome);
   }
 
-  /// Reads copied pieces of segments a second time, to be compared with the copy; none if nothing
-  /// is left. They count as verified from here on.
+  /// Rereads copied chunks for comparison with the copy; empty if none is left. They count as
+  /// verified from now on.
   public void readAgain(int bytesMax, Outcome<List<FilePiece>> outcome) {
     read(bytesMax, this::planAgain, outcome);
   }
@@ -115,7 +115,7 @@ public final class MoveSite {
         .sum();
   }
 
-  /// Adds the next reads of a segment, and gives the number of its bytes in them.
+  /// Plans the next reads of a segment, and returns the number of segment bytes they cover.
   private interface Planner {
     int plan(Segment segment, int bytesMax, List<Disk.Task<FilePiece>> reads);
   }
@@ -182,7 +182,7 @@ public final class MoveSite {
     return segment != segments.active() && !roller.isSealing(segment);
   }
 
-  /// Also those that are in memory only, or the copy would have to be scanned.
+  /// Includes the entries that are only in memory; otherwise the copy would have to be scanned.
   private void planBlocks(Segment segment, List<Disk.Task<FilePiece>> reads) {
     String path = LogFiles.blocks(state.id(), segment.baseOffset());
     reads.add(folder -> FilePiece.read(folder, path, 0, Integer.MAX_VALUE));
@@ -194,9 +194,9 @@ public final class MoveSite {
     }
   }
 
-  /// Refuses appends until [#end].
+  /// Rejects appends until [#end].
   ///
-  /// @param paused runs once the files change no more; never if the log is closed before
+  /// @param paused runs once the files have stopped changing; never if the log is closed first
   public void pause(Runnable paused) {
     state.switching(true);
     queue.whenQuiet(
@@ -212,8 +212,8 @@ public final class MoveSite {
                 }));
   }
 
-  /// The task that syncs the paused log, so that a start may go on with either folder. It gives the
-  /// paths of the small files that have to be copied beside the segments.
+  /// A task that syncs the paused log, so that recovery can use either folder. It returns the paths
+  /// of the small files that must be copied besides the segments.
   public Disk.Task<List<String>> departure() {
     requireAlone();
     LogId log = state.id();
@@ -242,9 +242,9 @@ public final class MoveSite {
         || name.equals(PurgedFile.NAME);
   }
 
-  /// The task that makes a log of the copied files.
+  /// A task that turns the copied files into a log.
   ///
-  /// @param journalFloor that of the new directory's journal
+  /// @param journalFloor the floor in the new directory's journal
   public LogRebuild arrival(long journalFloor) {
     requireAlone();
     LogId log = state.id();
@@ -269,7 +269,7 @@ public final class MoveSite {
     };
   }
 
-  /// The segments that are shorter in the copy than in the log: their bytes there, by their paths.
+  /// The segments that are shorter in the copy than in the log: their sizes in the copy, by path.
   public Map<String, Integer> shortIn(RecoveredLog copy) {
     requireAlone();
     Map<Long, Integer> copied = new TreeMap<>();
@@ -284,7 +284,7 @@ public final class MoveSite {
     return shorter;
   }
 
-  /// Has the paused log use the copy, in the directory of `target`.
+  /// Switches the paused log to the copy, in the directory of `target`.
   public void adopt(RecoveredLog copy, LogEnvironment target) {
     requireAlone();
     segments.list().forEach(segments::close);
@@ -292,7 +292,7 @@ public final class MoveSite {
     changes.adopt(copy);
   }
 
-  /// Lets the log go on, wherever it is now.
+  /// Resumes the log, in whichever directory it is now.
   public void end() {
     ended = true;
     segments.copying(null);

@@ -18,15 +18,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The log of one partition: batches in the order of their offsets, in segments. Owned by the
-/// partition's loop; every method is called there.
+/// The log of one partition: record batches in offset order, stored in segments. Owned by the
+/// partition's loop; every method must be called there.
 ///
-/// Three ends move forward one behind the other: [#endOffset], the next offset to be given;
-/// [#writtenOffset], up to which records can be read; [#syncedOffset], up to which they are on the
-/// disk. The settings say which of the last two is [#safeOffset], which the [LogListener] hears.
+/// Three offsets advance in sequence: [#endOffset], the next offset to assign; [#writtenOffset], up
+/// to which records are readable; and [#syncedOffset], up to which they are on disk. The settings
+/// determine which of the last two is the [#safeOffset] reported to the [LogListener].
 ///
-/// What the log is lies in a [LogState] and in [Segments]; each activity of the log is a class that
-/// works on these. The log makes them all, and hands calls on.
+/// The state is in [LogState] and [Segments], and each activity is a separate class that operates
+/// on them. This class creates those components and delegates to them.
 public final class PartitionLog {
 
   private final LogEnvironment environment;
@@ -68,7 +68,7 @@ public final class PartitionLog {
     return state.id();
   }
 
-  /// What people call it.
+  /// The log's display name.
   public String name() {
     return state.name();
   }
@@ -88,18 +88,18 @@ public final class PartitionLog {
     return offsets.end();
   }
 
-  /// Up to where records are in their files.
+  /// Records before this offset are written to their files.
   public long writtenOffset() {
     return offsets.written();
   }
 
-  /// Up to where records are durable.
+  /// Records before this offset are durable.
   public long syncedOffset() {
     return offsets.synced();
   }
 
-  /// Up to where records stay, whatever happens to the process: they are synced, or, in a relaxed
-  /// log, in the page cache. Goes back only with a truncation.
+  /// Records before this offset survive a crash of the process: they are synced or, in a relaxed
+  /// log, in the page cache. Only a truncation moves it back.
   public long safeOffset() {
     return offsets.safe();
   }
@@ -110,13 +110,13 @@ public final class PartitionLog {
     return state.lastStableOffset(highWatermark);
   }
 
-  /// The leader epochs that wrote it. Read only.
+  /// The log's leader epochs. Read only.
   public EpochHistory epochs() {
     return state.epochs();
   }
 
-  /// What is known of its producers. Ask [ProducerStates#decide] before an append; the append notes
-  /// the batch.
+  /// The log's producer state. Call [ProducerStates#decide] before an append; the append updates
+  /// the state.
   public ProducerStates producers() {
     return state.producers();
   }
@@ -131,7 +131,7 @@ public final class PartitionLog {
     return segments.count();
   }
 
-  /// What retention looks at where the record of an offset lies.
+  /// The retention-related properties of the segment that contains an offset.
   public SegmentFate fateOf(long offset) {
     return segments.fateOf(offset);
   }
@@ -145,8 +145,7 @@ public final class PartitionLog {
     return state.settings();
   }
 
-  /// Changes the settings. What a relaxed log has unsynced is synced first when it becomes a synced
-  /// one.
+  /// Changes the settings. A relaxed log that becomes a synced one is synced first.
   public void settings(LogSettings changed) {
     environment.loop().requireCurrent();
     LogSettings before = state.settings();
@@ -154,47 +153,49 @@ public final class PartitionLog {
     queue.settingsChanged(before);
   }
 
-  /// Sets who hears of this log from now on.
+  /// Sets the log's listener.
   public void listen(LogListener hearing) {
     environment.loop().requireCurrent();
     state.listener(hearing);
   }
 
-  /// Whether appends are taken: not while what found no space is undone, nor after a failure.
+  /// Whether appends are accepted. They are not during a cut or a directory switch, or after a
+  /// failure.
   public boolean takesAppends() {
     return state.takesAppends();
   }
 
-  /// Why no appends are taken at the moment, null if they are. While there is a reason, the
-  /// producers' state may hold what is being undone, and nothing is to be decided by it.
+  /// Why appends are currently rejected; null if they are accepted. While it is not null, the
+  /// producer state may include batches that are being rolled back, and must not be used for
+  /// decisions.
   public @Nullable Refusal refusal() {
     return state.refusal();
   }
 
-  /// Appends whole batches that carry their offsets, from [#endOffset] on without a gap, and their
-  /// leader epochs already. The bytes stay untouched until the synced offset, or in a relaxed log
-  /// the written offset, has passed them.
+  /// Appends complete batches that already have their leader epochs and contiguous offsets from
+  /// [#endOffset] on. The caller must not change the bytes until the synced offset, or in a relaxed
+  /// log the written offset, has passed them.
   public AppendResult append(ByteBuffer batches) {
     environment.loop().requireCurrent();
     return appends.append(batches);
   }
 
-  /// Appends what a read of the leader's log gave from [#endOffset] on. Damaged batches, and those
-  /// that don't continue the log, are refused with CORRUPT_MESSAGE. A placeholder may begin before
-  /// the end; another batch that does is refused with OFFSET_OUT_OF_RANGE.
+  /// Appends batches fetched from the leader at [#endOffset]. Corrupt batches, and those that do
+  /// not continue the log, are rejected with CORRUPT_MESSAGE. A placeholder may start before the
+  /// end offset; any other batch that does is rejected with OFFSET_OUT_OF_RANGE.
   ///
-  /// @param released runs once in every case, when the bytes are free; possibly before this call
-  ///   returns
+  /// @param released always runs once, when the bytes are no longer used; possibly before this call
+  /// returns
   public AppendResult appendCopied(ByteBuffer batches, Runnable released) {
     environment.loop().requireCurrent();
     return appends.appendCopied(batches, released);
   }
 
-  /// Reads whole batches from the one that holds `offset` on.
+  /// Reads complete batches, starting with the one that contains `offset`.
   ///
-  /// @param maxBytes how much at most
-  /// @param limitOffset records at or behind it are not given, such as a high watermark
-  /// @param firstWhole whether the first batch is given though it is larger than `maxBytes`
+  /// @param maxBytes the maximum size of the result
+  /// @param limitOffset records at or after this offset, such as a high watermark, are excluded
+  /// @param firstWhole whether to return the first batch even if it exceeds `maxBytes`
   /// @param result called once, possibly before this call returns
   public void read(
       long offset,
@@ -218,9 +219,9 @@ public final class PartitionLog {
     }
   }
 
-  /// Reads as [#read] does with a whole first batch, up to the last stable offset.
+  /// Like [#read] with `firstWhole`, up to the last stable offset.
   ///
-  /// @param result also gets the aborted transactions that reach into what was read
+  /// @param result also receives the aborted transactions that overlap the batches
   public void readStable(
       long offset,
       int maxBytes,
@@ -229,16 +230,16 @@ public final class PartitionLog {
     new StableRead(this, reader, offset, maxBytes, result).run(lastStableOffset(highWatermark));
   }
 
-  /// Finds the first record at or behind the log's start whose timestamp is `timestampMs` or later.
+  /// Finds the first record whose timestamp is `timestampMs` or later, from the log's start on.
   ///
-  /// @param limitOffset records at or behind it don't count
+  /// @param limitOffset records at or after this offset are ignored
   public void findTimestamp(long timestampMs, long limitOffset, Outcome<Found> outcome) {
     find(TimestampSearch.Kind.FIRST_FROM, timestampMs, limitOffset, outcome);
   }
 
-  /// Finds the first record with the largest timestamp of all.
+  /// Finds the first record with the log's largest timestamp.
   ///
-  /// @param limitOffset records at or behind it don't count
+  /// @param limitOffset records at or after this offset are ignored
   public void findMaxTimestamp(long limitOffset, Outcome<Found> outcome) {
     find(TimestampSearch.Kind.LARGEST, 0, limitOffset, outcome);
   }
@@ -264,19 +265,18 @@ public final class PartitionLog {
         : new Found(hit.timestampMs(), hit.offset(), state.epochs().epochAt(hit.offset()));
   }
 
-  /// A record found by its timestamp; all -1 if there is none.
+  /// The result of a timestamp lookup; all fields are -1 if no record matches.
   public record Found(long timestampMs, long offset, int leaderEpoch) {}
 
-  /// Gives up the records before `offset`, durably. An offset at or before the start changes
-  /// nothing.
+  /// Durably deletes the records before `offset`. An offset at or before the start changes nothing.
   ///
-  /// @param deleted hears the log's start offset once it is durable
+  /// @param deleted receives the log's start offset once it is durable
   public void deleteRecordsBefore(long offset, Outcome<Long> deleted) {
     if (isRefused(deleted)) {
       return;
     }
     if (offset > offsets.safe()) {
-      throw new IllegalArgumentException(offset + " lies behind what is safe: " + offsets);
+      throw new IllegalArgumentException(offset + " is beyond the safe offset: " + offsets);
     }
     if (offset <= offsets.start()) {
       deleted.done(offsets.start());
@@ -285,10 +285,10 @@ public final class PartitionLog {
     }
   }
 
-  /// Cuts the log so that it ends at `offset`, or before the batch that holds it. Appends are
-  /// refused until that is done. Before the log's start, it is [#restartAt].
+  /// Truncates the log to `offset`, or to the start of the batch that contains it. Appends are
+  /// rejected meanwhile. For an offset before the log's start, this is [#restartAt].
   ///
-  /// @param truncated hears the new end
+  /// @param truncated receives the new end offset
   public void truncate(long offset, Outcome<Long> truncated) {
     if (isRefused(truncated)) {
       return;
@@ -317,12 +317,11 @@ public final class PartitionLog {
     return closed != null;
   }
 
-  /// Deletes what retention no longer wants, closes files that nobody uses and forgets producers:
-  /// called every few seconds.
+  /// Applies retention, closes idle files and expires producers. Called every few seconds.
   ///
-  /// @param highWatermark records at or behind it stay
-  /// @param everywhereOffset all replicas have the log up to there; tombstones and markers at or
-  ///   behind it stay
+  /// @param highWatermark records at or after it are kept
+  /// @param everywhereOffset all replicas have the log up to this offset; later tombstones and
+  /// markers are kept
   public void sweep(long highWatermark, long everywhereOffset) {
     environment.loop().requireCurrent();
     if (!state.isClosed()) {
@@ -330,7 +329,7 @@ public final class PartitionLog {
     }
   }
 
-  /// The same for a log without other replicas.
+  /// Sweeps an unreplicated log.
   public void sweep(long highWatermark) {
     sweep(highWatermark, Long.MAX_VALUE);
   }
@@ -346,9 +345,9 @@ public final class PartitionLog {
     return offsets.committed();
   }
 
-  /// The offset behind the last tombstone or marker that compaction has removed, here or in a log
-  /// that this one was copied from. A replica that ends before it can't go on from this log: it
-  /// would keep what they deleted.
+  /// The offset after the last tombstone or marker that compaction has removed, here or in a log
+  /// that this one was copied from. A replica that ends before it cannot continue from this log,
+  /// because it would keep records that they deleted.
   public long purgedOffset() {
     return state.purgedOffset();
   }
@@ -361,8 +360,8 @@ public final class PartitionLog {
     }
   }
 
-  /// Checks the batches from an offset on anew before they are served again: they arrived damaged
-  /// somewhere.
+  /// Verifies the batches from an offset on again before they are next served, because a reader
+  /// received them corrupt.
   public void suspect(long offset) {
     segments.holding(offset).doubt(offset, offsets.written());
   }
@@ -384,7 +383,7 @@ public final class PartitionLog {
     }
   }
 
-  /// Tells that the directory's disk failed.
+  /// Closes the log and notifies the listener that the directory's disk has failed.
   public void fail(Refusal refusal) {
     if (!state.isClosed()) {
       close(refusal);
@@ -392,23 +391,23 @@ public final class PartitionLog {
     }
   }
 
-  /// Whether it refuses everything, since it is deleted or its directory offline.
+  /// Whether the log rejects all operations, because it is deleted or its directory is offline.
   public boolean isClosed() {
     return state.isClosed();
   }
 
-  /// What prepares it for checkpoints.
+  /// The log's interface for checkpoints.
   public CheckpointSnapshots captures() {
     return captures;
   }
 
-  /// A walk over its closed blocks that looks for damage.
+  /// Starts a scrub of the log's closed blocks.
   public LogScrub scrub() {
     environment.loop().requireCurrent();
     return new LogScrub(state, segments, closer, environment);
   }
 
-  /// What a repair may do with it.
+  /// The log's interface for one repair attempt.
   public RepairSite repairSite() {
     return new RepairSite(state, segments, roller, changes, environment);
   }
@@ -423,7 +422,7 @@ public final class PartitionLog {
     return state.isSwitching();
   }
 
-  /// What its folder says of it.
+  /// The log's persistent metadata.
   public LogMetadata facts() {
     return state.facts();
   }
@@ -433,23 +432,23 @@ public final class PartitionLog {
     return segments;
   }
 
-  /// Up to where records were committed and their transactions decided when it was last swept.
+  /// The last stable offset at the last sweep.
   public long sweptStableOffset() {
     return sweep.stableOffset();
   }
 
-  /// Up to where all replicas had the log when it was last swept.
+  /// The offset that all replicas had reached at the last sweep.
   public long everywhereOffset() {
     return sweep.everywhereOffset();
   }
 
-  /// Says durably that segments which begin before an offset may be written anew, see
+  /// Durably allows the segments that start before an offset to be rewritten; see
   /// [LogChanges#freeBefore].
   public void freeBefore(long offset, Outcome<Boolean> freed) {
     changes.freeBefore(offset, freed);
   }
 
-  /// Makes ready to put a compacted copy into the place of neighbouring segments.
+  /// Prepares the replacement of adjacent segments with their compacted copy.
   public Replacement replacement(List<Segment> old, SegmentFacts copy, SegmentTimes times) {
     return new Replacement(state, segments, closer, environment, old, copy, times);
   }
@@ -467,7 +466,7 @@ public final class PartitionLog {
     captures.advance();
   }
 
-  /// Goes on where the append queue has come to.
+  /// Reacts to the append queue's progress.
   private final class QueueListener implements AppendQueue.Listener {
 
     @Override

@@ -5,17 +5,17 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// What was found in the closed blocks that were read lately, for all logs of a shelf: so many
-/// batches at most, and what was not looked at for longest goes first. Owned by the logs' loop.
+/// An LRU cache of the batch positions in recently read closed blocks, shared by all logs of a
+/// registry and bounded by the number of batches. Owned by the logs' loop.
 ///
-/// A fetch that begins within a block finds its place here. Without it, it costs a message to the
-/// directory's threads and a read of the whole block.
+/// A fetch that starts inside a block finds its position here. A miss costs a round trip to the
+/// directory's I/O threads and a read of the whole block.
 final class ReadBlocks {
 
   /// Some 2 to 4 MiB.
   private static final int BATCHES_MAX = 128 << 10;
 
-  /// What an entry counts beside its batches.
+  /// The fixed weight of an entry, in batches.
   private static final int ENTRY_BATCHES = 16;
 
   private static final int CAPACITY = 64;
@@ -31,7 +31,7 @@ final class ReadBlocks {
   /// @param opening of a segment's file, numbered by [#opening]
   private record Key(long opening, int block) {
 
-    // Spelled out: what the JVM would make of it costs a cold start some milliseconds.
+    // Handwritten, because the generated method adds several milliseconds to a cold start.
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Key key && key.opening == opening && key.block == block;
@@ -43,12 +43,12 @@ final class ReadBlocks {
     }
   }
 
-  /// A number for one opening of a segment's file: what was read in another one counts no more.
+  /// A new id for one opening of a segment file. Entries of earlier openings are no longer found.
   long opening() {
     return ++openings;
   }
 
-  /// Keeps what was found in a block, in place of what was found there before.
+  /// Caches the result of a block check, replacing any earlier one.
   void put(long opening, BlockCheck.Found found) {
     BlockCheck.Found before = entries.put(new Key(opening, found.block().index()), found);
     batches += weight(found) - (before == null ? 0 : weight(before));
@@ -59,7 +59,7 @@ final class ReadBlocks {
     }
   }
 
-  /// What was found in a block, if it was read lately.
+  /// The cached result for a block, if there is one.
   BlockCheck.@Nullable Found find(long opening, int block) {
     return entries.get(new Key(opening, block));
   }

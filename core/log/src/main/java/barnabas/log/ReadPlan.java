@@ -4,33 +4,33 @@ import barnabas.log.file.BatchMap;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 
-/// What a read of a segment comes to, from what is in memory: bytes to send, or blocks that a
-/// thread must read first.
+/// The plan for a segment read, computed from in-memory state: a byte range to send, or blocks that
+/// an I/O thread must read first.
 sealed interface ReadPlan {
 
-  /// How far ahead blocks are read in at once.
+  /// The read-ahead size.
   int AHEAD_BYTES = 1 << 20;
 
   /// Whole batches of the file; none if `size` is 0.
   record Range(int position, int size, long nextOffset) implements ReadPlan {}
 
-  /// Closed blocks, from one to another inclusive, that must be read and checked first.
+  /// A range of closed blocks, both ends inclusive, that must be read and verified first.
   record Check(int fromBlock, int toBlock) implements ReadPlan {}
 
-  /// The wanted offset is damaged.
+  /// The requested offset is corrupt.
   record Damaged(Damage damage) implements ReadPlan {}
 
-  /// What is wanted of a segment.
+  /// A read request for a segment.
   ///
-  /// @param offset within the segment
-  /// @param maxBytes how much at most
-  /// @param limitOffset records at or behind it are not given
-  /// @param firstWhole whether the first batch is given though it is larger than `maxBytes`
+  /// @param offset an offset within the segment
+  /// @param maxBytes the maximum size of the result
+  /// @param limitOffset records at or after this offset are excluded
+  /// @param firstWhole whether to return the first batch even if it exceeds `maxBytes`
   record Wanted(long offset, int maxBytes, long limitOffset, boolean firstWhole) {}
 
-  /// Plans a read of an open segment. An offset is found in the open block's map, at a block's
-  /// start, or in the map of a block that was read lately; the end is the last batch that fits, or
-  /// the last block where no map is at hand.
+  /// Plans a read of an open segment. The start is found in the open block's map, at a block
+  /// boundary, or in a cached block map. The end is the last batch that fits or, without a map, the
+  /// last block that fits.
   static ReadPlan of(Segment segment, Wanted wanted) {
     BlockTable table = segment.blocks().table();
     int delta = (int) (wanted.offset() - segment.baseOffset());
@@ -74,7 +74,8 @@ sealed interface ReadPlan {
         : range(segment, map, last, start);
   }
 
-  /// Takes whole blocks from `block` on, and a part of the last one where its map is at hand.
+  /// Extends the range by whole blocks from `block` on, and by part of the next one if its map is
+  /// in memory.
   private static Range onward(
       Segment segment, BlockTable table, int block, int start, Wanted wanted) {
     long endMax = (long) start + wanted.maxBytes();
@@ -114,7 +115,7 @@ sealed interface ReadPlan {
     } else if (block < table.count()) {
       end = segment.baseOffset() + table.nextDelta(block);
     }
-    return new Damaged(new Damage(offset, end, "no sound batch"));
+    return new Damaged(new Damage(offset, end, "no valid batch"));
   }
 
   private static int ahead(BlockTable table, int block, Wanted wanted) {

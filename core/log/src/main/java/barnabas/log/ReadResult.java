@@ -3,19 +3,18 @@ package barnabas.log;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 
-/// What a read gave.
+/// The result of a log read.
 public sealed interface ReadResult {
 
-  /// Whole batches, the first of which holds the offset that was asked for or is the next behind
-  /// it.
+  /// Complete batches, starting with the one that contains or follows the requested offset.
   ///
-  /// @param payload the bytes, possibly none; released by whoever got it
-  /// @param nextOffset the offset to go on at; the one that was asked for if there are no bytes
+  /// @param payload the bytes, possibly empty; the receiver must release them
+  /// @param nextOffset the next offset to read; the requested offset if the payload is empty
   record Batches(Payload payload, long nextOffset) implements ReadResult {}
 
-  /// The offset lies before the log's start or behind its end.
+  /// The offset is before the log's start or after its end.
   record OutOfRange() implements ReadResult {}
 
-  /// Nothing can be read there: the bytes are damaged, or the disk failed.
+  /// The read failed because the data is corrupt or the disk failed.
   record Refused(Refusal refusal) implements ReadResult {}
 }

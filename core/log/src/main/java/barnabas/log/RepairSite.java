@@ -8,8 +8,8 @@ import barnabas.world.Outcome;
 import java.util.List;
 import java.util.TreeSet;
 
-/// What one attempt at a repair may do with a log: choose segments, and put new ones into their
-/// place. Owned by the log's loop.
+/// The operations that one repair attempt performs on a log: select segments, and replace them with
+/// repaired ones. Owned by the log's loop.
 public final class RepairSite {
   private final LogState state;
   private final Segments segments;
@@ -37,7 +37,7 @@ public final class RepairSite {
     return environment;
   }
 
-  /// Runs a task in the log's folder, which stays where it is meanwhile.
+  /// Runs a task in the log's folder, which is not moved meanwhile.
   public <T> void run(int lane, Disk.Task<T> task, Outcome<T> outcome) {
     segments.look(lane, () -> task, outcome);
   }
@@ -47,25 +47,25 @@ public final class RepairSite {
     state.found(damage);
   }
 
-  /// Notes that the offsets from `from` to before `to` are sound.
+  /// Marks the offsets [`from`, `to`) as valid.
   public void sound(long from, long to) {
     state.damages().clear(from, to);
   }
 
-  /// Lets other damage come before the first one.
+  /// Moves the first corrupt range to the end of the repair order.
   public void postpone() {
     state.damages().postpone();
   }
 
-  /// Whether two offsets belong into the same segment.
+  /// Whether two offsets belong to the same segment.
   public boolean areTogether(long offset, long other) {
     return segments.baseBehind(offset) == segments.baseBehind(other);
   }
 
-  /// Chooses the segments for the offsets from `from` to before `to`, and closes the active one if
-  /// it is among them.
+  /// Selects the segments for the offsets [`from`, `to`), and rolls the active segment if it is one
+  /// of them.
   ///
-  /// @return where each begins, then where the last one ends
+  /// @return the base offset of each, followed by the end offset of the last
   public List<Long> choose(long from, long to) {
     if (to > segments.active().baseOffset()) {
       roller.roll();
@@ -80,7 +80,7 @@ public final class RepairSite {
     return List.copyOf(bounds);
   }
 
-  /// Whether the log is being cut or was, or chosen segments were deleted or compacted.
+  /// Whether the log is being or has been cut, or a selected segment was deleted or compacted.
   public boolean isVoid() {
     return !state.takesAppends() || hasChanged();
   }
@@ -90,9 +90,9 @@ public final class RepairSite {
         || (!chosen.isEmpty() && !segments.hasInOrder(chosen));
   }
 
-  /// Puts the new segments into the place of the chosen ones. Appends are refused meanwhile.
+  /// Replaces the selected segments with the repaired ones. Appends are rejected meanwhile.
   ///
-  /// @param swapped hears whether it was done; not if the log has changed or the disk is full
+  /// @param swapped receives false if the log has changed or the disk is full
   public void swap(RepairSwap swap, Outcome<Boolean> swapped) {
     LogMending mending = new LogMending(swap);
     changes.rebuildAtEnd(

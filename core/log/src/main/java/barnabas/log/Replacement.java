@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Puts a compacted copy into the place of the segments that it was made of: in the files, by a
-/// [SegmentSwap], then in the log's list. Meanwhile nobody looks for segments by their names. Owned
-/// by the log's loop.
+/// Replaces segments with their compacted copy: first on disk, with a [SegmentSwap], then in the
+/// log's segment list. Tasks that open segments by file name wait meanwhile. Owned by the log's
+/// loop.
 public final class Replacement {
 
   private final LogState state;
@@ -22,8 +22,8 @@ public final class Replacement {
   private final SegmentFacts copy;
   private final SegmentTimes times;
 
-  /// @param old neighbouring segments
-  /// @param copy what lies in the files that take their place
+  /// @param old adjacent segments
+  /// @param copy the range and size of the segment that replaces them
   Replacement(
       LogState state,
       Segments segments,
@@ -41,18 +41,18 @@ public final class Replacement {
     this.times = times;
   }
 
-  /// What became of it.
+  /// The outcome of a replacement.
   public enum Result {
     DONE,
-    /// The log is another one than when the copy was made; nothing has changed.
+    /// The log has changed since the copy was made; nothing was replaced.
     VOID,
     /// The disk is full; nothing has changed.
     NO_ROOM
   }
 
-  /// Waits for its turn, then for the swap.
+  /// Acquires the swap gate and performs the swap.
   ///
-  /// @param failed called when it may have come about by half: the next start ends it
+  /// @param failed called if the swap may be half done; recovery then completes it
   public void run(Consumer<Result> ended, Consumer<IOException> failed) {
     segments.gate().swap(() -> swap(ended, failed));
   }

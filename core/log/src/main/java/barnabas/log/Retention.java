@@ -3,13 +3,14 @@ package barnabas.log;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which of a log's oldest segments have outlived its settings.
+/// The retention policy: decides which of a log's oldest segments to delete.
 ///
-/// @param nowMs the wall clock, where it can be trusted
-/// @param highWatermark segments that reach behind it stay
+/// @param nowMs the wall-clock time, from the [TrustedClock]
+/// @param highWatermark segments that extend beyond it are kept
 record Retention(LogSettings settings, long nowMs, long highWatermark) {
 
-  /// The first segment whose age has to be found out before more can be said; null if none.
+  /// The first segment whose timestamps must be loaded before retention can decide; null if there
+  /// is none.
   @Nullable Segment unknown(List<Segment> segments) {
     long bytesBehind = bytes(segments);
     for (Segment segment : segments) {
@@ -30,11 +31,11 @@ record Retention(LogSettings settings, long nowMs, long highWatermark) {
     return active.size() > 0 && active.nextOffset() <= highWatermark && isTooOld(active);
   }
 
-  /// What is to go.
+  /// Computes the range to delete.
   ///
-  /// @param segments oldest first; the last one always stays
-  /// @param startOffset where the log starts
-  /// @return null if all stays
+  /// @param segments oldest first; the last one is always kept
+  /// @param startOffset the log's start offset
+  /// @return null if nothing is to be deleted
   @Nullable LogRemoval removal(List<Segment> segments, long startOffset) {
     long end = startOffset;
     long newestMs = -1;

@@ -11,10 +11,10 @@ import barnabas.world.DiskFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One file of a log, with the batches from its base offset up to the next segment's. Owned by the
-/// log's loop.
+/// One file of a log, holding the batches from its base offset up to the next segment's. Owned by
+/// the log's loop.
 ///
-/// A segment that nobody used for a while is closed: only its size and its ends are kept.
+/// An idle segment's file is closed; only its size and offset range stay in memory.
 public final class Segment {
 
   private final long baseOffset;
@@ -27,10 +27,10 @@ public final class Segment {
   private long opening;
   private long usedNanos;
 
-  /// Whether its file has to tell how old it is, and what is known of that, see [SegmentTimes].
+  /// Whether its age has yet to be loaded from its file; see [SegmentTimes].
   private boolean unknownTimes;
 
-  /// Whether its records have still to tell their timestamps.
+  /// Whether its records' timestamps have yet to be read.
   private boolean unreadTimes;
 
   private long firstMs = -1;
@@ -50,12 +50,12 @@ public final class Segment {
     return baseOffset;
   }
 
-  /// Bytes that belong to it, some of which may still be on their way to the file.
+  /// Its size in bytes, including appends that are not written yet.
   public int size() {
     return size;
   }
 
-  /// The offset behind its last record.
+  /// The offset after its last record.
   public long nextOffset() {
     return nextOffset;
   }
@@ -64,10 +64,10 @@ public final class Segment {
     return new SegmentFacts(baseOffset, size, nextOffset);
   }
 
-  /// Gives the next bytes their place.
+  /// Extends the segment by an append.
   ///
-  /// @param timestampMax their largest timestamp, below 0 if they have none
-  /// @param wallMs when they came; needed for bytes without timestamps only
+  /// @param timestampMax the append's largest timestamp; negative if it has none
+  /// @param wallMs the arrival time; used only if there are no timestamps
   void grow(int bytes, long next, long timestampMax, long wallMs) {
     if (size == 0) {
       firstMs = timestampMax >= 0 ? timestampMax : wallMs;
@@ -106,7 +106,7 @@ public final class Segment {
     usedNanos = nowNanos;
   }
 
-  /// Closes the file; slices of it that are still under way stay good.
+  /// Closes the file. Outstanding slices of it remain valid.
   void close() {
     if (file != null) {
       file.close();
@@ -123,12 +123,12 @@ public final class Segment {
     return usedNanos;
   }
 
-  /// Whether it is known how old it is, if only from its file.
+  /// Whether its age is known, at least from the file's times.
   public boolean knowsTimes() {
     return !unknownTimes;
   }
 
-  /// Takes in what its file tells, besides what was appended meanwhile.
+  /// Merges the times read from the file with those of later appends.
   public void learn(SegmentTimes read) {
     if (unreadTimes) {
       unknownTimes = false;
@@ -139,7 +139,7 @@ public final class Segment {
     }
   }
 
-  /// Whether it can hold a record of that time or later.
+  /// Whether it may contain a record with this timestamp or a later one.
   boolean mayReach(long timestampMs) {
     return unreadTimes || maxTimestamp >= timestampMs;
   }
@@ -149,20 +149,21 @@ public final class Segment {
     return maxTimestamp;
   }
 
-  /// When its first record was written, -1 if there is none or nobody has looked yet.
+  /// The time of its first record; -1 if it is empty or its times are not loaded.
   public long firstMs() {
     return firstMs;
   }
 
-  /// When its newest record was: by the largest timestamp or, where there is none, by the time of
-  /// its file. -1 if it has no record or nobody has looked yet.
+  /// The time of its newest record: the largest timestamp or, without one, the file's modification
+  /// time. -1 if it is empty or its times are not loaded.
   public long newestMs() {
     return maxTimestamp >= 0 ? maxTimestamp : changedMs;
   }
 
-  /// Has the blocks from an offset on checked again before they are served.
+  /// Marks the blocks from an offset on as unverified, so that they are checked before they are
+  /// served.
   ///
-  /// @param writtenOffset up to where the batches are in the file
+  /// @param writtenOffset the batches before this offset are in the file
   void doubt(long offset, long writtenOffset) {
     if (!isOpen()) {
       return;
@@ -176,7 +177,7 @@ public final class Segment {
     opening = readBlocks.opening();
   }
 
-  /// Takes in what a check of a block found.
+  /// Records the result of a block check.
   void found(BlockCheck.Found check) {
     if (check.damages().isEmpty()) {
       blocks().table().verify(check.block().index());
@@ -186,8 +187,7 @@ public final class Segment {
     readBlocks.put(opening, check);
   }
 
-  /// What is known of the batches of a block: its map, if it is the open one, was closed or read
-  /// lately.
+  /// The batch map of a block, if it is the open block, or was closed or read recently.
   @Nullable BatchMap map(int block) {
     int closed = blocks().table().count();
     if (block == closed) {

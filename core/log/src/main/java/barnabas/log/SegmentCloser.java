@@ -8,13 +8,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes the files of segments that nobody needs open, and deletes the segments before the log's
-/// start. Owned by the log's loop.
+/// Closes segment files that are not in use, and deletes the segments before the log's start
+/// offset. Owned by the log's loop.
 final class SegmentCloser implements SegmentFiles.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(SegmentCloser.class);
 
-  /// Files that nobody used for so long are closed.
+  /// Files that are unused for this long are closed.
   private static final long IDLE_NANOS = 60_000_000_000L;
 
   private final LogState state;
@@ -39,8 +39,8 @@ final class SegmentCloser implements SegmentFiles.Owner {
     this.environment = environment;
   }
 
-  /// Deletes the segments that end before the log's start; while segments are being swapped, once
-  /// that is over.
+  /// Deletes the segments that end before the log's start. During a swap, this happens when the
+  /// swap ends.
   void deleteBeforeStart() {
     if (segments.gate().isSwapping() || state.isClosed()) {
       return;
@@ -57,7 +57,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
     }
     if (!bases.isEmpty()) {
       state.producers().ended().forgetAbortedBefore(segments.first().baseOffset());
-      LOG.debug("log {}: starts at {}; segments {} are deleted", state.id(), start, bases);
+      LOG.debug("log {}: start offset is {}; deleting segments {}", state.id(), start, bases);
       environment
           .disk()
           .run(
@@ -68,7 +68,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
     }
   }
 
-  /// Closes files that nobody has used for a while.
+  /// Closes idle files.
   void closeIdle() {
     if (segments.count() == 1 && !segments.first().isOpen()) {
       return;
@@ -93,8 +93,8 @@ final class SegmentCloser implements SegmentFiles.Owner {
     }
   }
 
-  /// Closes a segment's file because others need theirs: once all of it is synced, unless it is
-  /// written to meanwhile.
+  /// Syncs and closes a segment's file to stay within the open-file limit, unless it is written to
+  /// meanwhile.
   @Override
   public void release(Segment segment, Runnable ended) {
     closeUnused(segment);
@@ -126,7 +126,7 @@ final class SegmentCloser implements SegmentFiles.Owner {
                 }));
   }
 
-  /// Not while the log is being cut: what is known of the blocks may be wrong then.
+  /// False during a cut, when the in-memory block index may be wrong.
   private boolean canStore(Segment segment) {
     BlockTable table = segment.blocks().table();
     return state.takesAppends() && table.storedCount() < table.count();

@@ -1,10 +1,10 @@
 package barnabas.log;
 
-/// What retention looks at in the segment that holds a record.
+/// The retention-related properties of the segment that contains a given record.
 ///
-/// @param newestMs when its newest record was written: the largest timestamp or, where there is
-///   none, the time of its file; -1 if nobody has looked yet
-/// @param nextOffset the offset behind its last record
-/// @param bytesBehind how many bytes the segments behind it have
-/// @param active whether it is the one that is written to
+/// @param newestMs the largest timestamp or, without one, the file's modification time; -1 if not
+/// loaded yet
+/// @param nextOffset the offset after its last record
+/// @param bytesBehind the total size of all later segments
+/// @param active whether it is the active segment
 public record SegmentFate(long newestMs, long nextOffset, long bytesBehind, boolean active) {}

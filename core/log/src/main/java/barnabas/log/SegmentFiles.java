@@ -7,17 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The files of segments that the logs of one shelf hold open: a limited number. Where one more is
-/// wanted, files that nobody has used for long are synced and closed first. Owned by the logs'
-/// loop.
+/// Limits the number of segment files that a registry's logs keep open. At the limit, files that
+/// have been idle for long are synced and closed before another is opened. Owned by the logs' loop.
 ///
-/// A file that was used since it was last considered is passed over once, so that using a file
-/// costs no more than noting the time. Where the process runs out of files nevertheless, because
-/// somebody else has them, half of the open ones are closed, and the limit rises again with each
-/// file that can be opened.
+/// Eviction is second-chance, so using a file costs only a timestamp update. If the process runs
+/// out of file descriptors anyway, half of the open files are closed, and the limit then rises
+/// again with each successful open.
 final class SegmentFiles {
 
-  /// Each costs a sync, and a device does many of them at once.
+  /// Each release costs a sync, and a device can do many syncs in parallel.
   private static final int RELEASES_AT_ONCE = 32;
 
   private final int filesMax;
@@ -30,7 +28,7 @@ final class SegmentFiles {
 
   private int releasing;
 
-  /// How many files were still in use, one after the other, when they were to be released.
+  /// The number of consecutive files that could not be released because they were in use.
   private int keptInARow;
 
   private boolean advancing;
@@ -40,7 +38,7 @@ final class SegmentFiles {
     this.filesNow = filesMax;
   }
 
-  /// Who has a segment open.
+  /// The owner of an open segment.
   interface Owner {
 
     /// Closes the segment's file, unless it is in use.
@@ -49,8 +47,8 @@ final class SegmentFiles {
     void release(Segment segment, Runnable ended);
   }
 
-  /// Runs `task`, which opens a file, as soon as there may be one more; [#opened] or [#notOpened]
-  /// is to follow, and then [#advance].
+  /// Runs `task`, which opens a file, as soon as the limit allows. The caller must then call
+  /// [#opened] or [#notOpened], followed by [#advance].
   void open(Runnable task) {
     waiting.add(task);
     advance();
@@ -64,7 +62,7 @@ final class SegmentFiles {
     open.put(segment, new Held(owner, segment.usedNanos()));
   }
 
-  /// @param cause why not; null if nobody wants it any more
+  /// @param cause the failure; null if the file is no longer needed
   void notOpened(@Nullable IOException cause) {
     opening--;
     if (cause != null && OutOfRoom.ofFiles(cause)) {
@@ -79,7 +77,7 @@ final class SegmentFiles {
     }
   }
 
-  /// Goes on with those that wait.
+  /// Starts waiting tasks, as far as the limit allows.
   void advance() {
     if (advancing) {
       return;
@@ -107,9 +105,9 @@ final class SegmentFiles {
     return Math.max(0, open.size() - filesNow);
   }
 
-  /// Has files closed for those that wait.
+  /// Starts closing files for the waiting tasks.
   ///
-  /// @return false if all are in use: one too many does less harm than to wait for ever
+  /// @return false if all files are in use; exceeding the limit is then better than waiting forever
   private boolean release() {
     int left = 2 * open.size();
     while (releasing < Math.min(waiting.size() + tooMany(), RELEASES_AT_ONCE)
@@ -147,7 +145,7 @@ final class SegmentFiles {
   private static final class Held {
     private final Owner owner;
 
-    /// When it had been used last, as it was last considered.
+    /// The file's last use, as of the last eviction check.
     private long usedNanos;
 
     private boolean releasing;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Begins new segments, and syncs those that are closed with what is known of their blocks. Owned
-/// by the log's loop.
+/// Rolls new segments, and syncs the closed ones together with their block index. Owned by the
+/// log's loop.
 final class SegmentRoller {
 
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRoller.class);
@@ -28,15 +28,15 @@ final class SegmentRoller {
   /// Closed segments whose file and blocks aren't synced yet.
   private final List<Segment> sealing = new ArrayList<>();
 
-  /// Segments that are being synced, with what is known of their blocks.
+  /// Segments whose file and block index are being synced.
   private final List<Segment> storing = new ArrayList<>();
 
   private long activeSinceNanos;
 
-  /// By how much earlier than others this one is closed for its age.
+  /// How much earlier than `segment.ms` the active segment is rolled.
   private long rollJitterMs;
 
-  /// @param onward called when [#seal] may come further than before
+  /// @param onward called when [#seal] may be able to make progress
   SegmentRoller(
       LogState state,
       Segments segments,
@@ -57,9 +57,9 @@ final class SegmentRoller {
     rollJitterMs = jitterMs <= 0 ? 0 : environment.jitter(jitterMs);
   }
 
-  /// Makes sure that the active segment takes `bytes` more and is being opened.
+  /// Ensures that the active segment has space for `bytes` more, and is open or being opened.
   ///
-  /// @param timestampMax the largest timestamp of what is to be appended
+  /// @param timestampMax the largest timestamp of the append
   void makeRoom(int bytes, long nextOffset, long timestampMax) {
     Segment active = segments.active();
     if (active.size() == 0) {
@@ -86,7 +86,7 @@ final class SegmentRoller {
         || Math.max(activeMs(), spanMs) >= settings.segmentMs() - rollJitterMs;
   }
 
-  /// How long the active segment has been it in this life of the process.
+  /// How long the current segment has been active in this process.
   long activeMs() {
     return (environment.loop().nanos() - activeSinceNanos) / 1_000_000;
   }
@@ -100,7 +100,7 @@ final class SegmentRoller {
     }
     Segment added = segments.roll(this::opened);
     begin();
-    LOG.debug("log {}: segment {} begins", state.id(), added.baseOffset());
+    LOG.debug("log {}: rolled new segment at offset {}", state.id(), added.baseOffset());
     onward.run();
   }
 
@@ -114,8 +114,8 @@ final class SegmentRoller {
     }
   }
 
-  /// Closes a segment of an earlier life whose age only its file could tell, though something was
-  /// appended to it meanwhile.
+  /// Rolls a segment from an earlier process whose age became known only when its file was opened,
+  /// even if it was appended to meanwhile.
   private void rollIfOld(Segment active) {
     if (state.takesAppends()
         && active.isOpen()
@@ -126,10 +126,10 @@ final class SegmentRoller {
     }
   }
 
-  /// Syncs closed segments all of whose bytes are written. Not while the log is being cut: its
-  /// segments are others then.
+  /// Syncs the closed segments that are completely written. Does nothing during a cut, which
+  /// replaces the segments.
   ///
-  /// @return whether none is left to begin with
+  /// @return whether no segment is still waiting for its sync to start
   boolean seal() {
     while (!sealing.isEmpty() && state.takesAppends()) {
       Segment old = sealing.getFirst();
@@ -143,7 +143,7 @@ final class SegmentRoller {
     return sealing.isEmpty();
   }
 
-  /// Syncs an open segment's file and stores what is known of its blocks.
+  /// Syncs an open segment's file and stores its block index.
   void storeBlocks(Segment segment, Runnable then) {
     DiskFile file = segment.file();
     BlockTable table = segment.blocks().table();
@@ -176,12 +176,12 @@ final class SegmentRoller {
     return sealing.contains(segment) || storing.contains(segment);
   }
 
-  /// Leaves out a segment that is deleted.
+  /// Stops tracking a deleted segment.
   void forget(Segment deleted) {
     sealing.remove(deleted);
   }
 
-  /// Goes on with the segments that are there after a cut.
+  /// Resets the state after a cut.
   void restart() {
     sealing.clear();
     begin();

@@ -19,11 +19,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A log's segments, oldest first; the last one is active. Opens their files when they are needed.
-/// Owned by the log's loop.
+/// A log's segments, oldest first; the last one is active. Opens their files on demand. Owned by
+/// the log's loop.
 public final class Segments {
 
-  /// Neighbours that are written anew together are open at the same time.
+  /// Limits how many segments are merged, because they are all open at once.
   private static final int NEIGHBOURS_MAX = 64;
 
   private final LogState state;
@@ -38,7 +38,7 @@ public final class Segments {
   private @Nullable CopyProgress copying;
   private boolean closed;
 
-  /// @param owner closes segments that others need the files of
+  /// @param owner closes segment files when the open-file limit is reached
   Segments(
       LogState state,
       LogEnvironment environment,
@@ -86,7 +86,7 @@ public final class Segments {
     return bytes;
   }
 
-  /// What retention looks at where the record of an offset lies.
+  /// The retention-related properties of the segment that contains an offset.
   SegmentFate fateOf(long offset) {
     Segment holding = holding(offset);
     long bytesBehind = 0;
@@ -112,7 +112,7 @@ public final class Segments {
     return all.get(low);
   }
 
-  /// Where the first segment behind an offset begins; the log's end if there is none.
+  /// The base offset of the first segment after an offset; the log's end if there is none.
   long baseBehind(long offset) {
     for (Segment segment : all) {
       if (segment.baseOffset() > offset) {
@@ -122,13 +122,13 @@ public final class Segments {
     return active().nextOffset();
   }
 
-  /// The leader epochs that wrote the log, as they are now, for a task.
+  /// A copy of the log's leader epochs, for a disk task.
   public EpochHistory epochs() {
     return new EpochHistory(state.epochs().entries());
   }
 
-  /// Makes sure that a segment's file is open, then calls `then`: with null, or why it can't be.
-  /// Possibly before this call returns. If others have taken the segment's place, with null too.
+  /// Ensures that a segment's file is open, then calls `then` with null or the failure, possibly
+  /// before this call returns. Also passes null if the segment has been replaced.
   public void open(Segment segment, Consumer<@Nullable IOException> then) {
     if (segment.isOpen()) {
       then.accept(null);
@@ -141,7 +141,7 @@ public final class Segments {
     }
     Opening first = new Opening(environment.segmentFiles(), then);
     opening.put(segment.baseOffset(), first);
-    // As it is now: what is appended from here on waits until the file is open.
+    // The current size is final for the load: later appends wait until the file is open.
     SegmentFacts facts = segment.facts();
     first.files.open(() -> gate.enter(() -> load(segment, facts, first)));
   }
@@ -165,9 +165,9 @@ public final class Segments {
                     cause -> notOpened(segment, cause, asking))));
   }
 
-  /// Runs a task that finds segments by their names. None is swapped until it has ended.
+  /// Runs a task that opens segments by name. No segment is swapped until it has finished.
   ///
-  /// @param task asked for when the task can begin
+  /// @param task is called when the task can start
   <T> void look(Supplier<Disk.Task<T>> task, Outcome<T> outcome) {
     look(~lane, task, outcome);
   }
@@ -177,7 +177,7 @@ public final class Segments {
     gate.enter(() -> environment.disk().run(loop, inLane, task.get(), gate.leaving(outcome)));
   }
 
-  /// Runs `then` once all have ended that look for segments by their names, or wait to.
+  /// Runs `then` after all running and waiting tasks that open segments by name.
   public void afterLooks(Runnable then) {
     gate.enter(
         () -> {
@@ -190,23 +190,23 @@ public final class Segments {
         });
   }
 
-  /// Sets what hears of segments that are cut or written anew, for the time of one move.
+  /// Sets the tracker that is notified of cut or rewritten segments during a move.
   void copying(@Nullable CopyProgress progress) {
     if (copying != null && progress != null) {
-      throw new IllegalStateException("log " + log + " is moved twice");
+      throw new IllegalStateException("log " + log + " is already being moved");
     }
     copying = progress;
   }
 
-  /// Says that these segments get other bytes under the same names.
+  /// Notes that these segments are being rewritten under the same names.
   void rewritten(List<Segment> old) {
     if (copying != null) {
       copying.rewritten(old);
     }
   }
 
-  /// Finds out how old a segment is, without opening it for good. Where its records can't be read,
-  /// it is as old as its file.
+  /// Loads a segment's timestamps without keeping it open. If its records are unreadable, the
+  /// file's times are used.
   public void learnTimes(Segment segment, Outcome<Segment> learned) {
     gate.enter(() -> learnNow(segment, gate.leaving(learned)));
   }
@@ -246,8 +246,8 @@ public final class Segments {
     }
   }
 
-  /// Adds an empty segment behind the active one, whose file is created and whose name is made
-  /// durable before it counts as open.
+  /// Adds an empty segment after the active one. It counts as open once its file is durably
+  /// created.
   Segment roll(Consumer<@Nullable IOException> then) {
     long base = active().nextOffset();
     Segment added = new Segment(new SegmentFacts(base, 0, base), environment.readBlocks());
@@ -264,7 +264,7 @@ public final class Segments {
       return;
     }
     if (!state.takesAppends() && gate.isSwapping()) {
-      // A cut is at work, which would leave the new file behind.
+      // A cut in progress would miss the new file.
       gate.enter(
           () -> {
             create(added, asking);
@@ -273,7 +273,7 @@ public final class Segments {
       return;
     }
     long base = added.baseOffset();
-    // Empty, though something may have got its place in the segment by now.
+    // The file is empty, although appends may already have a position in the segment.
     SegmentFacts facts = new SegmentFacts(base, 0, base);
     environment
         .disk()
@@ -291,7 +291,7 @@ public final class Segments {
                 loaded -> opened(added, loaded, asking), cause -> notOpened(added, cause, asking)));
   }
 
-  /// Closes a segment's file, if it is open: all of it is synced or not needed any more.
+  /// Closes a segment's file, if it is open. Its data must be synced or no longer needed.
   void close(Segment segment) {
     if (segment.isOpen()) {
       environment.journal().forget(segment.file());
@@ -300,13 +300,13 @@ public final class Segments {
     }
   }
 
-  /// Closes all files and opens none any more.
+  /// Closes all files, and prevents opening any more.
   void closeAll() {
     closed = true;
     list().forEach(this::close);
   }
 
-  /// Puts a segment in the place of neighbouring ones, which are the caller's to close.
+  /// Replaces adjacent segments with a new one. The caller must close the old ones.
   public Segment swap(List<Segment> old, SegmentFacts facts) {
     int index = all.indexOf(old.getFirst());
     all.removeAll(old);
@@ -316,21 +316,21 @@ public final class Segments {
     return added;
   }
 
-  /// What keeps a swap apart from those who find segments by their names.
+  /// The lock between swaps and tasks that open segments by name.
   public SwapGate gate() {
     return gate;
   }
 
-  /// Whether all of these are segments of the log, one behind the other.
+  /// Whether these are consecutive segments of the log.
   public boolean hasInOrder(List<Segment> neighbours) {
     int index = all.indexOf(neighbours.getFirst());
     int end = index + neighbours.size();
     return index >= 0 && end <= all.size() && all.subList(index, end).equals(neighbours);
   }
 
-  /// Neighbouring segments that fit into one; none if no segment begins in that range of offsets.
+  /// Adjacent segments that fit into one; empty if no segment starts in the offset range.
   ///
-  /// @param bytesMax how large they may be together, unless it is one only
+  /// @param bytesMax the limit on their total size, which a single segment may exceed
   public List<Segment> neighbours(long from, long before, long bytesMax) {
     List<Segment> found = new ArrayList<>();
     long bytes = 0;
@@ -357,7 +357,7 @@ public final class Segments {
     return all.removeFirst();
   }
 
-  /// Puts others in the place of all segments. The old ones are the caller's to close.
+  /// Replaces all segments. The caller must close the old ones.
   void replace(List<SegmentFacts> facts) {
     all.clear();
     opening.clear();
@@ -381,7 +381,7 @@ public final class Segments {
   }
 
   private static IOException gone(Segment segment) {
-    return new IOException("segment " + segment.baseOffset() + " is gone");
+    return new IOException("segment " + segment.baseOffset() + " no longer exists");
   }
 
   private void notOpened(Segment segment, @Nullable IOException cause, Opening asking) {
@@ -397,9 +397,9 @@ public final class Segments {
     asking.callers.forEach(each -> each.accept(cause));
   }
 
-  /// A file that is being opened, and who waits for it.
+  /// A file that is being opened, and the callbacks waiting for it.
   private static final class Opening {
-    /// Where it is counted. The log may be in another directory by the time it has its turn.
+    /// Where the file is counted. The log may have moved to another directory before it is opened.
     private final SegmentFiles files;
 
     private final List<Consumer<@Nullable IOException>> callers = new ArrayList<>(1);

@@ -8,8 +8,8 @@ import barnabas.world.Outcome;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// One read for a consumer with `read_committed`: batches, and the aborted transactions among them.
-/// Owned by the log's loop.
+/// One `read_committed` read: returns batches and the aborted transactions that overlap them. Owned
+/// by the log's loop.
 final class StableRead {
   private final PartitionLog log;
   private final LogReader reader;
@@ -30,7 +30,7 @@ final class StableRead {
     this.result = result;
   }
 
-  /// @param limitOffset records at or behind it are not given
+  /// @param limitOffset records at or after this offset are excluded
   void run(long limitOffset) {
     log.read(
         offset,
@@ -52,7 +52,8 @@ final class StableRead {
     return log.producers().ended().aborted();
   }
 
-  /// Goes by the index of the moment at which the batches were chosen: compaction changes both.
+  /// Uses the index as of the moment when the batches were selected, because compaction changes
+  /// both.
   private void search(ReadResult.Batches batches, long limitOffset) {
     AbortedIndex index = index();
     List<AbortedTransaction> known = index.findInMemory(offset, batches.nextOffset());
@@ -92,7 +93,7 @@ final class StableRead {
     if (doubt.firstOffset() > offset) {
       run(doubt.firstOffset());
     } else {
-      String words = "the markers of their transactions may be lost";
+      String words = "their transaction markers may be lost";
       result.accept(
           reader.damaged(new Damage(doubt.firstOffset(), doubt.lastOffset() + 1, words)),
           List.of());

@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Keeps those who find segments by their names apart from a swap or cut of segments: it waits
-/// until they are done, and they until it is. Who holds an open file needs no gate. Owned by the
-/// log's loop.
+/// An asynchronous read-write lock between tasks that open segments by file name (readers) and
+/// segment swaps or truncations (writers). A task that already holds an open file does not need it.
+/// Owned by the log's loop.
 final class SwapGate {
 
   private final List<Runnable> waiting = new ArrayList<>();
@@ -15,7 +15,7 @@ final class SwapGate {
   private boolean swapping;
   private int inside;
 
-  /// Runs `reader` once no swap is under way or waits; [#leave] is to follow.
+  /// Runs `reader` once no swap is running or waiting. The caller must then call [#leave].
   void enter(Runnable reader) {
     if (swapping || !swaps.isEmpty()) {
       waiting.add(reader);
@@ -30,7 +30,7 @@ final class SwapGate {
     advance();
   }
 
-  /// What leaves first, then hands on.
+  /// Wraps an outcome so that it leaves the gate first.
   <T> Outcome<T> leaving(Outcome<T> outcome) {
     return Outcome.of(
         value -> {
@@ -43,7 +43,7 @@ final class SwapGate {
         });
   }
 
-  /// Runs `task` once nobody is inside; [#swapped] is to follow.
+  /// Runs `task` once no reader is inside. The caller must then call [#swapped].
   void swap(Runnable task) {
     swaps.addLast(task);
     advance();

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A search for a record by its timestamp: block tables say which blocks can hold it, their batches
-/// are read, and the records of the right one. A disk task's work on values.
+/// Finds a record by timestamp: selects candidate blocks from the block index, then scans their
+/// batches and the records of the matching batch. Runs as a disk task on immutable inputs.
 final class TimestampSearch {
 
   /// No record.
@@ -47,7 +47,7 @@ final class TimestampSearch {
     this.limitOffset = limitOffset;
   }
 
-  /// What is searched.
+  /// The kind of search.
   enum Kind {
     /// The first record at or after a time.
     FIRST_FROM,
@@ -106,8 +106,8 @@ final class TimestampSearch {
     }
   }
 
-  /// Searches bytes whose first batch has the base offset `offset`. What is damaged is passed over;
-  /// what lies at the limit or behind it may not be in the file yet and is not read.
+  /// Searches a byte range whose first batch has the base offset `offset`. Skips corrupt data, and
+  /// does not read at or after the limit, which may not be written yet.
   private boolean search(FileWindow window, int from, int to, long offset) throws IOException {
     int position = from;
     long expected = offset;

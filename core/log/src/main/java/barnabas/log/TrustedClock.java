@@ -3,10 +3,10 @@ package barnabas.log;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The wall clock, for what is not to be undone: when the wall clock jumps, the earlier one counts
-/// of its new time and its old one that went on, until it has kept its new time for an hour. So a
-/// clock that jumps a year ahead and back deletes nothing, nor does one that is set right after a
-/// start a year ahead. Owned by a loop.
+/// A wall clock that is safe for irreversible actions such as retention. After the system clock
+/// jumps, it returns the earlier of the new time and the extrapolated old time, until the new time
+/// has been stable for an hour. So nothing is deleted when the clock jumps a year ahead and back,
+/// or is corrected after starting a year ahead. Owned by a loop.
 public final class TrustedClock {
 
   private static final Logger LOG = LoggerFactory.getLogger(TrustedClock.class);
@@ -23,7 +23,7 @@ public final class TrustedClock {
     this.atNanos = nanos;
   }
 
-  /// The time that may be acted upon.
+  /// Returns the trusted time.
   public long wallMs(long wallMs, long nanos) {
     long expectedMs = trustedMs + (nanos - atNanos) / 1_000_000;
     long aheadMs = wallMs - expectedMs;
@@ -32,7 +32,7 @@ public final class TrustedClock {
       return trust(wallMs, nanos);
     }
     if (Math.abs(aheadMs - jumpMs) > JUMP_MS) {
-      LOG.warn("the wall clock jumped by {} ms; retention doesn't follow it yet", aheadMs);
+      LOG.warn("the wall clock jumped by {} ms; retention will not follow it yet", aheadMs);
       jumpMs = aheadMs;
       jumpedAtNanos = nanos;
       return Math.min(wallMs, expectedMs);

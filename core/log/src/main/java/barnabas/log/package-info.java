@@ -1,18 +1,20 @@
-/// The log of one partition: appending, reading, new segments, retention and truncation.
+/// The log of one partition: appends, reads, segment rolling, retention and truncation.
 ///
-/// Begin with [barnabas.log.PartitionLog]. What a log is lies in its [barnabas.log.LogState],
-/// [barnabas.log.LogOffsets] and [barnabas.log.Segments]; the other classes work on these. An
-/// append goes through the [barnabas.log.AppendQueue] into its [barnabas.log.Segment] and the
-/// journal. A log is owned by its partition's loop. What reads or changes files on behalf of that
-/// loop is a disk task: it gets values, gives values back, and can be interrupted anywhere and done
-/// again.
+/// Start with [barnabas.log.PartitionLog]. Its state is in [barnabas.log.LogState],
+/// [barnabas.log.LogOffsets] and [barnabas.log.Segments]; the other classes operate on these. An
+/// append passes through the [barnabas.log.AppendQueue] to its [barnabas.log.Segment] and the
+/// journal. A log is owned by its partition's loop. File I/O runs in disk tasks, which take and
+/// return immutable values and can be interrupted at any point and retried.
 ///
-/// The packages beneath: `file`, `producer`, `journal` and `recovery` are used by this one,
-/// `compaction` and `directory` use it. A program begins with
+/// A log is *synced* if each append is synced before it is acknowledged, and *relaxed* otherwise. A
+/// *cut* is any truncation of its files, including the rollback of a failed append.
+///
+/// This package uses the subpackages `file`, `producer`, `journal` and `recovery`; `compaction`,
+/// `repair` and `directory` use it. The entry point for callers is
 /// [barnabas.log.directory.LogDirectory#open].
 ///
-/// Never: an acknowledgement before its sync, a failed sync that is believed, a committed record
-/// cut away because it is damaged, a byte served that was not checked in this process, an offset
-/// given twice.
+/// Invariants: a synced append is not acknowledged before its sync; a failed sync is never trusted;
+/// committed records are not truncated because they are corrupt; every byte served was verified by
+/// this process; no offset is assigned twice.
 @org.jspecify.annotations.NullMarked
 package barnabas.log;

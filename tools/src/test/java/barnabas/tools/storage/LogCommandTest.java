@@ -119,7 +119,7 @@ class LogCommandTest {
     assertThat(ran.out().lines())
         .anyMatch(line -> line.matches(log + " +t +0 +0 +3001 .* +" + (to - from + 1)))
         .anyMatch(
-            line -> line.matches(log + " +0 +" + from + " +" + to + " +no sound batch at .*"));
+            line -> line.matches(log + " +0 +" + from + " +" + to + " +no valid batch at .*"));
     assertThat(run("verify", "--json").out()).contains("\"fromOffset\":" + from);
     assertThat(run("dump", log).done())
         .anyMatch(
@@ -134,7 +134,7 @@ class LogCommandTest {
 
     assertThat(run("verify").code()).isEqualTo(1);
     assertThat(run("verify").out().lines())
-        .anyMatch(line -> line.matches(log + " +0 +3000 +3000 +no sound batch from \\d+ on"));
+        .anyMatch(line -> line.matches(log + " +0 +3000 +3000 +no valid batch from position \\d+ onwards"));
     assertThat(run("dump", log).done()).last().asString().contains("offsets 3000 to 3000");
 
     Files.delete(segment);

@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Tells a pass of compaction which batches were aborted, with one page of the index in memory at a
-/// time. For use inside the tasks of that pass.
+/// Determines which batches were aborted during a compaction pass, keeping one page of the index in
+/// memory at a time. For use inside the tasks of that pass.
 final class AbortedBatches {
   private final LogId log;
   private final AbortedIndex index;
@@ -31,8 +31,8 @@ final class AbortedBatches {
     this.index = index;
   }
 
-  /// @param batch one before the last stable offset
-  /// @throws SegmentDamaged if nobody knows
+  /// @param batch a batch before the last stable offset
+  /// @throws SegmentDamaged if the outcome of its transaction is unknown
   boolean has(Folder folder, BatchHeader batch) throws IOException {
     if (!batch.isTransactional() || batch.isControl()) {
       return false;
@@ -43,7 +43,7 @@ final class AbortedBatches {
     }
     for (AbortedTransaction doubt : doubts) {
       if (doubt.firstOffset() <= offset && offset <= doubt.lastOffset()) {
-        throw new SegmentDamaged("the marker for the batch at " + offset + " may be lost");
+        throw new SegmentDamaged("the transaction marker for the batch at offset " + offset + " may be lost");
       }
     }
     AbortedTransaction before =

@@ -9,20 +9,21 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 
-/// What compaction makes of a batch: itself, another one, or nothing. Used inside a task.
+/// Decides for each batch whether compaction keeps, rewrites or drops it. For use inside a disk
+/// task.
 ///
-/// - The latest record of a key stays, older ones go; what lies behind `mappedTo` stays as it is.
-/// - The first time that a tombstone is met, its batch gets a delete horizon; it goes in a later
-///   pass, once that time has come (KIP-534). Whatever it deletes was gone by the first time.
-/// - A record without a key goes.
-/// - A batch without records stays if the log remembers it of its producer, so that sequence
-///   numbers can be told from the log alone.
-/// - Aborted records go; committed ones are like any others.
-/// - A marker is like a tombstone once no record of its transaction is left, but the last one of a
-///   producer that the log remembers stays, so that its epochs can be told from the log alone.
-/// - Tombstones and markers stay until every replica has them.
+/// - Only the latest record of a key is kept. Records at or after `mappedTo` are left unchanged.
+/// - The first pass that sees a tombstone removes the records it deletes and sets a delete horizon
+///   on its batch. A later pass removes the tombstone once that time has passed (KIP-534).
+/// - Records without a key are removed.
+/// - An empty batch is kept if the producer state still refers to it, so that sequence numbers can
+///   be rebuilt from the log alone.
+/// - Aborted records are removed; committed ones are treated like any others.
+/// - A marker is treated like a tombstone once no record of its transaction is left. The last
+///   marker of a known producer is kept, so that its epochs can be rebuilt from the log alone.
+/// - Tombstones and markers are kept until every replica has them.
 ///
-/// Batches are shown in their order, from the log's first one on.
+/// Batches must be passed in order, from the start of the log.
 final class BatchCompaction {
 
   private final Superseded keys;
@@ -42,12 +43,12 @@ final class BatchCompaction {
   private long recordsKept;
   private long tombstonesGoMs = Long.MAX_VALUE;
 
-  /// @param keys what is superseded
-  /// @param nowMs the time by which tombstones go
-  /// @param deleteRetentionMs how long others stay from now on
-  /// @param remembered base offsets of batches that the log remembers of producers, ascending
-  /// @param compactedTo no aborted transaction that ends before it is told to consumers any more
-  /// @param everywhereOffset all replicas have the log up to there
+  /// @param keys identifies the superseded records
+  /// @param nowMs the time against which delete horizons are checked
+  /// @param deleteRetentionMs how long newly seen tombstones are kept
+  /// @param remembered base offsets of the batches that the producer state refers to, ascending
+  /// @param compactedTo aborted transactions that end before it are no longer reported to consumers
+  /// @param everywhereOffset all replicas have the log up to this offset
   BatchCompaction(
       Superseded keys,
       long nowMs,
@@ -70,8 +71,8 @@ final class BatchCompaction {
     keys.prepare(batch);
   }
 
-  /// @param bytes those of the batch, which must be there until what is left of it was written
-  /// @param aborted whether its transaction was
+  /// @param bytes the batch's bytes, which must stay valid until the result has been written
+  /// @param aborted whether its transaction was aborted
   Remains of(BatchHeader batch, RecordSource bytes, boolean aborted) {
     recordsSeen += batch.recordCount();
     Remains left = left(batch, bytes, aborted);
@@ -126,8 +127,8 @@ final class BatchCompaction {
     return awaitingMarker.remove(marker.producerId());
   }
 
-  /// A consumer that is told of an aborted transaction drops its producer's records until it meets
-  /// the marker. So a marker stays as long as the log may tell of it.
+  /// A consumer that is given an aborted transaction drops that producer's records until it sees
+  /// the marker. So a marker is kept as long as the log may report its transaction.
   private Remains spentMarker(BatchHeader marker, RecordSource bytes) {
     if (!marker.hasDeleteHorizon()) {
       tombstonesGoMs = Math.min(tombstonesGoMs, horizonMs);
@@ -144,7 +145,8 @@ final class BatchCompaction {
     return Remains.Whole.STAYS;
   }
 
-  /// Whether a replica may lack a batch, and have what it deletes or decides.
+  /// Whether a replica may lack this batch while still having the records that it deletes or
+  /// aborts.
   private boolean isHeld(BatchHeader batch) {
     boolean held = batch.nextOffset() > everywhereOffset;
     if (held) {
@@ -157,7 +159,7 @@ final class BatchCompaction {
     return new Remains.Part(filter, Remains.Part.NO_HORIZON);
   }
 
-  /// Whether it is known of all its records that nothing older lives on once this pass is over.
+  /// Whether this pass removes every record that the batch's records supersede.
   private boolean isDecided(BatchHeader batch) {
     return batch.nextOffset() <= mappedTo;
   }
@@ -173,12 +175,12 @@ final class BatchCompaction {
     return !purged;
   }
 
-  /// The offset behind the last tombstone or marker whose time was over; 0 if there was none.
+  /// The offset after the last tombstone or marker whose time was over; 0 if there was none.
   long purgedOffset() {
     return purgedOffset;
   }
 
-  /// The first offset that stayed only for a replica that lacks it; the largest number if none did.
+  /// The first offset that was kept only because a replica lacks it; Long.MAX_VALUE if none was.
   long heldOffset() {
     return heldOffset;
   }
@@ -188,7 +190,7 @@ final class BatchCompaction {
     return recordsSeen;
   }
 
-  /// When the first of the tombstones that stayed may go; the largest time if there are none.
+  /// When the first retained tombstone may be removed; Long.MAX_VALUE if there are none.
   long tombstonesGoMs() {
     return tombstonesGoMs;
   }

@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Walks all batches of a closed segment, each of which must be sound, follow from the one before
-/// and have the leader epoch that wrote its offset: no checksum covers that one, and a copy would
-/// make damage in it look sound. For use inside disk tasks, a piece at a time.
+/// Iterates over the batches of a closed segment. Each must be valid, continue the previous one,
+/// and have the expected leader epoch: no batch CRC covers that field, so copying would hide its
+/// corruption. For use inside disk tasks, one chunk at a time.
 final class BatchCursor {
 
   private final DiskFile file;
@@ -22,7 +22,7 @@ final class BatchCursor {
   private int position;
   private long offset;
 
-  /// @param epochs those that wrote the log; the cursor's own
+  /// @param epochs the cursor's own copy of the log's leader epochs
   BatchCursor(DiskFile file, SegmentFacts facts, EpochHistory epochs) {
     this.file = file;
     this.facts = facts;
@@ -31,13 +31,13 @@ final class BatchCursor {
     this.offset = facts.baseOffset();
   }
 
-  /// The next batch, good until the next call; null at the end.
+  /// The next batch, valid until the next call; null at the end.
   ///
-  /// @throws SegmentDamaged if something else is there
+  /// @throws SegmentDamaged if the data is not the expected batch
   @Nullable BatchHeader next() throws IOException {
     if (position == facts.size()) {
       if (offset != facts.nextOffset()) {
-        throw damaged("it ends");
+        throw damaged("unexpected end of segment");
       }
       return null;
     }
@@ -45,10 +45,10 @@ final class BatchCursor {
     try {
       batch = window.batchAt(position);
     } catch (IOException unreadable) {
-      throw (SegmentDamaged) damaged("it can't be read").initCause(unreadable);
+      throw (SegmentDamaged) damaged("read error").initCause(unreadable);
     }
     if (batch == null || !follows(batch)) {
-      throw damaged("no sound batch is");
+      throw damaged("no valid batch");
     }
     position += batch.sizeInBytes();
     offset = batch.nextOffset();
@@ -62,7 +62,7 @@ final class BatchCursor {
         && (epoch == EpochHistory.NONE || epoch == batch.partitionLeaderEpoch());
   }
 
-  /// The bytes behind the header of the batch that was given last.
+  /// The bytes after the header of the batch that was given last.
   ByteInput recordBytes() {
     return window.recordBytes();
   }
@@ -82,15 +82,15 @@ final class BatchCursor {
     return position;
   }
 
-  /// What a batch is that was just given and whose records can't be read.
+  /// The exception for the batch just returned, if its records are unreadable.
   SegmentDamaged unreadable(RuntimeException cause) {
-    SegmentDamaged damage = damaged(cause.getMessage() + ", before what is");
+    SegmentDamaged damage = damaged(cause.getMessage() + ", in the batch that ends");
     damage.initCause(cause);
     return damage;
   }
 
   private SegmentDamaged damaged(String what) {
     return new SegmentDamaged(
-        "%s at %d, offset %d, of %s".formatted(what, position, offset, file.path()), offset);
+        "%s at position %d, offset %d, of %s".formatted(what, position, offset, file.path()), offset);
   }
 }

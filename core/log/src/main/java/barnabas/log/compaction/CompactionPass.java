@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One pass of compaction over a log: a [KeySearch] finds out what is superseded; then, from the
-/// log's start on, neighbouring segments are copied without that and put in the place of the old
-/// ones; then the log's folder says how far it is compacted. Owned by the log's loop.
+/// One compaction pass over a log. A [KeySearch] finds the superseded records; then, from the start
+/// of the log, groups of adjacent segments are copied without them and swapped in; finally the
+/// progress is stored. Owned by the log's loop.
 ///
-/// Older segments are replaced first, so that a record is gone only after all that it superseded.
-/// The pass is given up when the log is closed or cut, the disk is full or the directory stops:
-/// what was replaced stays, the rest is begun anew another time.
+/// Older segments are replaced first, so a record is removed only after all the records that it
+/// superseded. The pass is aborted if the log is closed or truncated, the disk is full or the
+/// directory stops. Completed swaps remain, and a later pass redoes the rest.
 public final class CompactionPass {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompactionPass.class);
@@ -55,8 +55,8 @@ public final class CompactionPass {
   private long bytesAfter;
   private boolean stopping;
 
-  /// @param remembered base offsets of the batches that the log remembers of producers, ascending
-  /// @param compactedTo how far earlier passes came
+  /// @param remembered base offsets of the batches that the producer state refers to, ascending
+  /// @param compactedTo the end of the range that earlier passes compacted
   CompactionPass(
       PartitionLog log,
       LogEnvironment environment,
@@ -86,9 +86,9 @@ public final class CompactionPass {
     this.copiedTo = segments.first().baseOffset();
   }
 
-  /// What became of a pass.
+  /// The result of a pass.
   ///
-  /// @param state how far the log is compacted now, if it came to its end
+  /// @param state the new compaction progress, if the pass completed
   public record End(
       Kind kind, CompactedFile.Content state, long bytesBefore, long bytesAfter, long nanos) {
     public static final End NOTHING =
@@ -171,8 +171,8 @@ public final class CompactionPass {
         });
   }
 
-  /// A large segment is not written anew for small ones behind it, unless something in it goes:
-  /// each record is merged so seldom that all merging together grows with what is appended.
+  /// A large segment is not rewritten just to merge small ones into it. This keeps the total cost
+  /// of merging proportional to the appended data.
   private static List<Segment> worthMerging(List<Segment> group) {
     long bytesBehind = bytes(group) - (group.isEmpty() ? 0 : group.getFirst().size());
     boolean small = group.size() > 1 && bytesBehind < group.getFirst().size() / 2;
@@ -199,7 +199,7 @@ public final class CompactionPass {
         });
   }
 
-  /// Says durably that tombstones or markers are gone, before they are.
+  /// Durably raises the purged offset before tombstones or markers are removed.
   private void notePurged(long offset, Runnable then) {
     if (offset <= log.purgedOffset()) {
       then.run();
@@ -244,7 +244,7 @@ public final class CompactionPass {
   }
 
   private void finish(BatchCompaction by) {
-    // After a start nobody knows what was held, so one pass has to look.
+    // The held offset is not persisted, so this forces one more pass after a restart.
     CompactedFile.Content done =
         by.heldOffset() == Long.MAX_VALUE
             ? reached(by)
@@ -285,7 +285,7 @@ public final class CompactionPass {
     return stopping || log.isClosed() || wasCut();
   }
 
-  /// Then its files may be gone, through no fault of the disk.
+  /// If so, its files may be missing without a disk failure.
   private boolean wasCut() {
     return !log.takesAppends() || log.facts().generation() != generation;
   }
@@ -293,11 +293,11 @@ public final class CompactionPass {
   private void failed(IOException cause) {
     if (!isVoid() && search.overcomes(cause)) {
       LOG.info(
-          "{}: {}, so only as many keys are looked at as memory has room for",
+          "{}: {}; compacting only as many keys as fit in memory",
           log.name(),
           OutOfRoom.words(cause));
     } else if (wasCut()) {
-      LOG.debug("{}: a pass of compaction is given up", log.name(), cause);
+      LOG.debug("{}: compaction pass aborted", log.name(), cause);
       giveUp();
     } else if (cause instanceof AbortedPageDamaged
         && (isVoid() || !aborted.isPartOf(log.producers().ended().aborted()))) {
@@ -306,11 +306,11 @@ public final class CompactionPass {
       LOG.warn("{} can't be compacted: {}", log.name(), cause.getMessage());
       if (cause instanceof SegmentDamaged damaged && damaged.offset >= 0) {
         log.repairSite()
-            .found(new Damage(damaged.offset, damaged.offset + 1, "compaction can't read them"));
+            .found(new Damage(damaged.offset, damaged.offset + 1, "compaction cannot read them"));
       }
       giveUp(End.Kind.DAMAGED);
     } else if (OutOfRoom.causedBy(cause) || log.isClosed()) {
-      LOG.info("{} isn't compacted now: {}", log.name(), cause.getMessage());
+      LOG.info("{}: compaction postponed: {}", log.name(), cause.getMessage());
       giveUp(log.isClosed() ? End.Kind.GIVEN_UP : End.Kind.NO_ROOM);
     } else {
       log.diskFailed(cause);
@@ -322,7 +322,7 @@ public final class CompactionPass {
     giveUp(End.Kind.GIVEN_UP);
   }
 
-  /// Throws away what was copied and took nothing's place.
+  /// Discards the unfinished copy and ends the pass.
   private void giveUp(End.Kind kind) {
     SegmentCopy copy = copying;
     copying = null;
@@ -356,15 +356,15 @@ public final class CompactionPass {
     ended.accept(new End(kind, state, bytesBefore, bytesAfter, nanos));
   }
 
-  /// What is to be said of the log once the pass has come to its end.
+  /// The compaction progress to store when the pass completes.
   private CompactedFile.Content reached(BatchCompaction by) {
     return new CompactedFile.Content(generation, mappedTo(), by.tombstonesGoMs());
   }
 
   private void report(BatchCompaction by) {
     LOG.info(
-        "{}: compacted offsets {} to {}: {} bytes became {} ({}%), {} of {} records stay, {}"
-            + " keys, in {} ms",
+        "{}: compacted offsets {} to {}: {} bytes reduced to {} ({}%), {} of {} records"
+            + " retained, {} keys, in {} ms",
         log.name(),
         scope.from(),
         mappedTo(),
@@ -377,7 +377,7 @@ public final class CompactionPass {
         (environment.loop().nanos() - beganNanos) / NANOS_PER_MS);
   }
 
-  /// What the search for keys needs of the pass.
+  /// Lets the key search keep segments open through this pass.
   private final class Holding implements KeySearch.Holder {
 
     @Override

@@ -1,13 +1,13 @@
 package barnabas.log.compaction;
 
-/// How a directory's logs are compacted, one at a time.
+/// The log cleaner settings of a directory, whose logs are compacted one at a time.
 ///
-/// @param enabled `log.cleaner.enable`: whether they are at all
-/// @param backoffMs `log.cleaner.backoff.ms`: how long after finding nothing to do it looks again
-/// @param mapBytes `log.cleaner.dedupe.buffer.size`: memory for the keys of one pass, at most
-/// @param mapLoad `log.cleaner.io.buffer.load.factor`: how full that memory may get
-/// @param bytesPerSecond `log.cleaner.io.max.bytes.per.second`: reads and writes together, at most
-/// @param pieceBytes how much is read by one task
+/// @param enabled `log.cleaner.enable`
+/// @param backoffMs `log.cleaner.backoff.ms`: the delay after finding nothing to compact
+/// @param mapBytes `log.cleaner.dedupe.buffer.size`: the maximum memory for the keys of one pass
+/// @param mapLoad `log.cleaner.io.buffer.load.factor`: the maximum load factor of that memory
+/// @param bytesPerSecond `log.cleaner.io.max.bytes.per.second`: the limit for reads plus writes
+/// @param pieceBytes how many bytes one disk task reads
 public record CompactorSettings(
     boolean enabled,
     long backoffMs,
@@ -22,7 +22,7 @@ public record CompactorSettings(
 
   public CompactorSettings {
     if (backoffMs < 0 || mapLoad <= 0 || mapLoad > 1 || bytesPerSecond <= 0 || pieceBytes < 1) {
-      throw new IllegalArgumentException("times, shares and rates of the cleaner make no sense");
+      throw new IllegalArgumentException("log cleaner backoff, load factor, rate or chunk size is out of range");
     }
   }
 }

@@ -2,9 +2,8 @@ package barnabas.log.compaction;
 
 import barnabas.world.Loop;
 
-/// Keeps work to a share of the disk by pauses between its pieces: each a quarter as long as the
-/// piece before took, and longer where that is needed to stay within so many bytes a second. Owned
-/// by its loop.
+/// Throttles background I/O by pausing between chunks. Each pause is a quarter of the time that the
+/// previous chunk took, or longer if the byte rate limit requires it. Owned by its loop.
 public final class DiskPace {
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -46,8 +45,8 @@ public final class DiskPace {
                 + tookNanos / WORK_PER_PAUSE);
   }
 
-  /// How long to rest now, 0 if not at all; to be asked again after that. Less than a millisecond
-  /// is added to the next pause.
+  /// How long to pause now, possibly 0; call again afterwards. A remainder below a millisecond is
+  /// carried over.
   public long pauseMs() {
     long left = nextNanos - loop.nanos();
     return Math.clamp(left / NANOS_PER_MS, 0, PAUSE_MS_MAX);

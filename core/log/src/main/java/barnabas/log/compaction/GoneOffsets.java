@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// The offsets of superseded records, merged from runs in a file, each of which is in order. Handed
-/// between the pass's loop and its tasks.
+/// The offsets of superseded records, merged from sorted runs in a temporary file. Passed between
+/// the pass's loop and its disk tasks.
 final class GoneOffsets implements Superseded {
 
   private static final int READ_BYTES = 8 << 10;
@@ -83,7 +83,7 @@ final class GoneOffsets implements Superseded {
     return Arrays.binarySearch(within, 0, count, record.offset()) >= 0;
   }
 
-  /// A piece of the file with offsets in order.
+  /// A range of the file that holds sorted offsets.
   record Run(long fromPosition, long toPosition) {}
 
   /// Writes a run.
@@ -121,7 +121,7 @@ final class GoneOffsets implements Superseded {
     }
   }
 
-  /// Where the merge stands in a run.
+  /// The merge's read position in one run.
   private static final class Cursor {
     private final DiskFile file;
     private final ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES).limit(0);
@@ -143,7 +143,7 @@ final class GoneOffsets implements Superseded {
         }
         int wanted = (int) Math.min(READ_BYTES, toPosition - position);
         if (file.read(position, bytes.clear().limit(wanted)) < wanted) {
-          throw new IOException(file.path() + " is cut short");
+          throw new IOException(file.path() + " is truncated");
         }
         bytes.flip();
         position += wanted;

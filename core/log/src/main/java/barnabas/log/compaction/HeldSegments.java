@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Segments that a pass of compaction reads: opened one after the other, and readable until it is
-/// done with them, whatever becomes of the log. Owned by the log's loop.
+/// The segments that a compaction pass is reading. They are opened one at a time and stay readable
+/// until released, even if the log closes or deletes them. Owned by the log's loop.
 final class HeldSegments {
 
   private final Segments segments;
@@ -22,8 +22,8 @@ final class HeldSegments {
     this.segments = segments;
   }
 
-  /// @param held gets them once all are open
-  /// @param refused hears why one can't be opened, or null if it is no segment of the log any more
+  /// @param held receives the segments once all are open
+  /// @param refused receives the failure to open one, or null if it was removed from the log
   void hold(
       List<Segment> wanted,
       Consumer<List<SegmentCopy.Source>> held,

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.function.Consumer;
 
-/// The first 16 bytes of a key's SHA-256, which stand for the key: nobody finds two keys that share
-/// them. Owned by the pass under way, handed between its loop and its tasks.
+/// The first 16 bytes of a key's SHA-256, used in place of the key because collisions are
+/// infeasible to find. Owned by the current pass, and passed between its loop and its disk tasks.
 final class KeyHash {
 
   private final MessageDigest digest;
@@ -19,11 +19,11 @@ final class KeyHash {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JVM has SHA-256", impossible);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", impossible);
     }
   }
 
-  /// Takes the key of a record in the place of the one before.
+  /// Hashes a record's key, replacing the previous hash.
   void take(RecordReader record) {
     record.key(pieces);
     end();

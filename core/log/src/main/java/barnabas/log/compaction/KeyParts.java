@@ -17,13 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds superseded records where the keys don't fit into memory, with work that grows with their
-/// number. First the hashes and offsets of all records are divided over parts of a file, by hash.
-/// Then an [OffsetMap] takes one part after the other, and the offsets that are superseded go into
-/// a second file, whose [GoneOffsets] are asked while the log is copied. Handed between the pass's
-/// loop and its tasks.
+/// Finds superseded records in linear time when the keys do not fit in memory. The key hashes and
+/// offsets of all records are first partitioned by hash into a temporary file. Each partition is
+/// then loaded into an [OffsetMap], and its superseded offsets are written to a second file, which
+/// [GoneOffsets] reads while the log is copied. Passed between the pass's loop and its disk tasks.
 ///
-/// The files lose their names as soon as they are open: nothing is left of them, whatever happens.
+/// Both files are unlinked as soon as they are open, so a crash leaves nothing behind.
 final class KeyParts {
 
   private static final int ENTRY_BYTES = 24;
@@ -110,7 +109,7 @@ final class KeyParts {
     chunkCount++;
   }
 
-  /// Looks through one part. To be called until there is none left.
+  /// Processes one part. Call it until none is left.
   ///
   /// @return whether that was the last one
   boolean settle(Folder folder) throws IOException {
@@ -149,7 +148,7 @@ final class KeyParts {
     }
     DiskFile file = gone;
     if (file == null || !left.isEmpty()) {
-      throw new IllegalStateException("there are parts left");
+      throw new IllegalStateException("not all key partitions have been processed");
     }
     return new GoneOffsets(file, runs, mappedTo, keyCount);
   }
@@ -160,7 +159,7 @@ final class KeyParts {
     DiskFile file = entries;
     for (int number : slice.part.chunks) {
       if (file == null || file.read((long) number * CHUNK_BYTES, chunk.clear()) < CHUNK_BYTES) {
-        throw new IOException("the keys of log " + log + " are cut short");
+        throw new IOException("the temporary key file of log " + log + " is truncated");
       }
       if (!visit(slice, chunk.flip(), visitor)) {
         return false;
@@ -207,7 +206,7 @@ final class KeyParts {
     boolean entry(long high, long low, long offset) throws IOException;
   }
 
-  /// Entries whose hashes begin alike, in the order of their offsets.
+  /// The entries with a common hash prefix, in offset order.
   private static final class Part {
     private final List<Integer> chunks = new ArrayList<>();
 
@@ -219,7 +218,7 @@ final class KeyParts {
     }
   }
 
-  /// The entries of a part whose hashes also end alike, as far as `mask` goes.
+  /// The entries of a part whose hashes also share the suffix selected by `mask`.
   private record Slice(Part part, long mask, long end) {
 
     boolean holds(long high) {

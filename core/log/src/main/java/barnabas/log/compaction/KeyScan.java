@@ -9,10 +9,10 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the keys of what was not compacted yet into an [OffsetMap], until all is in it or it is
-/// full. Handed between the pass's loop and its tasks.
+/// Loads the keys of a log's uncompacted range into an [OffsetMap], until the range ends or the map
+/// is full. Passed between the pass's loop and its disk tasks.
 ///
-/// Aborted records supersede nothing. Control records have no key in this sense.
+/// Aborted records and control records supersede nothing.
 final class KeyScan implements Superseded {
 
   private final CompactorSettings settings;

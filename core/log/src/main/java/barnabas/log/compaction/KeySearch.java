@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out for a pass of compaction which records are superseded. The keys of what is new go into
-/// memory, and if they don't fit there, those of the whole log are divided by [KeyParts]. Where the
-/// disk has no room for these, the pass goes as far as the memory does. Owned by the log's loop.
+/// Finds the superseded records for a compaction pass. The keys of the uncompacted range are loaded
+/// into memory; if they do not fit, [KeyParts] partitions the keys of the whole log on disk. If the
+/// disk is too full for that, the pass covers only the keys that fit in memory. Owned by the log's
+/// loop.
 final class KeySearch {
 
   private final LogId log;
@@ -32,7 +33,7 @@ final class KeySearch {
 
   private boolean dividing;
 
-  /// @param found hears what came of it
+  /// @param found receives the result
   KeySearch(
       LogId log,
       Segments segments,
@@ -100,7 +101,7 @@ final class KeySearch {
         bytes += segment.size();
       }
     }
-    // Twice as many as it takes if keys lie as close everywhere.
+    // Twice as many parts as needed if the key density is uniform.
     KeyParts made = new KeyParts(log, settings, 2 * bytes / Math.max(1, bytesScanned) + 1);
     parts = made;
     dividing = true;
@@ -151,9 +152,9 @@ final class KeySearch {
     tasks.rested(then);
   }
 
-  /// Goes on with what is in memory if there was no room for more.
+  /// Falls back to the keys in memory if the disk had no space for the key partitions.
   ///
-  /// @return false if that is not what failed
+  /// @return false if the failure has another cause
   boolean overcomes(IOException cause) {
     if (!dividing || !OutOfRoom.causedBy(cause)) {
       return false;
@@ -165,7 +166,7 @@ final class KeySearch {
     return true;
   }
 
-  /// Gives up what it has on the disk.
+  /// Releases the temporary files.
   void close() {
     if (parts != null) {
       parts.close();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How far a log is compacted, and whether there is reason to compact it again. Owned by the log's
+/// Tracks a log's compaction progress and decides when to compact it again. Owned by the log's
 /// loop.
 public final class LogCompaction {
 
@@ -26,7 +26,8 @@ public final class LogCompaction {
   private static final long UNKNOWN = -1;
   private static final int NONE = -1;
 
-  /// How long after finding no room for a copy it is tried again: all is read anew for that.
+  /// The backoff after a pass failed on a full disk. It is long, because a retry reads everything
+  /// again.
   private static final long NO_ROOM_PAUSE_NANOS = 60_000_000_000L;
 
   private final PartitionLog log;
@@ -36,14 +37,14 @@ public final class LogCompaction {
   /// How far it was compacted when that was last known.
   private CompactedFile.@Nullable Content state;
 
-  /// The generation of the log in which something could not be read: it is left alone until it is
-  /// cut or the process starts again.
+  /// The log generation in which a read failed. The log is not compacted until it is cut or the
+  /// process restarts.
   private int damagedGeneration = NONE;
 
   /// Not before this time.
   private long pausedToNanos;
 
-  /// What the next pass over a replicated log goes by.
+  /// The producer batches that the next pass over a replicated log must keep.
   private @Nullable RememberedBatches remembered;
 
   /// The first tombstone or marker that the last pass kept only for a replica that lacks it.
@@ -61,12 +62,12 @@ public final class LogCompaction {
     this.pausedToNanos = environment.loop().nanos();
   }
 
-  /// What would be compacted.
+  /// The range that a pass would compact.
   ///
-  /// @param from records before it were
-  /// @param to the first segment to be left alone begins there
-  /// @param dirtyRatio the share of the bytes before `to` that were not
-  /// @param overdueMs by how much its oldest record has waited too long; 0 or less if it hasn't
+  /// @param from records before this offset are already compacted
+  /// @param to the base offset of the first segment to leave unchanged
+  /// @param dirtyRatio the uncompacted share of the bytes before `to`
+  /// @param overdueMs how far the oldest record is past the maximum lag; 0 or less if it is not
   public record Scope(long from, long to, double dirtyRatio, long overdueMs) {
 
     /// Whether this one should come before another.
@@ -83,7 +84,8 @@ public final class LogCompaction {
     return last == null || last.generation() != log.facts().generation() ? null : last;
   }
 
-  /// What there is reason to compact now; null if nothing, or if that must be found out first.
+  /// The range that is due for compaction; null if there is none, or if its state must be loaded
+  /// first.
   public @Nullable Scope reason() {
     environment.loop().requireCurrent();
     Compaction settings = log.settings().compaction();
@@ -177,7 +179,7 @@ public final class LogCompaction {
         : environment.trustedWallMs() - oldest.firstMs() - settings.lagMaxMs();
   }
 
-  /// If not, they are being found out.
+  /// Starts loading the segment's times if they are unknown.
   private boolean knowsTimes(Segment segment) {
     if (!segment.knowsTimes() && !learning) {
       learning = true;

@@ -1,8 +1,7 @@
 package barnabas.log.compaction;
 
-/// The latest offset of each key, in bounded memory: a table with open addressing whose slots hold
-/// the key's [KeyHash] and the offset. Owned by the pass under way, handed between its loop and its
-/// tasks.
+/// Maps each key to its latest offset in bounded memory: an open-addressing hash table of [KeyHash]
+/// and offset. Owned by the current pass, and passed between its loop and its disk tasks.
 final class OffsetMap {
 
   /// Bytes of a slot.
@@ -29,9 +28,9 @@ final class OffsetMap {
     slots = new long[slotCount * SLOT_LONGS];
   }
 
-  /// Notes where the key with this hash is, behind where it was before.
+  /// Stores the latest offset of the key with this hash.
   ///
-  /// @return false if the key is new and there is no room for it
+  /// @return false if the key is new and the map is full
   boolean put(long high, long low, long offset) {
     int slot = slotOf(high, low);
     if (slots[slot + 2] == 0) {

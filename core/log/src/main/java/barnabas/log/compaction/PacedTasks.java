@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// The blocking work of one pass of compaction: long work in pieces with rests between them, in the
-/// one lane that all passes of a directory have; short work that must not meet the log's other work
-/// in the log's lane. Owned by the log's loop.
+/// Runs the disk tasks of one compaction pass. Long work runs in throttled chunks, in a lane shared
+/// by all passes of the directory. Short work that must be serialized with the log's other tasks
+/// runs in the log's lane. Owned by the log's loop.
 final class PacedTasks {
 
   private static final int LANE = -2;
@@ -22,8 +22,8 @@ final class PacedTasks {
   private final Runnable whenVoid;
   private final Consumer<IOException> whenFailed;
 
-  /// @param isVoid whether the pass is to end instead of going on after a rest
-  /// @param whenFailed hears of whatever can't be read or written
+  /// @param isVoid whether the pass should end instead of resuming after a pause
+  /// @param whenFailed receives all read and write failures
   PacedTasks(
       LogId log,
       LogEnvironment environment,
@@ -50,12 +50,12 @@ final class PacedTasks {
     environment.disk().run(environment.loop(), LANE, task, outcome);
   }
 
-  /// Runs a task between the log's other ones.
+  /// Runs a task in the log's lane.
   <T> void inLogLane(Disk.Task<T> task, Consumer<T> then) {
     inLogLane(task, Outcome.of(then, whenFailed));
   }
 
-  /// Runs a task between the log's other ones.
+  /// Runs a task in the log's lane.
   <T> void inLogLane(Disk.Task<T> task, Outcome<T> outcome) {
     environment.disk().run(environment.loop(), logLane, task, outcome);
   }
@@ -65,7 +65,7 @@ final class PacedTasks {
     pace.moved(bytes);
   }
 
-  /// Goes on once the pace allows it.
+  /// Continues once the throttle allows it.
   void rested(Runnable then) {
     if (isVoid.getAsBoolean()) {
       whenVoid.run();

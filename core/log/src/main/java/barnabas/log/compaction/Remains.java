@@ -5,10 +5,10 @@ import barnabas.record.BatchHeader;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// What compaction leaves of a batch.
+/// The part of a batch that compaction retains.
 sealed interface Remains {
 
-  /// All of it or nothing.
+  /// The batch is kept or dropped as a whole.
   enum Whole implements Remains {
     STAYS,
     GOES

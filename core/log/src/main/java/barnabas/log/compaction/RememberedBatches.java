@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// The batches that a log remembered of its producers at one moment. Compaction keeps their
-/// headers, so that the producers' state can be told from the log alone. It may drop earlier ones
-/// only once these can't be truncated any more.
+/// A snapshot of the batches that a log's producer state refers to. Compaction keeps their headers,
+/// so that the state can be rebuilt from the log alone. It may drop earlier batches only once these
+/// can no longer be truncated.
 ///
-/// @param generation that of the log's facts at that moment
-/// @param logEnd where the log ended
-/// @param offsets their base offsets, ascending
+/// @param generation the generation of the log's metadata at that time
+/// @param logEnd the log end offset at that time
+/// @param offsets the batches' base offsets, ascending
 record RememberedBatches(int generation, long logEnd, List<Long> offsets) {
   static RememberedBatches of(PartitionLog log) {
     List<Long> offsets = new ArrayList<>();

@@ -23,10 +23,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes what compaction leaves of neighbouring segments into one new segment beside them, with
-/// its block file, both synced. Offsets whose batches are gone get a placeholder, one for each run
-/// of one leader epoch, so that the new segment has no gaps. Handed between the pass's loop and its
-/// tasks; interrupted anywhere, nothing has happened yet.
+/// Writes the retained records of adjacent segments to one new segment and its block index, and
+/// syncs both. Each run of removed batches with the same leader epoch becomes a placeholder batch,
+/// so the new segment has no offset gaps. Passed between the pass's loop and its disk tasks; an
+/// interruption leaves the log unchanged.
 final class SegmentCopy {
 
   private static final int PIECE_BYTES = 256 << 10;
@@ -53,7 +53,7 @@ final class SegmentCopy {
   /// While nothing differs, bytes of the only source that stay as they are.
   private int same;
 
-  /// Offsets that nothing stayed of since the last batch was written, if the first one isn't -1.
+  /// The range of offsets removed since the last written batch; `goneFrom` is -1 if there is none.
   private long goneFrom = -1;
 
   private long goneTo;
@@ -74,7 +74,7 @@ final class SegmentCopy {
 
   /// A segment to copy from, open until the copy is over.
   ///
-  /// @param epochs those that wrote the log; the copy's own
+  /// @param epochs a private copy of the log's leader epochs
   record Source(DiskFile file, SegmentFacts facts, EpochHistory epochs) {
 
     BatchCursor cursor() {
@@ -159,7 +159,7 @@ final class SegmentCopy {
     goneMaxTimestamp = Math.max(goneMaxTimestamp, batch.maxTimestamp());
   }
 
-  /// From here on the new segment is another one: writes what was the same so far.
+  /// Called at the first difference: writes the unchanged prefix to the new segment.
   private void change(Folder folder) throws IOException {
     if (changed) {
       return;
@@ -170,7 +170,7 @@ final class SegmentCopy {
     for (int at = 0; reading != null && at < same; at += piece.length) {
       int count = Math.min(piece.length, same - at);
       if (reading.file().read(at, ByteBuffer.wrap(piece, 0, count)) < count) {
-        throw new SegmentDamaged("segment " + base + " is shorter than it was");
+        throw new SegmentDamaged("segment " + base + " is shorter than expected");
       }
       target(folder).write(piece, 0, count);
       bytesMoved += count * 2L;
@@ -231,8 +231,8 @@ final class SegmentCopy {
     WholeFile.write(folder, SegmentSwap.cleaned(LogFiles.blocks(log, base)), entries);
   }
 
-  /// Where no timestamp tells how old the records are, their file does: the new one is as old as
-  /// the newest of the others.
+  /// If the records have no timestamps, the new file gets the latest modification time of the old
+  /// ones.
   private void keepTimes(Folder folder) throws IOException {
     String path = SegmentSwap.cleaned(LogFiles.segment(log, base));
     if (blocks.maxTimestamp() < 0) {

@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/// A new segment's file, written forward through a buffer. Handed between a pass's loop and its
-/// tasks.
+/// A buffered output stream to a new segment file. Passed between a pass's loop and its disk tasks.
 final class SegmentOutput extends OutputStream {
 
   private static final int GATHERED_BYTES = 256 << 10;

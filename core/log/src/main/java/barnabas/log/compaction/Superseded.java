@@ -4,11 +4,11 @@ import barnabas.record.BatchHeader;
 import barnabas.record.RecordReader;
 import java.io.IOException;
 
-/// Tells which records of a log have a later one of the same key. For use inside the tasks of one
-/// pass of compaction, which asks in the order of the offsets.
+/// Determines whether a record has a later record with the same key. For use inside the tasks of
+/// one compaction pass, which must query in offset order.
 interface Superseded {
 
-  /// What lies at or behind this offset was not looked at and stays as it is.
+  /// What lies at or after this offset was not looked at and stays as it is.
   long mappedTo();
 
   /// How many keys were looked at.

@@ -1,10 +1,11 @@
-/// Log compaction: a topic keeps the newest record of each key.
+/// Log compaction, which keeps only the latest record of each key.
 ///
-/// Begin with [barnabas.log.compaction.LogCompaction], which knows whether there is reason to
-/// compact a log, and [barnabas.log.compaction.CompactionPass], one pass over it:
-/// [barnabas.log.compaction.KeySearch] finds what is superseded,
-/// [barnabas.log.compaction.SegmentCopy] writes segments without it.
+/// Start with [barnabas.log.compaction.LogCompaction], which decides when to compact a log, and
+/// [barnabas.log.compaction.CompactionPass], which runs one pass:
+/// [barnabas.log.compaction.KeySearch] finds the superseded records, and
+/// [barnabas.log.compaction.SegmentCopy] rewrites segments without them.
 ///
-/// Never: a record that is gone before all that it superseded, an offset that no segment covers.
+/// Invariants: a record is removed only after all the records that it superseded; the segments
+/// cover every offset.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.compaction;

@@ -10,12 +10,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which log of a directory is compacted next: one at a time, those first that have waited
-/// too long, then the dirtiest. Owned by the directory's journal loop, which asks the shelves by
-/// messages.
+/// Schedules compaction in a directory, one log at a time: overdue logs first, then the dirtiest.
+/// Owned by the directory's journal loop, which queries the log registries by message.
 final class Compactor {
 
-  /// How soon it looks when it hears that there is something to do.
+  /// The delay before a check that was requested early.
   private static final long SOON_MS = 1_000;
 
   private final Loop loop;
@@ -52,7 +51,7 @@ final class Compactor {
     }
   }
 
-  /// A log with reason to be compacted.
+  /// A log that is eligible for compaction.
   record Candidate(LogRegistry shelf, LogId log, LogCompaction.Scope scope) {
 
     boolean precedes(@Nullable Candidate other) {
@@ -60,7 +59,7 @@ final class Compactor {
     }
   }
 
-  /// Begins nothing more, ends what is under way and calls `then`.
+  /// Stops scheduling passes, ends the current one, and then calls `then`.
   void stop(Runnable then) {
     stopping = true;
     LogRegistry working = busy;
@@ -72,7 +71,7 @@ final class Compactor {
     }
   }
 
-  /// Looks before its time, unless it is at work: then it looks afterwards anyway.
+  /// Schedules an early check, unless a pass is running, which is followed by a check anyway.
   void lookSoon() {
     Loop.Timer later = next;
     if (later != null && !soon && settings.backoffMs() > SOON_MS) {
@@ -82,7 +81,7 @@ final class Compactor {
     }
   }
 
-  /// Goes on in another way. A pass that is under way ends, and is begun anew.
+  /// Applies new settings. A running pass is ended and restarted.
   void change(CompactorSettings changed) {
     settings = changed;
     LogRegistry working = busy;

@@ -8,10 +8,10 @@ import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.util.ArrayDeque;
 
-/// Hands a shelf's new logs to the disk, a few dozen at a time. Owned by the shelf's loop.
+/// Limits how many of a registry's logs are being created at once. Owned by the registry's loop.
 ///
-/// The disk has several threads. Given thousands of logs at once, they would outrun a busy loop,
-/// whose turns would grow until other brokers took it for dead.
+/// The disk has several I/O threads. With thousands of logs at once, their completions would flood
+/// a busy loop, and its iterations would grow so long that other brokers would consider it dead.
 final class CreationQueue {
   private static final int UNDER_WAY_MAX = 64;
 

@@ -7,10 +7,10 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The folder into which a log is to be moved, from the request to the switch. A start that finds
-/// one begins the move anew. Used on the shelf's loop.
+/// The destination folder of a log move, from the request until the switch. If startup finds one,
+/// the move restarts. Used on the registry's loop.
 ///
-/// @param shelf where the log is to go
+/// @param shelf the destination registry
 public record FutureLog(LogId log, LogRegistry shelf) {
   private static final Logger LOG = LoggerFactory.getLogger(FutureLog.class);
 
@@ -28,13 +28,13 @@ public record FutureLog(LogId log, LogRegistry shelf) {
               if (made) {
                 outcome.done(this);
               } else {
-                outcome.failed(new IOException("it has a folder " + log + " already"));
+                outcome.failed(new IOException("the destination already has a folder " + log + " for this log"));
               }
             },
             outcome::failed));
   }
 
-  /// Deletes the folder, behind what is still being written into it.
+  /// Deletes the folder, after the pending writes to it.
   public void discard() {
     if (shelf.offline() == null) {
       run(
@@ -45,11 +45,12 @@ public record FutureLog(LogId log, LogRegistry shelf) {
           Outcome.of(
               _ -> {},
               cause ->
-                  LOG.warn("the copy of log {} in {} stays: {}", log, path(), cause.getMessage())));
+                  LOG.warn("cannot delete the copy of log {} in {}: {}", log, path(), cause.getMessage())));
     }
   }
 
-  /// Runs a task behind the earlier ones. Any failure but want of room takes the directory offline.
+  /// Runs a task after the earlier ones. Any failure except lack of space takes the directory
+  /// offline.
   <T> void run(Task<T> task, Outcome<T> outcome) {
     shelf
         .disk()

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A folder full of logs with one journal. Owned by the directory's journal loop, which may block;
-/// what is callable elsewhere says so. The loops that own the logs have a [LogRegistry] each.
+/// A log directory: a set of logs with one journal. Owned by the directory's journal loop, which
+/// may block; methods that are callable elsewhere say so. Each loop that owns logs has its own
+/// [LogRegistry].
 ///
-/// The first error of the disk that isn't want of space takes the whole directory offline: nothing
-/// of it is believed, served or tried again before the next start.
+/// Any disk error other than lack of space takes the whole directory offline: nothing in it is
+/// trusted, served or retried until the next restart.
 public final class LogDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
@@ -37,8 +38,7 @@ public final class LogDirectory {
   /// The lane of the directory's own tasks: no log's.
   private static final int LANE = -1;
 
-  /// How many logs of a loop are checkpointed at once: few while others wait for the disk as well,
-  /// many when nobody does any more.
+  /// How many of a loop's logs are checkpointed concurrently: few under load, many at shutdown.
   private static final int CAPTURES_BESIDE_LOAD = 2;
 
   private static final int CAPTURES_AT_STOP = 32;
@@ -138,7 +138,7 @@ public final class LogDirectory {
     if (!from.clean() && !from.logs().isEmpty()) {
       long damaged = from.logs().values().stream().filter(log -> !log.damages().isEmpty()).count();
       LOG.info(
-          "log directory {}: {} logs recovered after an unclean end, {} of them damaged",
+          "log directory {}: {} logs recovered after an unclean shutdown, {} of them damaged",
           disk.path(),
           from.logs().size(),
           damaged);
@@ -150,8 +150,8 @@ public final class LogDirectory {
     return List.copyOf(found.keySet());
   }
 
-  /// Of a log that was found in both directories: whether it went further here, or else was moved
-  /// or cut later. Callable on any loop.
+  /// For a log found in both directories: whether this copy has the higher end offset or, if equal,
+  /// the later generation. Callable on any loop.
   public boolean isAheadOf(LogDirectory other, LogId log) {
     Found here = Objects.requireNonNull(found.get(log));
     Found there = Objects.requireNonNull(other.found.get(log));
@@ -160,7 +160,7 @@ public final class LogDirectory {
         : here.generation > there.generation;
   }
 
-  /// The logs that were being moved here when the last life ended. Callable on any loop.
+  /// The logs that were being moved here when the previous process ended. Callable on any loop.
   public List<LogId> futures() {
     return futures;
   }
@@ -170,8 +170,8 @@ public final class LogDirectory {
     return List.copyOf(shortened);
   }
 
-  /// Whether the last life ended with [#stop]. If not, leader epochs are to be raised. Callable on
-  /// any loop.
+  /// Whether the previous process ended with [#stop]. If not, leader epochs must be bumped.
+  /// Callable on any loop.
   public boolean clean() {
     return clean;
   }
@@ -181,7 +181,7 @@ public final class LogDirectory {
     return disk.path();
   }
 
-  /// Makes the shelf of a loop: once for each loop.
+  /// Creates a loop's log registry. Call it once per loop.
   ///
   /// @param made called on that loop
   public void shelf(Loop owner, Consumer<LogRegistry> made) {
@@ -203,7 +203,7 @@ public final class LogDirectory {
     }
   }
 
-  /// Compacts in another way from now on. Callable on any loop.
+  /// Changes the log cleaner settings. Callable on any loop.
   public void compact(CompactorSettings changed) {
     loop.post(() -> compactor.change(changed));
   }
@@ -244,10 +244,11 @@ public final class LogDirectory {
             outcome::failed));
   }
 
-  /// Everything is synced and checkpointed; without the mark the next start only looks twice.
+  /// Everything is synced and checkpointed, so a missing marker only costs extra checks at the next
+  /// startup.
   private void notMarked(IOException cause, Outcome<LogDirectory> outcome) {
     if (OutOfRoom.causedBy(cause)) {
-      LOG.warn("log directory {} is full: it can't be marked as cleanly stopped", disk.path());
+      LOG.warn("log directory {} is full: cannot write the clean-shutdown marker", disk.path());
       outcome.done(this);
     } else {
       outcome.failed(cause);
@@ -359,7 +360,7 @@ public final class LogDirectory {
 
   private record Found(long endOffset, int generation) {}
 
-  /// Brings the messages of shelves to the directory's loop.
+  /// Delivers messages from log registries to the directory's loop.
   private final class Inbox implements RegistryListener {
     @Override
     public void take(LogId log, Loop owner, Outcome<RecoveredLog> outcome) {
@@ -388,7 +389,7 @@ public final class LogDirectory {
             if (failure != null) {
               back.failed(failure);
             } else if (checkpoint.containsKey(log)) {
-              back.failed(new IOException("log " + log + " exists already"));
+              back.failed(new IOException("log " + log + " already exists"));
             } else {
               vacancies.vacate(log, back);
             }
@@ -445,7 +446,7 @@ public final class LogDirectory {
     }
   }
 
-  /// Chance for one loop, so that loops don't share a source. Owned by that loop.
+  /// A random number generator for one loop, so that loops share no state. Owned by that loop.
   private static final class Jitter implements Randomness {
     private long state;
 

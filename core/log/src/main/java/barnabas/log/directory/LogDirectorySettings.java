@@ -3,18 +3,19 @@ package barnabas.log.directory;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.journal.JournalSettings;
 
-/// How a log directory is kept.
+/// The settings of a log directory.
 ///
-/// @param checkpointMs how often recovery points are written; a start scans what was appended since
-/// @param checkpointBytes after how many appended bytes of one loop they are written earlier;
-///   several times as many where hundreds of logs have changed
-/// @param retentionDelayMs how long after a start retention looks for the first time
-/// @param retentionIntervalMs how long after a look it looks again
-/// @param journal the sizes of the journal
-/// @param compactor how logs are compacted
-/// @param scrub how logs are read again
-/// @param producersMax how many producers all logs of one loop remember together
-/// @param filesMax how many files of segments all logs of one loop hold open together
+/// @param checkpointMs the checkpoint interval; recovery scans the data appended since the last
+/// checkpoint
+/// @param checkpointBytes one loop's appends trigger an early checkpoint after this many bytes, or
+/// a multiple if hundreds of logs have changed
+/// @param retentionDelayMs the delay from startup to the first retention check
+/// @param retentionIntervalMs the interval between retention checks
+/// @param journal the journal's sizes
+/// @param compactor the log cleaner settings
+/// @param scrub the scrubber settings
+/// @param producersMax the limit on producers tracked by all logs of one loop
+/// @param filesMax the limit on segment files kept open by all logs of one loop
 public record LogDirectorySettings(
     long checkpointMs,
     long checkpointBytes,
@@ -37,7 +38,7 @@ public record LogDirectorySettings(
     this(checkpointMs, checkpointBytes, 30_000, 300_000, journal);
   }
 
-  /// Settings with Kafka's ways of compaction, and without scrubbing.
+  /// Settings with Kafka's compaction defaults, and without scrubbing.
   public LogDirectorySettings(
       long checkpointMs,
       long checkpointBytes,

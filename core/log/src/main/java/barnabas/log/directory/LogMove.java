@@ -23,13 +23,13 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One move of an open log to another directory of its broker (KIP-113); docs/format/log.md has the
-/// steps. Owned by the log's loop.
+/// Moves an open log to another directory of the same broker (KIP-113); docs/format/log.md lists
+/// the steps. Owned by the log's loop.
 ///
-/// The files are copied while the log serves, the last bytes while it pauses. All segments are read
-/// again from both directories and compared. Then the copy gets the log's name, and the old folder
-/// loses it. **While two folders may have that name, both are whole and nothing is appended**, so a
-/// start can keep either.
+/// The files are copied while the log stays online, and the last bytes during a short pause. All
+/// segments are then read again from both directories and compared. Finally the copy is renamed to
+/// the log's name, and the old folder is renamed away. **While both folders may have that name,
+/// both are complete and nothing is appended**, so recovery can keep either.
 public final class LogMove {
   /// How much is read and synced at once, and how much may be left for the pause.
   private static final int ROUND_BYTES = 2 << 20;
@@ -37,7 +37,7 @@ public final class LogMove {
   private static final int SMALL_FILES_AT_ONCE = 32;
   private static final long TICK_MS = 1_000;
 
-  /// For so many ticks a paused log waits for a disk, before it goes on where it is.
+  /// A paused log waits this many ticks for a stalled disk, then resumes in its original directory.
   private static final int STALLED_TICKS_MAX = 10;
 
   private final PartitionLog log;
@@ -52,8 +52,8 @@ public final class LogMove {
   private long journalFloor = -1;
   private int stalledTicks;
 
-  /// @param future prepared; the caller's to discard if the log stays
-  /// @param ended hears once, unless the move is cancelled
+  /// @param future a prepared folder, which the caller must discard if the log is not moved
+  /// @param ended called once, unless the move is cancelled
   public LogMove(
       PartitionLog log, LogRegistry source, FutureLog future, Pace pace, Consumer<End> ended) {
     this.log = log;
@@ -80,7 +80,8 @@ public final class LogMove {
     return site.offsetLag();
   }
 
-  /// Compaction rests until the end: it could write segments anew faster than they are copied.
+  /// Compaction is suspended during the move, since it could rewrite segments faster than they are
+  /// copied.
   public void start() {
     future
         .shelf()
@@ -101,7 +102,7 @@ public final class LogMove {
   /// Leaves the log where it is.
   public void cancel() {
     if (isDecided()) {
-      throw new IllegalStateException("the move of log " + log.id() + " is decided");
+      throw new IllegalStateException("the move of log " + log.id() + " can no longer be cancelled");
     }
     release();
   }
@@ -112,7 +113,7 @@ public final class LogMove {
     if (space.totalBytes() > 0 && space.freeBytes() < left) {
       end(
           new End.Stayed(
-              "%d bytes are left to copy, and %d are free".formatted(left, space.freeBytes())));
+              "%d bytes are left to copy, but only %d are free".formatted(left, space.freeBytes())));
       return;
     }
     pace.ask(Math.clamp(left, 1, ROUND_BYTES), granted -> step(() -> copyRound(granted, left)));
@@ -182,7 +183,7 @@ public final class LogMove {
       return;
     }
     if (++stalledTicks > STALLED_TICKS_MAX) {
-      end(new End.Stayed("a disk makes no progress"));
+      end(new End.Stayed("disk I/O has stalled"));
     } else {
       loop.after(TICK_MS, this::tick);
     }
@@ -236,7 +237,7 @@ public final class LogMove {
     future.run(folder -> folder.keepOnly(bases), then(_ -> next.run()));
   }
 
-  /// The copy was cut at the log's end, so that it ends there says nothing of what it holds.
+  /// The copy was cut at the log's end, so its end offset does not prove that it is complete.
   private void compare(RecoveredLog copy) {
     Map<String, Integer> shorter = site.shortIn(copy);
     if (shorter.isEmpty()) {
@@ -246,7 +247,8 @@ public final class LogMove {
     }
   }
 
-  /// A copy may lack what the log's own files have lost: a damaged log has to get off its disk too.
+  /// A copy may lack data that the original files have lost too: a damaged log must also be
+  /// movable.
   private static boolean requireNoLonger(Folder folder, Map<String, Integer> copiedBytes)
       throws IOException {
     for (Map.Entry<String, Integer> copied : copiedBytes.entrySet()) {
@@ -364,21 +366,22 @@ public final class LogMove {
     ENDED
   }
 
-  /// Says when the next bytes may be copied.
+  /// Throttles the copying.
   public interface Pace {
-    /// @param granted hears on the asking loop how many, from 1 to `bytes`
+    /// @param granted receives the granted bytes, from 1 to `bytes`, on the caller's loop
     void ask(int bytes, IntConsumer granted);
   }
 
-  /// What became of a move.
+  /// The outcome of a move.
   public sealed interface End {
     /// The log is in the new directory.
     record Moved() implements End {}
 
-    /// It is where it was.
+    /// The log remains in its original directory.
     record Stayed(String reason) implements End {}
 
-    /// It is offline, and whole in either directory or in both. The next start finds out.
+    /// The log is offline, and complete in one directory or both. The next startup resolves which
+    /// copy to keep.
     record Stranded() implements End {}
   }
 }

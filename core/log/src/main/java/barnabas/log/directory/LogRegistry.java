@@ -32,11 +32,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of one directory that one loop owns. Owned by that loop.
+/// The logs of one directory that belong to one loop: opens, creates and deletes them. Owned by
+/// that loop.
 public final class LogRegistry {
 
-  /// A checkpoint costs several syncs for each log that has changed. So it waits for its setting's
-  /// bytes once for so many logs, up to a bound that keeps a start after a kill short.
+  /// A checkpoint costs several syncs per changed log. The byte threshold is therefore multiplied
+  /// by one for every this many changed logs, up to a bound that keeps crash recovery short.
   private static final int LOGS_PER_CHECKPOINT_BYTES = 100;
 
   private static final int CHECKPOINT_BYTES_TIMES_MAX = 8;
@@ -112,9 +113,9 @@ public final class LogRegistry {
             outcome::failed));
   }
 
-  /// Makes void what checkpoint and journal still have of an earlier log with that id.
+  /// Invalidates the checkpoint and journal entries of an earlier log with the same id.
   ///
-  /// @param journalFloor hears what the facts of the coming log have to say
+  /// @param journalFloor receives the journal floor for the new log's metadata
   void admit(LogId log, Outcome<Long> journalFloor) {
     directory.vacate(
         log,
@@ -147,7 +148,7 @@ public final class LogRegistry {
               if (open == null || compaction == null) {
                 outcome.done(log);
               } else {
-                // What is under way finds files by their names, which may be a new log's next.
+                // Running tasks open files by name, and those names may next belong to a new log.
                 compaction.suspend(() -> open.segments().afterLooks(() -> outcome.done(log)));
               }
               clear(log, retired);
@@ -158,7 +159,7 @@ public final class LogRegistry {
             }));
   }
 
-  /// Gives an open log to the shelf that has its folder now, and deletes the old one.
+  /// Transfers an open log to the registry of its new directory, and deletes the old folder.
   void handOver(RecoveredLog copy, LogRegistry target, String retired) {
     LogId log = copy.log();
     target.logs.put(log, requireNonNull(logs.remove(log)));
@@ -227,7 +228,7 @@ public final class LogRegistry {
     return requireNonNull(compactions.get(log));
   }
 
-  /// The log behind another one in the order of ids, or the first one; null if there is none.
+  /// The next log in id order, or the first one for null; null if there is none.
   @Nullable PartitionLog logBehind(@Nullable LogId log) {
     Map.Entry<LogId, PartitionLog> behind = log == null ? logs.firstEntry() : logs.higherEntry(log);
     return behind == null ? null : behind.getValue();
@@ -247,9 +248,9 @@ public final class LogRegistry {
     return dirtiest;
   }
 
-  /// Compacts a log, if it is still there.
+  /// Compacts a log, if it still exists.
   ///
-  /// @param ended hears what became of it
+  /// @param ended receives the result
   void compact(LogId id, CompactorSettings how, Consumer<CompactionPass.End> ended) {
     LogCompaction log = compactions.get(id);
     compacting = log;
@@ -267,7 +268,7 @@ public final class LogRegistry {
     }
   }
 
-  /// Syncs all logs that have changed, and gives what a checkpoint may say of them.
+  /// Syncs all changed logs, and reports their checkpoint entries.
   void capture(int atOnce, Consumer<Map<LogId, Checkpoint.Entry>> captured) {
     bytesSinceCheckpoint = 0;
     new RegistryCheckpoint(this, dirtyLogs(), atOnce, captured).advance();
@@ -289,7 +290,7 @@ public final class LogRegistry {
     offline(cause);
   }
 
-  /// The same outcome, whose failure takes the directory offline unless it is for want of room.
+  /// Wraps an outcome so that any failure except lack of space takes the directory offline.
   <T> Outcome<T> watching(Outcome<T> outcome) {
     return Outcome.of(
         outcome::done,
@@ -332,7 +333,7 @@ public final class LogRegistry {
             }));
   }
 
-  /// What the logs tell.
+  /// Handles the events reported by the logs.
   private final class Listener implements DirectoryListener {
 
     @Override

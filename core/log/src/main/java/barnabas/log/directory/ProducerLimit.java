@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the producer states of one loop's logs within their share of the heap. Producers that
-/// can't retry any more are forgotten first. Owned by that loop.
+/// Keeps the producer state of one loop's logs within its share of the heap. Producers whose retry
+/// window has passed are evicted first. Owned by that loop.
 final class ProducerLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerLimit.class);
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Prepares the changed logs of a shelf for a checkpoint, a few at a time. Logs may leave the shelf
-/// meanwhile, and come back. Owned by the shelf's loop.
+/// Prepares a registry's changed logs for a checkpoint, a few at a time. Logs may leave and rejoin
+/// the registry meanwhile. Owned by the registry's loop.
 final class RegistryCheckpoint {
   private final LogRegistry shelf;
   private final ArrayDeque<PartitionLog> left;

@@ -7,12 +7,12 @@ import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
 
-/// The messages that a shelf sends to its directory. Callable on any loop.
+/// The messages that a log registry sends to its directory. Callable on any loop.
 interface RegistryListener {
-  /// Gives a recovered log to the shelf that will own it.
+  /// Hands a recovered log to the registry that will own it.
   void take(LogId log, Loop owner, Outcome<RecoveredLog> outcome);
 
-  /// Sees to it that the stored checkpoint says nothing of a log that is not here.
+  /// Ensures that the stored checkpoint has no entry for a log that is not in this directory.
   void vacate(LogId log, Loop owner, Outcome<LogId> outcome);
 
   /// Takes the entry of a new log.
@@ -24,10 +24,10 @@ interface RegistryListener {
   /// Asks for a checkpoint before its time.
   void checkpointSoon();
 
-  /// Has the compactor look soon, at what a new checkpoint says.
+  /// Requests a checkpoint, followed by a compaction check.
   void compactSoon();
 
-  /// Has the compactor look soon.
+  /// Requests an early compaction check.
   void lookSoon();
 
   /// Takes the directory offline.

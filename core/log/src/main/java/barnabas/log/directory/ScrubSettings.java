@@ -1,17 +1,17 @@
 package barnabas.log.directory;
 
-/// How the records at rest are read again, to find damage before somebody wants them.
+/// The settings for scrubbing, which rereads stored records to detect corruption early.
 ///
-/// @param intervalMs `log.scrub.interval.ms`: how long after one pass began the next one may begin;
-///   -1 for never
-/// @param bytesPerSecond how much each loop's share of a directory reads, at most; above 0
+/// @param intervalMs `log.scrub.interval.ms`: the minimum time between the starts of two passes; -1
+/// disables scrubbing
+/// @param bytesPerSecond the read rate limit per loop and directory; must be positive
 public record ScrubSettings(long intervalMs, double bytesPerSecond) {
 
   public static final ScrubSettings NEVER = new ScrubSettings(-1, 1);
 
   public ScrubSettings {
     if (intervalMs < -1 || bytesPerSecond <= 0) {
-      throw new IllegalArgumentException("scrubbing every " + intervalMs + " ms makes no sense");
+      throw new IllegalArgumentException("invalid scrub settings: the interval (" + intervalMs + " ms) must be at least -1, and the rate must be positive");
     }
   }
 }

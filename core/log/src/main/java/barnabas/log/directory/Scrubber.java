@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all closed blocks of a shelf's logs, one log after the other, so that damage is found
-/// while there still may be a copy of what was lost. Owned by the shelf's loop.
+/// Verifies all closed blocks of a registry's logs, one log at a time, so that corruption is found
+/// while another replica may still have the data. Owned by the registry's loop.
 ///
-/// A pass finds each flip that happened before it began, in the time that the shelf's bytes take at
-/// the rate that is allowed.
+/// A pass finds every bit flip that occurred before it began. Its duration is the size of the logs
+/// divided by the rate limit.
 final class Scrubber {
 
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-  /// A process that is started anew again and again reads its logs too.
+  /// Caps the first delay, so that a frequently restarted process still scrubs its logs.
   private static final long FIRST_DELAY_MS_MAX = 600_000;
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -103,7 +103,7 @@ final class Scrubber {
     long tookMs = (shelf.loop().nanos() - beganNanos) / NANOS_PER_MS;
     if (passBytes > 0) {
       String path = shelf.disk().path();
-      LOG.info("{}: {} bytes scrubbed in {} ms, {} damages", path, passBytes, tookMs, passDamages);
+      LOG.info("{}: {} bytes scrubbed in {} ms, {} damaged ranges found", path, passBytes, tookMs, passDamages);
     }
     shelf.loop().after(Math.max(1, settings.intervalMs() - tookMs), this::begin);
   }

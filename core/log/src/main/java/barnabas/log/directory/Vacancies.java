@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Keeps a log from coming back to a directory while the stored checkpoint still has the entry of
-/// its earlier folder: after a crash, that recovery point would be taken for its own. Owned by the
-/// directory's journal loop.
+/// Prevents a log from being re-created in a directory while the stored checkpoint still has the
+/// entry of its previous folder: after a crash, that stale recovery point would be applied to the
+/// new log. Owned by the directory's journal loop.
 final class Vacancies {
   private final Consumer<Runnable> checkpoint;
   private final Set<Outcome<LogId>> waiting = new LinkedHashSet<>();
 
-  /// The logs of which the file speaks, and those of which it may speak since.
+  /// The logs in the stored checkpoint, and those in a checkpoint that may have been stored since.
   private Set<LogId> stored;
 
   private final Set<LogId> added = new TreeSet<>();
@@ -37,7 +37,7 @@ final class Vacancies {
     added.clear();
   }
 
-  /// Answers once the file says nothing of a log that the directory has forgotten.
+  /// Completes once the stored checkpoint has no entry for a log that the directory has removed.
   void vacate(LogId log, Outcome<LogId> outcome) {
     if (!isRemembered(log)) {
       outcome.done(log);
@@ -47,7 +47,7 @@ final class Vacancies {
     checkpoint.accept(() -> checkpointed(log, outcome));
   }
 
-  /// No checkpoint comes any more.
+  /// Fails all waiting callers, because no further checkpoint will be written.
   void fail(IOException cause) {
     waiting.forEach(outcome -> outcome.failed(cause));
     waiting.clear();

@@ -1,10 +1,10 @@
-/// Log directories: opening them, and all that concerns many logs at once, such as checkpoints, the
-/// turns of compaction and scrubbing.
+/// Log directories: opening them, and work that spans many logs, such as checkpoints and the
+/// scheduling of compaction and scrubbing.
 ///
-/// Begin with [barnabas.log.directory.LogDirectory#open]. The directory is owned by its journal
-/// loop, which may block. Each loop that owns logs opens, makes and deletes them through its
+/// Start with [barnabas.log.directory.LogDirectory#open]. The directory is owned by its journal
+/// loop, which may block. Each loop that owns logs opens, creates and deletes them through its
 /// [barnabas.log.directory.LogRegistry].
 ///
-/// Never: a directory that is used after an error of its disk, before the next start.
+/// Invariant: after a disk error, a directory is not used again until the next restart.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.directory;

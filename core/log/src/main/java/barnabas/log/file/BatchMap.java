@@ -2,10 +2,10 @@ package barnabas.log.file;
 
 import java.util.Arrays;
 
-/// Where each batch of a block lies: a dense map from offsets to positions. Owned by the log's
-/// loop, or by the task that makes it until it is handed over.
+/// A dense offset-to-position index of the batches in one block. Owned by the log's loop, or by the
+/// task that builds it until it is handed over.
 ///
-/// Batches follow one another without a gap, except where bytes between them are damaged.
+/// Batches are contiguous, except where the bytes between them are corrupt.
 public final class BatchMap {
 
   /// Each open segment has two maps, which in a quiet partition are empty or nearly so.
@@ -20,7 +20,7 @@ public final class BatchMap {
   private int count;
 
   /// @param delta the batch's base offset less the segment's
-  /// @param next the offset behind its last record less the segment's base offset
+  /// @param next the offset after its last record less the segment's base offset
   void add(int delta, int next, int from, int size) {
     if (count == position.length) {
       int capacity = Math.max(FIRST_CAPACITY, count * 2);
@@ -56,7 +56,7 @@ public final class BatchMap {
     return offsetDelta[index];
   }
 
-  /// The first batch with an offset at or behind `delta`, or [#count] if there is none.
+  /// The first batch with an offset at or after `delta`, or [#count] if there is none.
   public int at(int delta) {
     int low = 0;
     int high = count;

@@ -2,12 +2,12 @@ package barnabas.log.file;
 
 import barnabas.record.BatchHeader;
 
-/// Divides the batches of a growing segment into blocks: a [BlockTable] of the closed ones, and the
-/// open one at the end with its [BatchMap]. Owned by the log's loop, or by the task that scans a
+/// Groups the batches of a growing segment into blocks: a [BlockTable] of the closed blocks, and a
+/// [BatchMap] for the open block at the end. Owned by the log's loop, or by the task that scans a
 /// segment until it is handed over.
 public final class BlockBuilder {
 
-  /// What a block holds at least before it is closed.
+  /// The minimum size at which a block is closed.
   static final int BLOCK_BYTES = 64 << 10;
 
   /// Late blocks of a large segment grow with it, so that the table stays small: a block holds at
@@ -51,8 +51,8 @@ public final class BlockBuilder {
     }
   }
 
-  /// Passes over damaged bytes, which become a block of their own: what lies beside them is not to
-  /// be refused with them.
+  /// Skips corrupt bytes. They become a separate block, so that reads of their neighbours are not
+  /// rejected.
   public void skip(int toPosition, int toDelta) {
     if (toPosition > endPosition && toDelta > endDelta) {
       close();
@@ -83,7 +83,7 @@ public final class BlockBuilder {
     return table;
   }
 
-  /// The batches behind the closed blocks.
+  /// The batches after the closed blocks.
   public BatchMap open() {
     return open;
   }

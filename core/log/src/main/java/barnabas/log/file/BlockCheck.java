@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads closed blocks of a segment, which brings them into the page cache, and checks every batch
-/// in them and the bytes that no batch's CRC covers. Where these are damaged, the log's epochs tell
-/// which batch it is, since of these bytes only the leader epoch can be wrong where all else fits.
-/// A disk task's work.
+/// Reads closed blocks of a segment into the page cache, and verifies each batch and the header
+/// bytes that batch CRCs do not cover. If those bytes are corrupt, the leader epoch history
+/// identifies the batch: when everything else is consistent, only the leader epoch can be wrong.
+/// Runs in a disk task.
 public final class BlockCheck {
 
   private final DiskFile file;
@@ -26,7 +26,7 @@ public final class BlockCheck {
     this.checksum = new HeaderChecksum(log, segmentBase);
   }
 
-  /// Where a block lies and what it should be.
+  /// A block's position, offset range and expected checksum.
   public record Block(
       int index, int position, int end, int offsetDelta, int nextDelta, int checksum) {
 
@@ -50,10 +50,10 @@ public final class BlockCheck {
     }
   }
 
-  /// What was found.
+  /// The result of verifying a block.
   ///
-  /// @param batches the sound ones
-  /// @param damages where others are missing
+  /// @param batches the valid batches
+  /// @param damages the corrupt or missing ranges
   public record Found(Block block, BatchMap batches, List<Damage> damages) {}
 
   public List<Found> all(List<Block> blocks) throws IOException {
@@ -69,19 +69,19 @@ public final class BlockCheck {
     if (found.damages().isEmpty() && checksum.value() == block.checksum()) {
       return found;
     }
-    // The block's checksum can't speak for single batches, so their epochs must.
+    // The block's checksum cannot identify the corrupt batch, so check each batch's epoch.
     Found ofTheirEpochs = walk(block, epochs);
     if (!ofTheirEpochs.damages().isEmpty()) {
       return ofTheirEpochs;
     }
     long from = segmentBase + block.offsetDelta();
     Damage whole =
-        new Damage(from, segmentBase + block.nextDelta(), "headers at " + place(block.position()));
+        new Damage(from, segmentBase + block.nextDelta(), "header checksum mismatch at position " + place(block.position()));
     return new Found(block, new BatchMap(), List.of(whole));
   }
 
-  /// Finds the batches whose own CRC holds, that follow each other, and that are of the epoch that
-  /// wrote them, as far as that is known.
+  /// Finds the batches that have a valid CRC, contiguous offsets and, where known, the expected
+  /// leader epoch.
   private Found walk(Block block, EpochHistory known) throws IOException {
     FileWindow window = new FileWindow(file, block.end());
     BatchMap batches = new BatchMap();
@@ -99,7 +99,7 @@ public final class BlockCheck {
           batches.add((int) (expected - segmentBase), next, position, batch.sizeInBytes());
         } else {
           damages.add(
-              new Damage(expected, batch.nextOffset(), "wrong epoch at " + place(position)));
+              new Damage(expected, batch.nextOffset(), "wrong leader epoch at position " + place(position)));
         }
         position += batch.sizeInBytes();
         expected = batch.nextOffset();
@@ -107,13 +107,13 @@ public final class BlockCheck {
         int next = window.next(position, expected + 1, end - 1);
         batch = next < 0 ? null : window.batchAt(next);
         long resumed = batch == null ? end : batch.baseOffset();
-        damages.add(new Damage(expected, resumed, "no sound batch at " + place(position)));
+        damages.add(new Damage(expected, resumed, "no valid batch at position " + place(position)));
         position = next < 0 ? block.end() : next;
         expected = resumed;
       }
     }
     if (expected < end) {
-      damages.add(new Damage(expected, end, "no sound batch at " + place(position)));
+      damages.add(new Damage(expected, end, "no valid batch at position " + place(position)));
     }
     return new Found(block, batches, damages);
   }

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// The file of a segment's closed blocks: entries of 32 bytes, each with its own checksum, only
-/// ever appended to; drawn in docs/format/log.md. What is damaged in it is not believed: the table
-/// ends there, and the rest is found by scanning the segment. For use inside a disk task.
+/// The block index file of a segment: append-only entries of 32 bytes, each with its own checksum
+/// (see docs/format/log.md). Reading stops at the first corrupt entry, and the rest is rebuilt by
+/// scanning the segment. For use inside a disk task.
 public final class BlockFile {
 
   /// Bytes of an entry.
@@ -19,8 +19,8 @@ public final class BlockFile {
 
   private BlockFile() {}
 
-  /// The blocks of a segment as far as the file can be believed and lies within `sizeMax` bytes of
-  /// the segment.
+  /// Reads a segment's blocks, up to the first invalid entry or the first that exceeds `sizeMax`
+  /// bytes of the segment.
   public static BlockTable read(Folder folder, LogId log, long segmentBase, long sizeMax)
       throws IOException {
     BlockTable table = new BlockTable();
@@ -62,7 +62,7 @@ public final class BlockFile {
     return bytes.flip();
   }
 
-  /// Writes entries behind the first `storedCount` and syncs.
+  /// Writes entries after the first `storedCount`, and syncs.
   static void append(Folder folder, LogId log, long segmentBase, int storedCount, ByteBuffer bytes)
       throws IOException {
     DiskFile file = folder.open(LogFiles.blocks(log, segmentBase));
@@ -74,7 +74,7 @@ public final class BlockFile {
     }
   }
 
-  /// Cuts the file behind the first `count` entries, if there is one that is longer.
+  /// Truncates the file to `count` entries, if it exists and is longer.
   public static void cut(Folder folder, LogId log, long segmentBase, int count) throws IOException {
     String path = LogFiles.blocks(log, segmentBase);
     if (!folder.exists(path)) {
@@ -91,8 +91,8 @@ public final class BlockFile {
     }
   }
 
-  /// Cuts the file behind the blocks that lie within the first `size` bytes of the segment. To be
-  /// done before the segment itself is cut, so that no start finds blocks that are not there.
+  /// Truncates the file to the blocks within the first `size` bytes of the segment. Must precede
+  /// the segment's truncation, so that recovery never finds entries for missing blocks.
   public static void cutAt(Folder folder, LogId log, long segmentBase, int size)
       throws IOException {
     cut(folder, log, segmentBase, read(folder, log, segmentBase, size).count());

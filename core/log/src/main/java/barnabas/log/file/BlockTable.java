@@ -2,10 +2,10 @@ package barnabas.log.file;
 
 import java.util.Arrays;
 
-/// The closed blocks of a segment, from its start without a gap. A block is a run of whole batches
-/// of some 64 KiB; its entry is offset index, time index and checksum in one: where it begins, its
-/// largest timestamp, and a CRC-32C of those header bytes that the batches' own CRCs don't cover.
-/// Owned by the log's loop, or by the task that makes it until it is handed over.
+/// The index of a segment's closed blocks, contiguous from its start. A block is a run of complete
+/// batches of about 64 KiB. Its entry serves as offset index, time index and checksum: it holds the
+/// start position, the largest timestamp, and a CRC-32C of the header bytes that batch CRCs do not
+/// cover. Owned by the log's loop, or by the task that builds it until it is handed over.
 public final class BlockTable {
 
   private int[] offsetDelta = new int[2];
@@ -54,12 +54,12 @@ public final class BlockTable {
     return table;
   }
 
-  /// The position behind the last block.
+  /// The position after the last block.
   public int endPosition() {
     return endPosition;
   }
 
-  /// The offset behind the last block, less the segment's base offset.
+  /// The offset after the last block, less the segment's base offset.
   public int endDelta() {
     return endDelta;
   }
@@ -88,7 +88,7 @@ public final class BlockTable {
     return checksum[block];
   }
 
-  /// Whether this process wrote the block or has read it and found it whole.
+  /// Whether this process has written or verified the block.
   public boolean verified(int block) {
     return verified[block];
   }
@@ -101,7 +101,7 @@ public final class BlockTable {
     verified[block] = false;
   }
 
-  /// The block that holds an offset; [#count] if it lies behind the last block.
+  /// The block that holds an offset; [#count] if it lies after the last block.
   public int holding(int delta) {
     return delta >= endDelta ? count : floor(offsetDelta, delta);
   }

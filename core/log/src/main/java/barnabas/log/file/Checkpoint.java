@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The file of a directory's recovery points, and the mark of a clean shutdown; drawn in
-/// docs/format/log.md. For use inside a disk task.
+/// A log directory's checkpoint file of recovery points, and its clean-shutdown marker (see
+/// docs/format/log.md). For use inside a disk task.
 public final class Checkpoint {
 
   public static final String NAME = "checkpoint";
@@ -27,16 +27,16 @@ public final class Checkpoint {
 
   private Checkpoint() {}
 
-  /// What a directory knew of a log.
+  /// The checkpointed state of one log.
   ///
-  /// @param generation that of the log's [LogMetadata] at that time
-  /// @param startOffset the first offset that may be read
-  /// @param durableEnd all before it is synced: the point's offset, or one behind it if a start has
-  ///   found out how far the log goes and stored no more than that
-  /// @param hasProducers whether there is a producer snapshot at the point's offset; if not, no
-  ///   producer was known there
-  /// @param committedOffset an earlier high watermark; 0 for a log without other replicas
-  /// @param tags what a later release says besides
+  /// @param generation the generation of the log's [LogMetadata] at that time
+  /// @param startOffset the first readable offset
+  /// @param durableEnd everything before it is synced. Equals the point's offset, or exceeds it if
+  /// recovery stored only the log's end
+  /// @param hasProducers whether there is a producer snapshot at the point's offset; if not, the
+  /// producer state was empty there
+  /// @param committedOffset an earlier high watermark; 0 for an unreplicated log
+  /// @param tags tagged fields written by a later release
   public record Entry(
       int generation,
       long startOffset,
@@ -72,13 +72,13 @@ public final class Checkpoint {
           generation, startOffset, point, durableEnd, hasProducers, committedOffset, others);
     }
 
-    /// The same for no start to believe: of a generation that is over.
+    /// A copy with an expired generation, which recovery ignores.
     public Entry voided() {
       return new Entry(
           generation - 1, startOffset, point, durableEnd, hasProducers, committedOffset, tags);
     }
 
-    /// Whether the log's facts were durable as they are when this entry was made.
+    /// Whether this metadata was already durable when the entry was made.
     public boolean agreesWith(LogMetadata facts) {
       return generation == facts.generation() && startOffset == facts.startOffset();
     }
@@ -133,7 +133,7 @@ public final class Checkpoint {
     return WholeFile.read(folder, NAME, MAGIC, Checkpoint::decode);
   }
 
-  /// Refuses a checkpoint or a clean mark of a version that this release doesn't know.
+  /// Throws if the checkpoint or the clean-shutdown marker has an unsupported version.
   public static void checkVersions(Folder folder) throws IOException {
     WholeFile.<Entry>read(folder, NAME, MAGIC, (_, _) -> null);
     CleanMark.read(folder);
@@ -163,20 +163,20 @@ public final class Checkpoint {
     return entries;
   }
 
-  /// Says that everything is checkpointed and synced.
+  /// Writes the clean-shutdown marker, once everything is checkpointed and synced.
   public static void markClean(Folder folder) throws IOException {
     mark(folder, CLEAN);
   }
 
-  /// Whether the last life ended cleanly. The mark is gone, durably, before this returns, so that
-  /// it never speaks for a later life. It is changed in place, which takes no room on a full disk.
+  /// Returns whether the last shutdown was clean, and durably clears the marker so that it cannot
+  /// apply to a later crash. The update is in place and needs no free space.
   public static boolean takeCleanMark(Folder folder) throws IOException {
     boolean clean = hasCleanMark(folder);
     mark(folder, NOT_CLEAN);
     return clean;
   }
 
-  /// Whether the last life ended cleanly, for those who only look.
+  /// Whether the last shutdown was clean. Leaves the marker unchanged.
   public static boolean hasCleanMark(Folder folder) throws IOException {
     CleanMark mark = CleanMark.read(folder);
     return mark != null && mark.state == CLEAN;
@@ -192,9 +192,9 @@ public final class Checkpoint {
     mark.store(folder);
   }
 
-  /// What the file of the clean mark says.
+  /// The content of the clean-shutdown marker.
   ///
-  /// @param tags what a later release says besides
+  /// @param tags tagged fields written by a later release
   record CleanMark(int version, byte state, List<UnknownTag> tags) {
 
     static @Nullable CleanMark read(Folder folder) throws IOException {

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a log's folder says of its compaction: the file `compacted`. Without it the log is
-/// compacted from its start again. For use inside a disk task.
+/// The file `compacted`, which stores a log's compaction progress. If it is missing, compaction
+/// restarts from the log's start. For use inside a disk task.
 public final class CompactedFile {
 
   public static final String NAME = "compacted";
@@ -16,13 +16,14 @@ public final class CompactedFile {
 
   private CompactedFile() {}
 
-  /// How far a log is compacted.
+  /// A log's compaction progress.
   ///
-  /// @param generation that of the log's [LogMetadata] at that time; in another one it says nothing
-  /// @param compactedTo records before it were compacted
-  /// @param tombstonesGoMs when the first of the tombstones before `compactedTo` may go; the
-  ///   largest time if there are none
-  /// @param tags what a later release says besides
+  /// @param generation the generation of the log's [LogMetadata] at that time; the content is
+  /// invalid in any other
+  /// @param compactedTo records before this offset are compacted
+  /// @param tombstonesGoMs when the first tombstone before `compactedTo` may be removed;
+  /// Long.MAX_VALUE if there are none
+  /// @param tags tagged fields written by a later release
   public record Content(
       int generation, long compactedTo, long tombstonesGoMs, List<UnknownTag> tags) {
 
@@ -30,13 +31,13 @@ public final class CompactedFile {
       this(generation, compactedTo, tombstonesGoMs, List.of());
     }
 
-    /// Of a log that was never compacted.
+    /// The progress of a log that was never compacted.
     public static Content nothing(int generation) {
       return new Content(generation, 0, Long.MAX_VALUE);
     }
   }
 
-  /// What the file says of a generation of a log's facts.
+  /// Reads the progress for a generation of the log.
   public static Content read(Folder folder, LogId log, int generation) throws IOException {
     Content found = read(folder, log);
     return found != null && found.generation() == generation ? found : Content.nothing(generation);
@@ -53,13 +54,13 @@ public final class CompactedFile {
                 : null);
   }
 
-  /// Refuses a file of a version that this release doesn't know: at the start, since compaction
-  /// comes later.
+  /// Throws if the file has an unsupported version. Called at startup, since compaction reads the
+  /// file only later.
   public static void checkVersion(Folder folder, LogId log) throws IOException {
     read(folder, log);
   }
 
-  /// Puts it durably into the log's folder, and keeps the tags of what was there.
+  /// Durably replaces the file, preserving its tagged fields.
   public static void store(Folder folder, LogId log, Content content) throws IOException {
     Content before = read(folder, log);
     List<UnknownTag> tags = before == null ? content.tags : before.tags;

@@ -1,14 +1,14 @@
 package barnabas.log.file;
 
-/// Committed records that can't be read any more. They are never cut away: reads of them are
-/// refused, the rest stays readable.
+/// A range of committed records that is corrupt or missing. The range is never truncated: reads of
+/// it are rejected, and the rest of the log stays readable.
 ///
-/// @param fromOffset the first record
-/// @param toOffset the offset behind the last one
-/// @param words what is wrong there
+/// @param fromOffset the first affected offset
+/// @param toOffset the offset after the last affected record
+/// @param words a description of the problem
 public record Damage(long fromOffset, long toOffset, String words) {
 
-  /// Whether all offsets of another one are among these.
+  /// Whether this range contains another.
   public boolean covers(Damage other) {
     return fromOffset <= other.fromOffset && toOffset >= other.toOffset;
   }

@@ -10,18 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The file of a log's leader epochs; drawn in docs/format/log.md. For use inside a disk task.
+/// The file that stores a log's leader epochs (see docs/format/log.md). For use inside a disk task.
 public final class EpochFile {
 
   private static final int MAGIC = 0x42455043;
 
   private EpochFile() {}
 
-  /// What the file says.
+  /// The content of the file.
   ///
-  /// @param generation that of the log's [LogMetadata] when it was written
-  /// @param upTo the entries tell who wrote the records before this offset
-  /// @param tags what a later release says besides
+  /// @param generation the generation of the log's [LogMetadata] when it was written
+  /// @param upTo the entries cover the records before this offset
+  /// @param tags tagged fields written by a later release
   public record Content(
       int generation, long upTo, List<EpochHistory.Entry> entries, List<UnknownTag> tags) {
 
@@ -29,7 +29,8 @@ public final class EpochFile {
       this(generation, upTo, entries, List.of());
     }
 
-    /// Up to which offset this can be believed of a log with such facts, 0 if not at all.
+    /// The offset up to which the entries are valid for a log with this metadata; 0 if they are not
+    /// valid.
     public long believedUpTo(LogMetadata facts) {
       if (generation == facts.generation()) {
         return upTo;
@@ -38,7 +39,7 @@ public final class EpochFile {
     }
   }
 
-  /// Puts the content in the place of the one that is there, and keeps the tags of that.
+  /// Replaces the file, preserving its tagged fields.
   static void store(Folder folder, LogId log, Content content) throws IOException {
     Content before = read(folder, log);
     Content kept =
@@ -52,7 +53,7 @@ public final class EpochFile {
     return WholeFile.encode(MAGIC, version, out -> write(version, out, content));
   }
 
-  /// What the file says; null if it is missing or damaged.
+  /// Reads the file; null if it is missing or corrupt.
   public static @Nullable Content read(Folder folder, LogId log) throws IOException {
     return WholeFile.read(
         folder, log.folderName() + "/" + LogFiles.EPOCHS, MAGIC, EpochFile::decode);

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Which leader epochs wrote a log, and from which offset each did (KIP-101, KIP-279). Owned by the
-/// log's loop.
+/// A log's leader epochs, each with its start offset (KIP-101, KIP-279). Owned by the log's loop.
 public final class EpochHistory {
 
   /// An epoch that is not known.
@@ -33,10 +32,10 @@ public final class EpochHistory {
     return NONE;
   }
 
-  /// Where the newest epoch that is not above `epoch` ended: what OffsetForLeaderEpoch asks.
+  /// The end of the latest epoch that is not above `epoch`, as OffsetForLeaderEpoch defines it.
   ///
-  /// @param logEndOffset the end of the newest epoch
-  /// @return null if `epoch` is newer than all that wrote here, or nothing wrote here
+  /// @param logEndOffset the end of the latest epoch
+  /// @return null if `epoch` is above all known epochs, or the history is empty
   public @Nullable EpochEnd endOf(int epoch, long logEndOffset) {
     if (entries.isEmpty() || epoch > latest() || epoch < 0) {
       return null;
@@ -49,8 +48,8 @@ public final class EpochHistory {
     return new EpochEnd(entries.get(after - 1).epoch(), end);
   }
 
-  /// Notes that a batch of `epoch` was written at `offset`. Epochs only rise: larger ones before it
-  /// were never true, but read from damaged batches, and are dropped.
+  /// Records that a batch of `epoch` was written at `offset`. Epochs never decrease, so any higher
+  /// earlier entries came from corrupt batches and are dropped.
   ///
   /// @return whether the history changed
   public boolean wrote(int epoch, long offset) {
@@ -69,7 +68,7 @@ public final class EpochHistory {
     entries.removeIf(entry -> entry.startOffset() >= offset);
   }
 
-  /// Forgets what was written before `offset`; the epoch that was writing there begins at it.
+  /// Drops the history before `offset`. The epoch that covers `offset` then starts there.
   public void cutBefore(long offset) {
     int kept = entries.size();
     while (kept > 0 && entries.get(kept - 1).startOffset() > offset) {
@@ -126,6 +125,6 @@ public final class EpochHistory {
     }
   }
 
-  /// An epoch and the offset behind its last record.
+  /// An epoch and the offset after its last record.
   public record EpochEnd(int epoch, long endOffset) {}
 }

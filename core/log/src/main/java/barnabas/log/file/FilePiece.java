@@ -7,17 +7,18 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/// Bytes of a file on their way to another directory. For use inside disk tasks.
+/// A chunk of a file that is being copied to another log directory. For use inside disk tasks.
 ///
-/// @param changedMs when the file was last written, which retention goes by where records have no
-///   timestamps; -1 if that does not matter
+/// @param changedMs the file's modification time, which retention uses if records have no
+/// timestamps; -1 if irrelevant
 public record FilePiece(String path, int position, ByteBuffer bytes, long changedMs) {
   /// A piece that is made in memory.
   public FilePiece(String path, int position, ByteBuffer bytes) {
     this(path, position, bytes, -1);
   }
 
-  /// Reads as much of a range as there is: what a damaged file lacks, its copy lacks too.
+  /// Reads as much of a range as exists. Bytes missing from a damaged file are missing from its
+  /// copy too.
   public static FilePiece read(Folder folder, String path, int from, int to) throws IOException {
     if (!folder.exists(path)) {
       return new FilePiece(path, from, ByteBuffer.allocate(0));
@@ -32,10 +33,10 @@ public record FilePiece(String path, int position, ByteBuffer bytes, long change
     }
   }
 
-  /// Makes each piece the end of its file, and syncs the files but not their names. A file that
-  /// ends before its piece stays as it is.
+  /// Writes each piece as the end of its file, and syncs the files but not their folder. A file
+  /// that ends before its piece is left unchanged.
   ///
-  /// @return how many bytes they had
+  /// @return the total size of the pieces
   public static long writeAll(Folder folder, List<FilePiece> pieces) throws IOException {
     long written = 0;
     try (SyncBatch syncs = new SyncBatch(folder)) {

@@ -11,15 +11,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a segment file in memory, moved forward as it is read. A large batch goes through it
-/// in pieces, so that its size costs no memory; a piece that is read again must be what it was when
-/// the batch was checked. For use inside a disk task.
+/// A sliding read buffer over a segment file. A large batch is streamed through it in chunks, so
+/// memory use does not depend on batch size; a chunk that is read again must match the checksum it
+/// had when the batch was verified. For use inside a disk task.
 public final class FileWindow {
 
   private static final int WINDOW_BYTES = 256 << 10;
 
-  /// Batches up to this size are in the window as a whole, which grows for them. Topics take no
-  /// larger ones unless their `max.message.bytes` is set.
+  /// Batches up to this size are held in the window whole, growing it if necessary. Topics accept
+  /// larger ones only if `max.message.bytes` is raised.
   private static final int WHOLE_BYTES_MAX = (1 << 20) + BatchHeader.PREFIX_BYTES;
 
   private final DiskFile file;
@@ -36,7 +36,7 @@ public final class FileWindow {
 
   private int batchBytes;
 
-  /// The checksums of a large batch's pieces, and which of them is in the window and as it was.
+  /// The checksums of a large batch's chunks, and the verified chunk that is now in the window.
   private int[] pieces = {};
 
   private int soundPiece = -1;
@@ -49,8 +49,8 @@ public final class FileWindow {
     this.window = ByteBuffer.allocate(capacity).limit(0);
   }
 
-  /// The batch at `position`, if all of it is there and its CRC holds; null if not. It is good
-  /// until the next call.
+  /// The batch at `position` if it is complete and its CRC matches, otherwise null. Valid until the
+  /// next call.
   public @Nullable BatchHeader batchAt(int position) throws IOException {
     int left = size - position;
     if (left < BatchHeader.HEADER_BYTES) {
@@ -123,7 +123,7 @@ public final class FileWindow {
     return (int) crc.getValue();
   }
 
-  /// The bytes behind the header of the batch that was found last.
+  /// The bytes after the header of the batch that was found last.
   public ByteInput recordBytes() {
     if (isLarge()) {
       return ByteInput.of(new LargeBatch(BatchHeader.HEADER_BYTES));
@@ -141,7 +141,7 @@ public final class FileWindow {
     }
   }
 
-  /// The next position behind `position` at which there is a sound batch with a base offset from
+  /// The next position after `position` at which there is a valid batch with a base offset from
   /// `offsetMin` to `offsetMax`; -1 if there is none.
   public int next(int position, long offsetMin, long offsetMax) throws IOException {
     for (int at = position + 1; at <= size - BatchHeader.HEADER_BYTES; at++) {
@@ -154,8 +154,8 @@ public final class FileWindow {
     return -1;
   }
 
-  /// Makes sure that `bytes` from `position` are in the window, and gives their index in it. The
-  /// window may be another buffer from then on.
+  /// Ensures that `bytes` from `position` are in the window, and returns their index in it. May
+  /// replace the window's buffer.
   private int fill(int position, int bytes) throws IOException {
     boolean there = position >= windowStart && position + bytes <= windowStart + window.limit();
     if (!there) {
@@ -168,7 +168,7 @@ public final class FileWindow {
       int read = file.read(position, window);
       window.position(0).limit(read);
       if (read < bytes) {
-        throw new IOException(file.path() + " ends at " + (position + read) + " of " + size);
+        throw new IOException(file.path() + " ends at byte " + (position + read) + ", but its expected size is " + size);
       }
     }
     return (int) (position - windowStart);
@@ -197,7 +197,7 @@ public final class FileWindow {
       int piece = at / window.capacity();
       int index = fill(pieceStart(piece), pieceBytes(piece));
       if (piece != soundPiece && crcOf(index, pieceBytes(piece)) != pieces[piece]) {
-        throw new IOException(file.path() + " reads differently than before at " + at);
+        throw new IOException(file.path() + " changed between two reads, at batch position " + at);
       }
       soundPiece = piece;
       int begun = at % window.capacity();

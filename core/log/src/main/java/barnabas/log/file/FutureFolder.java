@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The folder into which a log is copied from another directory, seen under the name that it gets
-/// once it counts. For use inside a disk task.
+/// The destination folder of a log that is being copied from another directory, accessed through
+/// the paths that it will have after the move. For use inside a disk task.
 public final class FutureFolder implements Folder {
   private static final String SUFFIX = ".future";
 
@@ -28,9 +28,9 @@ public final class FutureFolder implements Folder {
     return LogId.isFolderName(stem) ? LogId.ofFolder(stem) : null;
   }
 
-  /// Makes the folder durably, or empties it.
+  /// Durably creates the folder, or empties it.
   ///
-  /// @return false if the name that it is to get is taken
+  /// @return false if its final name is already in use
   public boolean prepare() throws IOException {
     if (directory.exists(log.folderName())) {
       return false;
@@ -53,9 +53,9 @@ public final class FutureFolder implements Folder {
     return LogTasks.deleteSegments(this, log, others);
   }
 
-  /// Gives the folder the log's name, durably. Can be done again where it failed.
+  /// Durably renames the folder to the log's name. Can be retried after a failure.
   ///
-  /// @return false if there was no room, and nothing has happened
+  /// @return false if the disk was full and nothing changed
   public boolean promote() throws IOException {
     if (!directory.exists(log.folderName())) {
       try {

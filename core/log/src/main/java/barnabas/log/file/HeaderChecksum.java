@@ -4,9 +4,9 @@ import barnabas.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// A running CRC-32C of what a batch's own CRC does not cover: base offset, length, leader epoch
-/// and magic, and the CRC itself. It begins with the log's identity and the segment's base offset,
-/// so that a block of another file is noticed too.
+/// A running CRC-32C of the header fields that a batch's own CRC does not cover: base offset,
+/// length, leader epoch, magic and the CRC itself. It is seeded with the log id and the segment's
+/// base offset, so that a block from another file is detected too.
 final class HeaderChecksum {
 
   private static final int COVERED_BYTES = 21;

@@ -10,13 +10,13 @@ public final class LogFiles {
   private static final String SWAP_SUFFIX = ".swap";
   private static final int DIGITS = 20;
 
-  /// The name of the file with a log's own facts.
+  /// The name of a log's metadata file.
   public static final String FACTS = "facts";
 
   /// The name of the file with a log's leader epochs.
   public static final String EPOCHS = "epochs";
 
-  /// What the name of the folder of a deleted log ends in.
+  /// The suffix of a deleted log's folder.
   public static final String DELETED_SUFFIX = ".deleted";
 
   private LogFiles() {}
@@ -43,34 +43,34 @@ public final class LogFiles {
     return number(name, ABORTED_SUFFIX);
   }
 
-  /// The file that says that a compacted segment takes the place of those in a range of offsets.
+  /// The marker file that commits a swap of the segments in an offset range.
   static String swap(LogId log, long base, long end) {
     return log.folderName() + "/" + digits(base) + "." + digits(end) + SWAP_SUFFIX;
   }
 
-  /// Where the range that a swap's name says begins, or -1 if it is no swap's.
+  /// The start offset in a swap marker's name, or -1 for any other name.
   static long swapBase(String name) {
     return swapEnd(name) < 0 ? -1 : number(name.substring(0, DIGITS), "");
   }
 
-  /// Where the range that a swap's name says ends, or -1 if it is no swap's.
+  /// The end offset in a swap marker's name, or -1 for any other name.
   static long swapEnd(String name) {
     return name.length() <= DIGITS || name.charAt(DIGITS) != '.'
         ? -1
         : number(name.substring(DIGITS + 1), SWAP_SUFFIX);
   }
 
-  /// The base offset that a segment's name says, or -1 if it is no segment's.
+  /// The base offset in a segment's name, or -1 for any other name.
   public static long segmentBase(String name) {
     return number(name, SEGMENT_SUFFIX);
   }
 
-  /// The base offset that a block file's name says, or -1 if it is no block file's.
+  /// The base offset in a block file's name, or -1 for any other name.
   public static long blocksBase(String name) {
     return number(name, BLOCKS_SUFFIX);
   }
 
-  /// The offset that a producer snapshot's name says, or -1 if it is no snapshot's.
+  /// The offset in a producer snapshot's name, or -1 for any other name.
   public static long producersOffset(String name) {
     return number(name, PRODUCERS_SUFFIX);
   }

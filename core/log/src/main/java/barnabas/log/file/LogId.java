@@ -5,8 +5,8 @@ import barnabas.wire.Uuid;
 import barnabas.wire.Writer;
 import org.jspecify.annotations.Nullable;
 
-/// Which log: a partition of a topic. The topic's name has no part in it, so that a topic made anew
-/// under an old name never meets the old one's files.
+/// Identifies a log by topic id and partition. The topic name is not part of it, so a re-created
+/// topic never sees the files of its predecessor.
 ///
 /// @param partition the partition's index in its topic, 0 or more
 public record LogId(Uuid topicId, int partition) implements Comparable<LogId> {
@@ -58,7 +58,7 @@ public record LogId(Uuid topicId, int partition) implements Comparable<LogId> {
     out.int32(partition);
   }
 
-  // Spelled out: the first use of a record's own methods costs a JVM some 20 ms at start.
+  // Handwritten, because the first use of a record's generated methods adds about 20 ms to startup.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof LogId log

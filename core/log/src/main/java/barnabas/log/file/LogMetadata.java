@@ -10,17 +10,17 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a log's folder says of it; drawn in docs/format/log.md. The file holds two copies, a block
-/// apart, and is changed in place, one copy after the other: that takes no room on a full disk, and
-/// one copy is whole at any time.
+/// A log's persistent metadata, stored in the file `facts` (see docs/format/log.md). The file holds
+/// two copies, one block apart, which are updated in place one after the other. An update therefore
+/// needs no free space, and one copy is always intact.
 ///
-/// @param generation raised whenever the log is truncated; a checkpoint of another generation is
-///   void
-/// @param startOffset the first offset that may be read
-/// @param journalFloor entries of earlier journal groups are void for this log
-/// @param cut where the log began or was truncated last, or a later place before which segments may
-///   have been written anew: synced up to there
-/// @param tags what a later release says besides
+/// @param generation incremented on each truncation; a checkpoint entry of another generation is
+/// invalid
+/// @param startOffset the first readable offset
+/// @param journalFloor entries of earlier journal groups are ignored for this log
+/// @param cut where the log began or was last truncated, or a later point before which segments may
+/// have been rewritten; the log is synced up to here
+/// @param tags tagged fields written by a later release
 public record LogMetadata(
     int generation, long startOffset, long journalFloor, RecoveryPoint cut, List<UnknownTag> tags) {
 
@@ -40,36 +40,36 @@ public record LogMetadata(
     return new LogMetadata(generation, offset, journalFloor, cut, tags);
   }
 
-  /// These facts with a start that is at least the one that a checkpoint knows.
+  /// A copy whose start offset is at least that of a checkpoint entry of the same generation.
   public LogMetadata upTo(Checkpoint.@Nullable Entry known) {
     return known != null && known.generation() == generation && known.startOffset() > startOffset
         ? withStartOffset(known.startOffset())
         : this;
   }
 
-  /// The facts of a log that was truncated to `point` now.
+  /// The metadata after a truncation to `point`.
   public LogMetadata truncated(long floor, RecoveryPoint point) {
     return new LogMetadata(
         generation + 1, Math.min(startOffset, point.offset()), floor, point, tags);
   }
 
-  /// Whether the log starts where a cut made a new segment begin.
+  /// Whether the last cut left the log empty, with a new segment at its start offset.
   public boolean wasEmptied() {
     return generation > 0 && cut.equals(RecoveryPoint.start(startOffset));
   }
 
-  /// The facts of a log whose segments may be written anew where they begin before an offset.
+  /// A copy that allows the segments that start before an offset to be rewritten.
   public LogMetadata freedBefore(long offset) {
     return new LogMetadata(
         generation, startOffset, journalFloor, RecoveryPoint.start(offset), tags);
   }
 
-  /// Facts as they were found.
+  /// The metadata as read from disk.
   ///
-  /// @param whole whether both copies say the same
+  /// @param whole whether both copies are intact and equal
   public record Stored(LogMetadata facts, boolean whole) {}
 
-  /// The facts in the log's folder; null if they are missing or both copies damaged.
+  /// Reads a log's metadata; null if the file is missing or both copies are corrupt.
   public static @Nullable Stored read(Folder folder, LogId log) throws IOException {
     ByteBuffer bytes = WholeFile.read(folder, path(log));
     if (bytes == null) {
@@ -112,8 +112,8 @@ public record LogMetadata(
         : cut.offset() > other.cut.offset();
   }
 
-  /// Puts the facts durably into the log's folder. A file that is there keeps its version: one of
-  /// the first version has no room for the tail, and a full disk may have none either.
+  /// Durably stores the metadata. An existing file keeps its version: a version 1 file has no space
+  /// for tagged fields, and a full disk may not let it grow.
   public void store(Folder folder, LogId log) throws IOException {
     if (!folder.exists(path(log))) {
       ByteBuffer copy = encode(WholeFile.VERSION, log);
@@ -152,7 +152,7 @@ public record LogMetadata(
     return log.folderName() + "/" + LogFiles.FACTS;
   }
 
-  // Spelled out: the first use of a record's own methods costs a JVM some 20 ms at start.
+  // Handwritten, because the first use of a record's generated methods adds about 20 ms to startup.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof LogMetadata facts

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Small pieces of work on a log's files, for use inside a disk task. What only saves work later is
-/// left out when the disk is full.
+/// Small operations on a log's files, for use inside a disk task. Writes that only save work later
+/// are skipped when the disk is full.
 public final class LogTasks {
 
   private static final int PIECE_BYTES = 256 << 10;
 
   private LogTasks() {}
 
-  /// Stores facts with a later cut, if the stored checkpoint is that far.
+  /// Stores metadata with a later cut point, if the stored checkpoint has reached it.
   ///
-  /// @return false if it isn't, and nothing has changed
+  /// @return false if it has not, and nothing changed
   public static boolean storeCut(Folder folder, LogId log, LogMetadata facts) throws IOException {
     Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);
     folder.sync("");
@@ -34,9 +34,9 @@ public final class LogTasks {
     return reached;
   }
 
-  /// Carries over a cut how far the log is compacted, if all of that has stayed.
+  /// Preserves the compaction progress across a cut, if the whole compacted range remains.
   ///
-  /// @param facts those after the cut
+  /// @param facts the metadata after the cut
   public static void keepCompacted(Folder folder, LogId log, LogMetadata facts) throws IOException {
     try {
       CompactedFile.Content before = CompactedFile.read(folder, log, facts.generation() - 1);
@@ -52,9 +52,9 @@ public final class LogTasks {
     }
   }
 
-  /// Makes all names in a log's folder durable, and then an empty file that speaks of them.
+  /// Syncs a log's folder, then creates an empty marker file in it.
   ///
-  /// @return false if there was no room, and no start will find the file
+  /// @return false if the disk was full; recovery will then not find the marker
   static boolean mark(Folder folder, LogId log, String path) throws IOException {
     folder.sync(log.folderName());
     try {
@@ -85,11 +85,11 @@ public final class LogTasks {
     }
   }
 
-  /// Stores leader epochs and producers as they are at an offset, where a start will look for them.
+  /// Stores the leader epochs and producer state at an offset, for recovery.
   ///
-  /// @param epochs without entries if those that are stored are still right
-  /// @param producers the snapshot's bytes, empty if there is nothing to remember
-  /// @return false if there was no space
+  /// @param epochs has no entries if the stored ones are still current
+  /// @param producers the snapshot's bytes; empty if the state is empty
+  /// @return false if the disk was full
   public static boolean storeState(
       Folder folder, LogId log, EpochFile.Content epochs, ByteBuffer producers) throws IOException {
     try {
@@ -133,9 +133,9 @@ public final class LogTasks {
     }
   }
 
-  /// Writes bytes of a file once more, as they are. After a failed sync the page cache takes bytes
-  /// for synced that are not; so nothing is believed that an earlier process may have failed to
-  /// sync.
+  /// Rewrites a range of a file with the same bytes. After a failed sync, the page cache treats
+  /// unwritten pages as clean, so data that an earlier process may have failed to sync must be
+  /// written again.
   public static void writeAgain(DiskFile file, int from, int to) throws IOException {
     ByteBuffer piece = ByteBuffer.allocate(Math.clamp((long) to - from, 0, PIECE_BYTES));
     for (int at = from; at < to; at += piece.limit()) {
@@ -145,11 +145,12 @@ public final class LogTasks {
     }
   }
 
-  /// Deletes producer snapshots of offsets before `offset`, and files of aborted transactions that
-  /// are not needed; those that it can't find now, another time.
+  /// Deletes the producer snapshots before `offset` and unneeded files of aborted transactions.
+  /// Files that are skipped for lack of resources are deleted another time.
   ///
-  /// @param committedOffset the newest snapshot up to it stays: a truncation goes on from there
-  /// @param aborted the offsets in the names of those that are needed
+  /// @param committedOffset the latest snapshot up to this offset is kept, because a truncation
+  /// replays from there
+  /// @param aborted the name offsets of the files that are still needed
   public static void deleteOldState(
       Folder folder, LogId log, long offset, long committedOffset, Set<Long> aborted)
       throws IOException {
@@ -182,8 +183,8 @@ public final class LogTasks {
     return true;
   }
 
-  /// Takes a log's folder out of the way, durably, and gives its new name. Can be done again where
-  /// it failed.
+  /// Durably renames a log's folder for deletion, and returns the new name. Can be retried after a
+  /// failure.
   public static String retire(Folder folder, LogId log) throws IOException {
     String path = log.folderName();
     String retired = path + LogFiles.DELETED_SUFFIX;
@@ -224,7 +225,7 @@ public final class LogTasks {
     }
   }
 
-  /// False for want of room; any other cause is thrown.
+  /// Returns false if the cause is lack of space or file descriptors; rethrows any other cause.
   static boolean full(IOException cause) throws IOException {
     if (!OutOfRoom.causedBy(cause)) {
       throw cause;

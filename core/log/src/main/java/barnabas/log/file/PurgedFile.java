@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The file `purged`: the offset behind the last tombstone or marker that compaction has removed
-/// from a log. For use inside a disk task.
+/// The file `purged`, which stores the offset after the last tombstone or marker that compaction
+/// has removed from a log. For use inside a disk task.
 public final class PurgedFile {
   public static final String NAME = "purged";
   private static final int MAGIC = 0x42505247;

@@ -5,11 +5,12 @@ import barnabas.wire.Reader;
 import barnabas.wire.Writer;
 import org.jspecify.annotations.Nullable;
 
-/// Up to where a log's files are known to be synced and whole, so that no start reads them again.
+/// The point up to which a log's files are known to be synced and intact, so that recovery need not
+/// scan them.
 ///
-/// @param segmentBase the base offset of the segment that holds the point
-/// @param position where in that segment's file it is
-/// @param offset the offset behind the last record before it
+/// @param segmentBase the base offset of the segment that contains the point
+/// @param position the byte position in that segment's file
+/// @param offset the offset after the last record before the point
 public record RecoveryPoint(long segmentBase, int position, long offset) {
 
   /// The point of a log whose first segment is empty.
@@ -20,7 +21,7 @@ public record RecoveryPoint(long segmentBase, int position, long offset) {
   static RecoveryPoint read(Reader in) {
     RecoveryPoint point = new RecoveryPoint(in.int64(), in.int32(), in.int64());
     if (point.segmentBase < 0 || point.position < 0 || point.offset < 0) {
-      throw new MalformedMessageException("no log has " + point);
+      throw new MalformedMessageException("invalid recovery point: " + point);
     }
     return point;
   }

@@ -4,21 +4,21 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.List;
 
-/// Puts repaired segments into the place of those with the same names, all or none. An empty file
-/// decides, as in a [SegmentSwap]. For use inside a disk task.
+/// Atomically replaces segments with repaired ones of the same names. Creating an empty marker file
+/// is the commit point, as in [SegmentSwap]. For use inside a disk task.
 ///
-/// @param rebuilds whether the log's producers and epochs have to be found anew from all batches
+/// @param rebuilds whether the producer state and leader epochs must be rebuilt from all batches
 public record RepairSwap(LogId log, boolean rebuilds) {
   private static final String SUFFIX = ".repaired";
   private static final String MARK = "repair";
   private static final String REBUILDING_MARK = "repair-and-rebuild";
 
-  /// What a file is called before it counts.
+  /// The temporary name of a repaired file.
   public static String repaired(String path) {
     return path + SUFFIX;
   }
 
-  /// Deletes repaired segments that are not to count.
+  /// Deletes uncommitted repaired segments.
   public static void discard(Folder folder, LogId log) throws IOException {
     discard(folder, log, folder.list(log.folderName()));
   }
@@ -28,9 +28,9 @@ public record RepairSwap(LogId log, boolean rebuilds) {
     return name.endsWith(SUFFIX) || name.equals(MARK) || name.equals(REBUILDING_MARK);
   }
 
-  /// Finishes a swap that was interrupted, or throws its segments away if it was not decided.
+  /// Completes an interrupted swap if it was committed, otherwise discards its segments.
   ///
-  /// @param names those in the log's folder
+  /// @param names the names in the log's folder
   static void recover(Folder folder, LogId log, List<String> names) throws IOException {
     if (names.contains(MARK) || names.contains(REBUILDING_MARK)) {
       new RepairSwap(log, names.contains(REBUILDING_MARK)).finish(folder);
@@ -39,14 +39,14 @@ public record RepairSwap(LogId log, boolean rebuilds) {
     }
   }
 
-  /// Makes the repaired segments count. Their files are synced already, but not their names.
+  /// Commits the swap. The repaired files are already synced, but their folder is not.
   ///
-  /// @return false if there was no room, and nothing has happened
+  /// @return false if the disk was full and nothing changed
   public boolean decide(Folder folder) throws IOException {
     return LogTasks.mark(folder, log, path(rebuilds ? REBUILDING_MARK : MARK));
   }
 
-  /// Carries out what was decided. Can be done again.
+  /// Completes a committed swap. Idempotent.
   public void finish(Folder folder) throws IOException {
     folder.sync(log.folderName());
     for (String name : folder.list(log.folderName())) {

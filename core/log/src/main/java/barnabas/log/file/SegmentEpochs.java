@@ -6,11 +6,11 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// What a walk of a segment goes by to tell damaged leader epochs, which no checksum of a batch
-/// covers. For use inside a disk task.
+/// The expected leader epochs for a segment scan, used to detect corrupt epoch fields, which batch
+/// CRCs do not cover. For use inside a disk task.
 ///
-/// @param history which epochs wrote the log, as far as that is known
-/// @param knownUpTo before this offset the history tells each batch's epoch
+/// @param history the log's leader epochs, as far as they are known
+/// @param knownUpTo the history gives the epoch of every batch before this offset
 public record SegmentEpochs(Folder folder, LogId log, EpochHistory history, long knownUpTo) {
 
   /// The epoch that wrote the batch at an offset; none if that isn't known.

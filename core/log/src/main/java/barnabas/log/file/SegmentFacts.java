@@ -1,7 +1,7 @@
 package barnabas.log.file;
 
-/// Where a segment's records lie.
+/// A segment's offset range and size.
 ///
-/// @param size its bytes
-/// @param nextOffset the offset behind its last record
+/// @param size in bytes
+/// @param nextOffset the offset after its last record
 public record SegmentFacts(long baseOffset, int size, long nextOffset) {}

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Walks a segment batch by batch and divides it into blocks. A batch counts only if it is whole,
-/// its CRC holds, and its offset and leader epoch follow from those before it: so neither zeros nor
-/// an older file's bytes pass for one. For use inside a disk task.
+/// Scans a segment batch by batch and builds its block index. A batch is accepted only if it is
+/// complete, its CRC matches, and its offset and leader epoch continue the preceding batches. This
+/// rejects zeros and stale bytes of an older file. For use inside a disk task.
 public final class SegmentScan {
 
   private final long segmentBase;
@@ -19,12 +19,13 @@ public final class SegmentScan {
   private final List<Damage> damages = new ArrayList<>();
   private final SegmentEpochs epochs;
 
-  /// The epoch of the batch before, and whether this walk found that one sound by itself.
+  /// The previous batch's epoch, and whether this scan validated that batch without the known
+  /// history.
   private int leaderEpoch;
 
   private boolean begun;
 
-  /// @param blocks what is known already; the walk begins behind it
+  /// @param blocks the blocks that are already known; the scan starts after them
   public SegmentScan(
       DiskFile file, long segmentBase, int size, BlockBuilder blocks, SegmentEpochs epochs) {
     this.segmentBase = segmentBase;
@@ -34,9 +35,8 @@ public final class SegmentScan {
     this.leaderEpoch = epochs.before(segmentBase + blocks.endDelta());
   }
 
-  /// Walks on to the first thing that is no batch. Where offsets below `committedOffset` are
-  /// missing there, they are noted as damaged, and the walk goes on at the next sound batch, if
-  /// there is one.
+  /// Scans until the data is not a valid batch. If offsets below `committedOffset` are missing
+  /// there, records them as damaged and resumes at the next valid batch, if any.
   public void run(long committedOffset, Visitor visitor) throws IOException {
     for (; ; ) {
       BatchHeader batch = soundBatch();
@@ -51,17 +51,17 @@ public final class SegmentScan {
     }
   }
 
-  /// The offset behind the last batch.
+  /// The offset after the last batch.
   public long endOffset() {
     return segmentBase + blocks.endDelta();
   }
 
-  /// The bytes behind the header of the batch that a visitor is being shown.
+  /// The bytes after the header of the batch that a visitor is being shown.
   public ByteInput recordBytes() {
     return window.recordBytes();
   }
 
-  /// What was skipped.
+  /// The corrupt ranges that were skipped.
   public List<Damage> damages() {
     return damages;
   }
@@ -88,17 +88,17 @@ public final class SegmentScan {
         && batch.lastOffset() - segmentBase < Integer.MAX_VALUE;
   }
 
-  /// Epochs only rise. Where this batch's and those beside it don't, one of them is damaged, and
-  /// the batch behind tells which: if it goes on from the one before, this one is. What was known
-  /// before this walk is given up more easily than what it found.
+  /// Epochs never decrease. If this batch and its neighbours violate that, one is corrupt, and the
+  /// next batch decides: if it continues the previous one, this batch is corrupt. An epoch known
+  /// before the scan is trusted less than one that the scan found.
   private boolean mayFollow(int epoch, int behind) {
     return epoch > leaderEpoch
         ? behind == EpochHistory.NONE || behind < leaderEpoch || behind >= epoch
         : !begun && behind < leaderEpoch && epoch >= 0;
   }
 
-  /// The epoch of the next sound batch behind this one: right behind it as a rule, further on where
-  /// damage lies between, or else the one that the next segment begins with. None if there is none.
+  /// The epoch of the next valid batch: normally the adjacent one, otherwise the first after a
+  /// corrupt range or in the next segment. NONE if there is no such batch.
   private int epochBehind(BatchHeader batch) throws IOException {
     long nextOffset = batch.nextOffset();
     int end = blocks.endPosition() + batch.sizeInBytes();
@@ -114,14 +114,14 @@ public final class SegmentScan {
     if (batch == null || batch.baseOffset() - segmentBase >= Integer.MAX_VALUE) {
       return false;
     }
-    damages.add(new Damage(endOffset(), batch.baseOffset(), "no sound batch at " + from));
+    damages.add(new Damage(endOffset(), batch.baseOffset(), "no valid batch at position " + from));
     blocks.skip(next, (int) (batch.baseOffset() - segmentBase));
     return true;
   }
 
-  /// Hears of each batch of a scan.
+  /// Receives each batch of a scan.
   public interface Visitor {
-    /// @param batch good during the call only
+    /// @param batch valid only during the call
     void batch(BatchHeader batch) throws IOException;
   }
 }

@@ -5,33 +5,32 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Puts a compacted segment in the place of those that it was made of. An empty file whose name
-/// says which ones is what decides: once that name is durable the new segment counts, and a start
-/// finishes what was interrupted; before that the old ones do, and a start throws the new one away.
-/// For use inside a disk task.
+/// Atomically replaces segments with their compacted copy. The commit point is an empty marker file
+/// named after the offset range. Once the marker is durable, recovery completes an interrupted
+/// swap; before that, recovery discards the copy. For use inside a disk task.
 ///
 /// @param base the base offset of the new segment and of the first old one
-/// @param end the offset behind the last old one
+/// @param end the offset after the last old segment
 public record SegmentSwap(LogId log, long base, long end) {
 
-  /// What the files of a new segment are called until they count.
+  /// The suffix of a new segment's files until the swap is completed.
   private static final String CLEANED_SUFFIX = ".cleaned";
 
-  /// What a file is called before it counts.
+  /// The temporary name of a compacted file.
   public static String cleaned(String path) {
     return path + CLEANED_SUFFIX;
   }
 
-  /// Deletes a new segment that is not to count.
+  /// Deletes an uncommitted new segment.
   public static void discard(Folder folder, LogId log, long base) throws IOException {
     LogTasks.deleteIfThere(folder, cleaned(LogFiles.segment(log, base)));
     LogTasks.deleteIfThere(folder, cleaned(LogFiles.blocks(log, base)));
   }
 
-  /// Swaps. The new segment's files are synced already, but not their names. Where it fails because
-  /// no file can be opened for the moment, it can be run again.
+  /// Performs the swap. The new files are already synced, but their folder is not. Can be retried
+  /// if it fails for lack of file descriptors.
   ///
-  /// @return false if there was no space, and nothing has happened but that the new segment is gone
+  /// @return false if the disk was full; the new segment is then deleted and nothing else changed
   public boolean run(Folder folder) throws IOException {
     boolean decided = folder.exists(path());
     if (!decided && !folder.exists(cleaned(LogFiles.segment(log, base)))) {
@@ -55,8 +54,8 @@ public record SegmentSwap(LogId log, long base, long end) {
     return true;
   }
 
-  /// Finishes a swap that was interrupted, and throws away new segments that never came to count.
-  /// The first thing that a start does with a log.
+  /// Completes an interrupted swap, and discards uncommitted new segments. The first step of a
+  /// log's recovery.
   ///
   /// @return the names in the log's folder afterwards
   public static List<String> recover(Folder folder, LogId log) throws IOException {
@@ -78,7 +77,7 @@ public record SegmentSwap(LogId log, long base, long end) {
     RepairSwap.recover(folder, log, names);
     for (String name : names) {
       if (LogFiles.swapBase(name) >= 0) {
-        // The name may not be durable yet, and what follows must not come before it.
+        // The marker may not be durable yet, and must be before the swap proceeds.
         folder.sync(log.folderName());
         new SegmentSwap(log, LogFiles.swapBase(name), LogFiles.swapEnd(name)).finish(folder);
       }

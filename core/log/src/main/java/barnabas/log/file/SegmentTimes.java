@@ -6,18 +6,18 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// What tells the age of a segment's records, in milliseconds since 1970.
+/// The timestamps that determine a segment's age, in epoch milliseconds.
 ///
-/// @param firstMs the timestamp of the first record; when the file was made, if it has none
-/// @param maxTimestamp the largest timestamp, below 0 if no record has one
-/// @param changedMs when the file was last written to; -1 where timestamps tell more
-/// @param guessed whether the records could not be read, so that only their file tells
+/// @param firstMs the first record's timestamp or, without one, the file's creation time
+/// @param maxTimestamp the largest timestamp; negative if no record has one
+/// @param changedMs the file's modification time; -1 if the records have timestamps
+/// @param guessed whether the records were unreadable, so that only file times are known
 public record SegmentTimes(long firstMs, long maxTimestamp, long changedMs, boolean guessed) {
 
   /// Of a segment without records.
   public static final SegmentTimes NONE = new SegmentTimes(-1, -1, -1, false);
 
-  /// The times of a segment's file. A disk task's work.
+  /// The times of a segment's file. Runs in a disk task.
   ///
   /// @param maxTimestamp the largest timestamp of its records, below 0 if they have none
   public static SegmentTimes read(Folder folder, String path, DiskFile file, long maxTimestamp)
@@ -31,7 +31,8 @@ public record SegmentTimes(long firstMs, long maxTimestamp, long changedMs, bool
         firstMs >= 0 ? firstMs : times.madeMs(), maxTimestamp, times.changedMs(), false);
   }
 
-  /// Below 0 where there is none or it can't be read: what lies behind it may be read all the same.
+  /// Negative if there is no timestamp or the header is unreadable; later batches may still be
+  /// readable.
   private static long firstTimestamp(DiskFile file) {
     ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
     try {
@@ -42,7 +43,7 @@ public record SegmentTimes(long firstMs, long maxTimestamp, long changedMs, bool
     return RecordBatch.firstTimestamp(header.flip());
   }
 
-  /// The times of a file whose records can't be read. A disk task's work.
+  /// The times of a file whose records can't be read. Runs in a disk task.
   public static SegmentTimes ofUnreadable(Folder folder, String path) throws IOException {
     Folder.Times times = folder.times(path);
     return new SegmentTimes(times.madeMs(), -1, times.changedMs(), true);

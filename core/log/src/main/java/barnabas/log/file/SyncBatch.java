@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Files that are synced together, because that takes far less than each for its own: a start after
-/// a kill has one for each log. For use inside a disk task.
+/// A set of files that are synced together, which is much faster than syncing them one by one.
+/// Recovery after a crash has one such file per log. For use inside a disk task.
 public final class SyncBatch implements AutoCloseable {
   private static final int FILES_MAX = 64;
 

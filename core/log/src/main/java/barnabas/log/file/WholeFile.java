@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A small file that is written as a whole and trusted only as a whole:
+/// The framing of a small file that is written and verified as a whole:
 ///
 /// ```
 /// 0  magic    int32   what kind of file
@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 ///    crc      int32   CRC-32C of all before it
 /// ```
 ///
-/// The frame is the same in all versions, so a file of a later one is told from a damaged file. For
-/// use inside a disk task.
+/// The frame is the same in all versions, so a file of a later version can be distinguished from a
+/// corrupt one. For use inside a disk task.
 public final class WholeFile {
 
-  /// The version that f18e3c6 wrote.
+  /// The version written by release 0.1.
   static final int FIRST_VERSION = 1;
 
-  /// The version that is written. Since 2 contents have tags; since 3 producers have transactions;
-  /// since 4 checkpoints have high watermarks.
+  /// The current version. 2 added tagged fields, 3 producers' transactions, and 4 high watermarks
+  /// in checkpoints.
   public static final int VERSION = 4;
 
-  /// What a file is called until it is whole.
+  /// The suffix of a file that is still being written.
   public static final String UNFINISHED = ".unfinished";
 
   private static final int HEADER_BYTES = 12;
@@ -48,8 +48,8 @@ public final class WholeFile {
     void encode(Writer out);
   }
 
-  /// Reads a content of a version that this release knows. A content that makes no sense may end in
-  /// a [MalformedMessageException].
+  /// Decodes content of a supported version. May throw [MalformedMessageException] if the content
+  /// is invalid.
   public interface Decoder<T> {
     /// @return null if it is not what is looked for
     @Nullable T decode(int version, Reader in);
@@ -68,10 +68,10 @@ public final class WholeFile {
     return out.toBuffer();
   }
 
-  /// What a whole file says; null if it is damaged, or none of that kind.
+  /// Decodes a file; null if it is corrupt or of another kind.
   ///
-  /// @param path names it in a refusal
-  /// @throws UnknownFormatException if it is whole, and of a version that this release doesn't know
+  /// @param path used in error messages
+  /// @throws UnknownFormatException if it is intact but has an unsupported version
   public static <T> @Nullable T decode(String path, int magic, ByteBuffer bytes, Decoder<T> decoder)
       throws UnknownFormatException {
     int covered = bytes.remaining() - TRAILER_BYTES;
@@ -95,15 +95,15 @@ public final class WholeFile {
     }
   }
 
-  /// What the file at a path says; null if there is none, or it is damaged.
+  /// Reads and decodes a file; null if it is missing or corrupt.
   public static <T> @Nullable T read(Folder folder, String path, int magic, Decoder<T> decoder)
       throws IOException {
     ByteBuffer bytes = read(folder, path);
     return bytes == null ? null : decode(path, magic, bytes, decoder);
   }
 
-  /// Begins an entry of a list; gives what [#endEntry] needs. From the second version on an entry
-  /// has its length in front of it.
+  /// Begins a list entry, and returns the argument for [#endEntry]. Since version 2, entries are
+  /// length-prefixed.
   public static int beginEntry(int version, Writer out) {
     return version == FIRST_VERSION ? 0 : out.beginFrame();
   }
@@ -149,7 +149,7 @@ public final class WholeFile {
     try {
       long size = file.size();
       if (size > BYTES_MAX) {
-        throw new IOException(path + " has " + size + " bytes, far more than it may");
+        throw new IOException(path + " has " + size + " bytes, which exceeds the size limit");
       }
       ByteBuffer bytes = ByteBuffer.allocate((int) size);
       file.read(0, bytes);
@@ -174,7 +174,8 @@ public final class WholeFile {
     }
   }
 
-  /// Puts a file in the place of the one of that name: whole, synced, renamed, its folder synced.
+  /// Atomically replaces a file: writes and syncs a temporary file, renames it, and syncs the
+  /// folder.
   public static void replace(Folder folder, String parent, String name, ByteBuffer bytes)
       throws IOException {
     String path = parent.isEmpty() ? name : parent + "/" + name;

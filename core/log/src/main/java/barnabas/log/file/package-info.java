@@ -1,15 +1,14 @@
-/// How a log lies on the disk: the names of its files, their bytes, and small pieces of work on
-/// them. `docs/format/log.md` draws the bytes.
+/// The on-disk format of a log: file names, encodings, and small file operations. The formats are
+/// documented in `docs/format/log.md`.
 ///
-/// Begin with [barnabas.log.file.LogFiles] for the names, then [barnabas.log.file.LogMetadata] and
-/// [barnabas.log.file.Checkpoint], which say where a log begins and how far it is synced. A segment
-/// is described by blocks: [barnabas.log.file.BlockTable] is their index,
-/// [barnabas.log.file.SegmentScan] finds them again.
+/// Start with [barnabas.log.file.LogFiles] for the names, then read [barnabas.log.file.LogMetadata]
+/// and [barnabas.log.file.Checkpoint], which record where a log starts and how far it is synced. A
+/// segment is divided into blocks: [barnabas.log.file.BlockTable] indexes them, and
+/// [barnabas.log.file.SegmentScan] rebuilds that index.
 ///
-/// Nothing here has a loop or waits for anybody: it is values, and code that runs inside a disk
-/// task.
+/// The package has only values and code that runs inside disk tasks; nothing here uses a loop.
 ///
-/// Never: a file of an unknown version that is taken for a damaged one, a new file that is seen
-/// before it is whole.
+/// Invariants: a file of an unknown version is never treated as corrupt; a new file is not visible
+/// before it is complete.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.file;

@@ -5,7 +5,8 @@ import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// An entry without batches, which says how far a log is durable. Nobody waits for it.
+/// A journal entry without batches that records a log's durable end offset. Nothing waits for its
+/// completion.
 record DurableEnd(LogId log, long durableEnd, DiskFile file) implements JournalEntry {
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);

@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the small batches of a log directory's partitions durable, many with one write. Owned by
-/// the directory's journal loop, which may block; other loops reach it through a [JournalWriter].
+/// The write-ahead journal of a log directory: makes small batches of many partitions durable with
+/// a single write. Owned by the directory's journal loop, which may block; other loops use a
+/// [JournalWriter].
 ///
-/// While one group is being written the next one gathers, so that group commit needs no timer.
-/// Every batch lies in its partition's file too, written but not synced: a checkpoint has the
-/// inlets sync those files and then moves the ring's tail. An append that finds no room waits for
-/// that. A failed write or sync is never tried again: the journal fails for good, and its directory
-/// with it.
+/// The next group accumulates while one is being written, so group commit needs no timer. Each
+/// batch is also written, unsynced, to its partition's file. A checkpoint has the writers sync
+/// those files and then advances the ring's tail; if the ring is full, appends wait for that. A
+/// failed write or sync is never retried: the journal fails permanently and takes its directory
+/// offline.
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
@@ -35,7 +36,8 @@ public final class Journal {
   private static final int LONG_BYTES = 32 << 10;
   private static final long GROWTH_PAUSE_MS = 5;
 
-  /// The longest group that the loop may write itself: while other threads write more, it goes on.
+  /// The largest group that the loop may write itself. Other threads write larger ones while the
+  /// loop continues.
   private static final int SHORT_BYTES = 16 << 10;
 
   private final Disk disk;
@@ -57,10 +59,10 @@ public final class Journal {
   private boolean growing;
   private int longGroups;
 
-  /// What the ring's file was filled up to, beyond what the ring uses; 0 if nothing.
+  /// The ring capacity that the file has been zero-filled to but that is not in use yet; 0 if none.
   private long grownBytes;
 
-  /// A journal that goes on at the given place, which a [JournalReplay] found.
+  /// Creates a journal that resumes at the position found by a [JournalReplay].
   ///
   /// @param loop the directory's journal loop
   public Journal(JournalPlace place, Disk disk, Loop loop, JournalSettings settings, Meter meter) {
@@ -73,8 +75,7 @@ public final class Journal {
     this.writes = meter.timing("journal_write_seconds", "directory", disk.path());
   }
 
-  /// A way into this journal for a partition loop, which owns it from then on. Callable on any
-  /// loop.
+  /// Creates a writer for a partition loop, which then owns it. Callable on any loop.
   public JournalWriter inlet(Loop partitionLoop) {
     JournalWriter inlet = new JournalWriter(new Inbox(), settings, disk, partitionLoop);
     loop.post(() -> queue.open(inlet));
@@ -130,7 +131,7 @@ public final class Journal {
           };
       Outcome<Long> outcome =
           Outcome.of(
-              _ -> groupWritten(startNanos), cause -> fail("a group can't be written", cause));
+              _ -> groupWritten(startNanos), cause -> fail("journal write failed", cause));
       inCall = true;
       if (ring.groupBytes() <= SHORT_BYTES) {
         disk.runSoon(loop, LANE, group, outcome);
@@ -141,7 +142,7 @@ public final class Journal {
     }
   }
 
-  /// A journal that has proved busy gets the buffer from which long groups are written quickest.
+  /// A busy journal gets a contiguous buffer, which is fastest for writing large groups.
   private void countLongGroup() {
     if (longGroups < BUSY_GROUPS && ++longGroups == BUSY_GROUPS) {
       int size = ring.head().groupBytesMax();
@@ -149,7 +150,7 @@ public final class Journal {
           loop,
           BUFFER_LANE,
           folder -> folder.contiguousBuffer(size),
-          Outcome.of(ring::gatherIn, cause -> fail("there is no buffer for groups", cause)));
+          Outcome.of(ring::gatherIn, cause -> fail("cannot allocate the journal's write buffer", cause)));
     }
   }
 
@@ -168,7 +169,7 @@ public final class Journal {
     if (!inCall) {
       write();
     } else if (!queue.isEmpty()) {
-      // In the next turn, so that the answers of this group leave before the next is written.
+      // In the next loop iteration, so that this group's responses are sent before the next write.
       loop.post(this::write);
     }
     for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
@@ -237,11 +238,10 @@ public final class Journal {
               ring.headWritten(written);
               then.run();
             },
-            cause -> fail("the head can't be written", cause)));
+            cause -> fail("cannot write the journal header", cause)));
   }
 
-  /// The ring filled up faster than it should, so it grows, a little at a time: the groups of a
-  /// busy journal come between.
+  /// The ring filled too quickly, so it grows in small steps, interleaved with the group writes.
   private void growIfSmall() {
     long capacity = ring.head().capacityBytes();
     long grown = Math.min(capacity * 2, settings.ringBytesMax());
@@ -271,12 +271,13 @@ public final class Journal {
             },
             cause -> {
               growing = false;
-              LOG.warn("{}: the journal stays small: {}", disk.path(), cause.getMessage());
+              LOG.warn("{}: cannot grow the journal: {}", disk.path(), cause.getMessage());
             }));
   }
 
-  /// Uses what was filled, if this is a moment in which nothing that lives wraps around the ring's
-  /// end: now, or after a checkpoint. A ring that is always too small has no other such moments.
+  /// Switches to the larger capacity if the live data does not wrap around the ring's end. This is
+  /// tried after growing and after each checkpoint, the only chances for a ring that is always too
+  /// small.
   private void useGrown() {
     boolean ready =
         grownBytes > 0
@@ -326,7 +327,7 @@ public final class Journal {
     if (failure != null) {
       return;
     }
-    LOG.error("{}: {}; the directory goes offline: {}", disk.path(), words, cause.getMessage());
+    LOG.error("{}: {}; taking the directory offline: {}", disk.path(), words, cause.getMessage());
     failure = cause;
     queue.fail(cause);
     for (Consumer<IOException> listener : failureListeners) {
@@ -339,7 +340,7 @@ public final class Journal {
     owner.post(() -> outcome.failed(cause));
   }
 
-  /// Brings the messages of inlets to the journal's loop.
+  /// Delivers messages from journal writers to the journal's loop.
   private final class Inbox implements JournalWriter.Receiver {
     @Override
     public void handOver(JournalWriter inlet, List<JournalEntry> entries) {
@@ -359,8 +360,7 @@ public final class Journal {
           });
     }
 
-    /// Runs what comes from an inlet, in the order in which it comes: at once if the inlet is on
-    /// this loop.
+    /// Runs a writer's messages in order; immediately if the writer is on this loop.
     private void onLoop(Runnable message) {
       if (loop.current()) {
         message.run();
@@ -381,11 +381,11 @@ public final class Journal {
 
     @Override
     public void syncFailed(IOException cause) {
-      loop.post(() -> fail("a partition's file can't be synced", cause));
+      loop.post(() -> fail("cannot sync a partition's file", cause));
     }
   }
 
-  /// Files are being synced so that the tail may move.
+  /// A journal checkpoint in progress: files are being synced so that the tail can advance.
   private static final class TailMove {
     private final long nextGroup;
     private final long endPosition;
@@ -398,6 +398,6 @@ public final class Journal {
     }
   }
 
-  /// Who waits for the journal to stop.
+  /// The caller that is waiting for the journal to stop.
   private record Stopping(Loop owner, Outcome<Journal> outcome) {}
 }

@@ -2,10 +2,11 @@ package barnabas.log.journal;
 
 import java.util.List;
 
-/// Damage to groups that were written whole once, since valid later ones follow them.
+/// Corruption in journal groups that must have been written completely, because valid groups follow
+/// them.
 ///
-/// @param words what is wrong and where in the ring
-/// @param frames damaged batches whose heads are legible, so that they can be named
-/// @param allNamed whether `frames` are all that is damaged; if not, there were others that nothing
-///   is known of
+/// @param words a description of the problem and its position in the ring
+/// @param frames the corrupt batches whose frame headers are still readable
+/// @param allNamed whether `frames` covers all the corruption; if not, unidentified batches are
+/// affected too
 public record JournalDamage(String words, List<JournalFrame> frames, boolean allNamed) {}

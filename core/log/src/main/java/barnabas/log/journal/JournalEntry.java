@@ -5,8 +5,8 @@ import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Batches on their way into the journal, which were written to their segment's file. What an entry
-/// says of itself doesn't change any more: the journal's loop reads it.
+/// Batches to be journaled that were also written to their segment file. An entry's properties must
+/// not change, because the journal's loop reads them.
 public interface JournalEntry {
 
   LogId log();
@@ -20,20 +20,20 @@ public interface JournalEntry {
   /// Where in the segment's file they begin, in bytes.
   int position();
 
-  /// The log's synced offset when this was handed over: what lies before it must be found after a
-  /// restart.
+  /// The log's synced offset when the entry was submitted. Recovery must find all records before
+  /// it.
   long durableEnd();
 
   /// The segment's file.
   DiskFile file();
 
-  /// The batches; the journal's until [#durable] or [#failed].
+  /// The batches, which the journal may read until [#durable] or [#failed].
   ByteBuffer bytes();
 
-  /// The entry is in the journal, and durable. Called on the inlet's loop, in the order of the
+  /// The entry is in the journal, and durable. Called on the writer's loop, in the order of the
   /// entries.
   void durable();
 
-  /// The journal failed before the entry was durable. Called on the inlet's loop.
+  /// The journal failed before the entry was durable. Called on the writer's loop.
   void failed(IOException cause);
 }

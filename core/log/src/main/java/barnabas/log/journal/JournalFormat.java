@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of the ring file, drawn in `docs/format/journal.md`. Numbers are big-endian.
+/// The encoding of the journal's ring file (see `docs/format/journal.md`). Numbers are big-endian.
 ///
-/// A group's head names its run, number and stream position; a frame's checksum is masked with the
-/// first two. So what was left by an earlier lap or run, or written to the wrong place, is never
-/// taken for what belongs there.
+/// A group header holds its run id, group number and stream position, and frame checksums are
+/// masked with the first two. Stale data from an earlier lap or run, and misdirected writes, are
+/// therefore never accepted as valid.
 public final class JournalFormat {
   /// The ring file's name in the log directory.
   public static final String FILE = "journal.ring";
@@ -29,11 +29,11 @@ public final class JournalFormat {
 
   private static final int FRAME_ALIGNMENT = 8;
 
-  /// The version of heads that f18e3c6 wrote.
+  /// The header version written by release 0.1.
   static final int FIRST_VERSION = 1;
 
-  /// The version of heads that is written. Since 2 they name the version of their groups and have
-  /// tags; since 3 the directory may hold transactions; since 4 it may belong to a cluster.
+  /// The current header version. 2 added the group version and tagged fields; since 3 the directory
+  /// may hold transactions; since 4 it may belong to a cluster.
   static final int VERSION = 4;
 
   /// The only version of groups and their frames so far.
@@ -80,9 +80,9 @@ public final class JournalFormat {
     block.putInt(4, crc(new CRC32C(), block, 8, Folder.BLOCK_BYTES - 8));
   }
 
-  /// Reads the head at `offset`; null if it is damaged.
+  /// Reads the header at `offset`; null if it is corrupt.
   ///
-  /// @throws UnknownFormatException if it is whole, and of a version that this release doesn't know
+  /// @throws UnknownFormatException if it is intact but has an unsupported version
   static @Nullable JournalHead head(ByteBuffer buffer, int offset) throws UnknownFormatException {
     ByteBuffer block = buffer.slice(offset, Folder.BLOCK_BYTES);
     boolean valid =
@@ -189,7 +189,7 @@ public final class JournalFormat {
         buffer.getLong(offset + 48));
   }
 
-  /// Whether the bytes behind a frame's head are those that were written.
+  /// Whether the bytes after a frame's head are those that were written.
   static boolean payloadIsValid(CRC32C crc, ByteBuffer buffer, int offset, int length) {
     return buffer.getInt(offset + 4) == crc(crc, buffer, offset + FRAME_HEAD_BYTES, length);
   }
@@ -210,10 +210,11 @@ public final class JournalFormat {
     return (int) crc.getValue();
   }
 
-  /// What stands at the beginning of a group.
+  /// The header of a group.
   ///
-  /// @param group its number
-  /// @param position where in the endless stream it begins; the ring holds that modulo its capacity
-  /// @param length bytes of head and frames, without the padding to whole blocks
+  /// @param group the group number
+  /// @param position the start position in the unbounded stream; the ring stores it modulo its
+  /// capacity
+  /// @param length bytes of header and frames, excluding the padding to whole blocks
   record GroupHead(long runId, long group, long position, int length, int frameCount) {}
 }

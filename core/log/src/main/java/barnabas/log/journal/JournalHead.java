@@ -4,21 +4,21 @@ import barnabas.wire.UnknownTag;
 import barnabas.world.Folder;
 import java.util.List;
 
-/// What a ring's head blocks say: where its live part begins. Written anew at each checkpoint,
-/// twice, so that one of the two is always whole.
+/// The header of the ring file, which records where the live data starts. Each checkpoint rewrites
+/// both copies in turn, so that one is always intact.
 ///
 /// @param version of the head's format
-/// @param groupVersion of the format of the groups and frames behind the tail
+/// @param groupVersion of the format of the groups and frames after the tail
 /// @param generation counts the versions of the head
-/// @param runId drawn at each start, so that groups of an earlier run are never taken for this
-///   one's
+/// @param runId chosen randomly at each startup, so that groups of an earlier run are never
+/// mistaken for this one's
 /// @param capacityBytes of the ring, heads not counted
 /// @param basePosition the stream position that lies at the ring's beginning
 /// @param tailGroup the number of the first group that is still needed
 /// @param tailPosition its stream position
 /// @param groupBytesMax no group is larger
 /// @param clean whether nothing follows the tail: the journal was stopped, not killed
-/// @param tags what a later release says besides
+/// @param tags tagged fields written by a later release
 public record JournalHead(
     int version,
     int groupVersion,
@@ -50,7 +50,7 @@ public record JournalHead(
         List.of());
   }
 
-  /// Whether a journal can have written it. Its sizes decide what a start allocates.
+  /// Whether the values are plausible. The sizes determine how much memory recovery allocates.
   boolean isPossible() {
     return (capacityBytes | groupBytesMax | basePosition | tailPosition) % Folder.BLOCK_BYTES == 0
         && 0 < groupBytesMax
@@ -109,7 +109,7 @@ public record JournalHead(
         tags);
   }
 
-  /// The same with a larger ring. Nothing that lives may wrap around its end.
+  /// A copy with a larger ring. The live data must not wrap around the ring's end.
   JournalHead grown(long newCapacityBytes) {
     long newBasePosition = tailPosition - offsetInRing(tailPosition);
     return new JournalHead(
@@ -131,7 +131,7 @@ public record JournalHead(
     return JournalFormat.HEADS_BYTES + offsetInRing(position);
   }
 
-  /// Bytes from a stream position to where the ring comes round.
+  /// The number of bytes from a stream position to the wrap-around point.
   long bytesToRingEnd(long position) {
     return capacityBytes - offsetInRing(position);
   }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The two copies of a ring's head, as they were found: null where one is damaged. For use inside a
+/// The two copies of a ring's header as read from disk; a corrupt copy is null. For use inside a
 /// disk task.
 public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead second) {
 
-  /// A start fills what the file lacks of its ring with zeros, but no more than this.
+  /// Recovery zero-fills at most this many missing bytes at the end of the ring file.
   private static final long MISSING_BYTES_MAX = 4L << 30;
 
   /// @throws barnabas.world.UnknownFormatException if one is of a version that this release doesn't
@@ -18,7 +18,7 @@ public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead se
   public static JournalHeads read(DiskFile file) throws IOException {
     ByteBuffer blocks = Folder.alignedBuffer(JournalFormat.HEADS_BYTES);
     if (file.read(0, blocks) < JournalFormat.HEADS_BYTES) {
-      throw new IOException(JournalFormat.FILE + " is cut short");
+      throw new IOException(JournalFormat.FILE + " is truncated");
     }
     return of(blocks, file.size());
   }
@@ -30,7 +30,7 @@ public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead se
         fitting(JournalFormat.head(blocks, Folder.BLOCK_BYTES), fileBytes));
   }
 
-  /// The one that counts; null if both are damaged.
+  /// The copy with the later generation; null if both are corrupt.
   public @Nullable JournalHead newest() {
     if (first == null || second == null) {
       return first == null ? second : first;
@@ -38,7 +38,7 @@ public record JournalHeads(@Nullable JournalHead first, @Nullable JournalHead se
     return first.generation() >= second.generation() ? first : second;
   }
 
-  /// Whether an older release would still go on with one of them.
+  /// Whether an older release would still accept one of the copies.
   public boolean areOld() {
     return isOld(first) || isOld(second);
   }

@@ -2,8 +2,8 @@ package barnabas.log.journal;
 
 import barnabas.world.DiskFile;
 
-/// Where a journal goes on: its open ring file and the head of the new run, which is written.
-/// Handed from the replay to the [Journal].
+/// The state from which a journal resumes: the open ring file and the already written header of the
+/// new run. Passed from the replay to the [Journal].
 public final class JournalPlace {
   private final DiskFile file;
   private final JournalHead head;

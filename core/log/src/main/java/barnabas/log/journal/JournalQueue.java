@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What waits to be written to a journal, in order, and who hears of it. Owned by the journal.
+/// The ordered queue of entries waiting to be written to a journal, and the writers to notify.
+/// Owned by the journal.
 final class JournalQueue {
   private final List<Port> ports = new ArrayList<>();
   private final ArrayDeque<Item> items = new ArrayDeque<>();
   private @Nullable IOException failure;
 
-  /// The inlets that lead here.
+  /// The journal's writers.
   List<JournalWriter> inlets() {
     return ports.stream().map(port -> port.inlet).toList();
   }
@@ -23,12 +24,13 @@ final class JournalQueue {
     return items.isEmpty();
   }
 
-  /// Makes an inlet known. Its first entries may come before the message that it was opened.
+  /// Registers a writer. Its first entries may arrive before this call.
   void open(JournalWriter inlet) {
     port(inlet);
   }
 
-  /// Adds the entries of one turn of one loop. After a failure nobody waits for them any more.
+  /// Adds the entries of one loop iteration. After a failure they are dropped, since the writer has
+  /// already failed them.
   void add(JournalWriter inlet, List<JournalEntry> entries) {
     Port port = port(inlet);
     if (failure == null) {
@@ -36,7 +38,7 @@ final class JournalQueue {
     }
   }
 
-  /// Adds a place in the order whose group `owner` wants to know.
+  /// Adds a marker to the queue, and reports its group number to `owner`.
   void mark(Loop owner, Outcome<Long> outcome) {
     Mark mark = new Mark(owner, outcome);
     if (failure != null) {
@@ -72,14 +74,14 @@ final class JournalQueue {
     }
   }
 
-  /// What was gathered is durable: adds one answer for each inlet.
+  /// Called when the group is durable; adds one response per writer.
   void groupWritten(ArrayDeque<Runnable> answers) {
     for (Port port : ports) {
       port.groupWritten(answers);
     }
   }
 
-  /// Fails all that waits and all that comes.
+  /// Fails all queued and future items.
   void fail(IOException cause) {
     failure = cause;
     for (Port port : ports) {
@@ -107,7 +109,7 @@ final class JournalQueue {
     return port;
   }
 
-  /// What waits.
+  /// A queued item.
   private sealed interface Item {}
 
   private record Mark(Loop owner, Outcome<Long> outcome) implements Item {
@@ -130,7 +132,7 @@ final class JournalQueue {
       this.entries = entries;
     }
 
-    /// Whether all of them found room.
+    /// Returns whether all entries fit.
     boolean gatherInto(JournalRing ring) {
       while (taken < entries.size()) {
         if (!ring.gather(entries.get(taken))) {
@@ -143,7 +145,7 @@ final class JournalQueue {
     }
   }
 
-  /// The journal's side of an inlet.
+  /// The journal's state for one writer.
   private static final class Port {
     private final JournalWriter inlet;
     private int inGroup;

@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a journal holds since its last checkpoint. Owned by the recovery task that opens it.
+/// Replays a journal from its last checkpoint. Owned by the recovery task that opens it.
 ///
-/// The order is: [#open], [#forEach] (the caller writes each batch into its file), the caller
-/// recovers and syncs those files, [#finish].
+/// The caller calls [#open], then [#forEach] to write each batch to its segment file, then recovers
+/// and syncs those files, and finally calls [#finish].
 public final class JournalReplay {
   private static final String NEW_FILE = JournalFormat.FILE + ".new";
 
-  /// How many groups' lengths behind a broken group a later one is looked for: the next one begins
-  /// within one, and one more may be broken too. The whole ring, where a part of it was lost.
+  /// How many maximum group lengths to search after a corrupt group for a later one: the next group
+  /// starts within one length, and it may be corrupt too. If the file is truncated, the whole ring
+  /// is searched.
   private static final int SEARCHED_GROUPS = 2;
 
   private final DiskFile file;
@@ -29,7 +30,7 @@ public final class JournalReplay {
   private long endPosition;
   private boolean read;
 
-  /// How far behind a broken group a later one is looked for.
+  /// How far to search after a corrupt group for a later one.
   private final long searchedBytes;
 
   private JournalReplay(
@@ -43,11 +44,11 @@ public final class JournalReplay {
     this.read = head.clean();
   }
 
-  /// Opens the ring of a log directory; makes one if there is none. What is missing of it at its
-  /// end is filled with zeros, and reported.
+  /// Opens a directory's ring, creating it if necessary. A missing end of the file is zero-filled
+  /// and reported.
   ///
-  /// @param firstGroup the number of the first group of a new ring, above all that its logs know
-  /// @throws IOException if both copies of its head are damaged, among other things
+  /// @param firstGroup the first group number of a new ring, above all that the logs refer to
+  /// @throws IOException if both copies of the header are corrupt, among other causes
   public static JournalReplay open(Folder folder, JournalSettings settings, long firstGroup)
       throws IOException {
     if (!folder.exists(JournalFormat.FILE)) {
@@ -90,8 +91,8 @@ public final class JournalReplay {
       throw new IOException(
           "both heads of "
               + JournalFormat.FILE
-              + " are damaged: what it holds can't be told (without the file the logs are opened as"
-              + " their own files are)");
+              + " are damaged, so it cannot be replayed (without this file, the logs are"
+              + " recovered from their own files only)");
     }
     return head;
   }
@@ -101,8 +102,8 @@ public final class JournalReplay {
     return head.clean();
   }
 
-  /// Shows every whole batch since the last checkpoint, in the order in which they were written,
-  /// over all logs. A batch may be shown whose append was never acknowledged.
+  /// Visits every intact batch since the last checkpoint, across all logs, in write order. This may
+  /// include batches that were never acknowledged.
   public void forEach(Visitor visitor) throws IOException {
     if (read) {
       return;
@@ -128,33 +129,33 @@ public final class JournalReplay {
     read = true;
   }
 
-  /// What was found damaged although it had been written whole. Known after [#forEach].
+  /// The corruption found in completely written groups. Available after [#forEach].
   ///
-  /// A damaged last group can't be told from one that was being written when the power went; its
-  /// whole batches are shown all the same.
+  /// A corrupt last group is indistinguishable from a write torn by a power failure; its intact
+  /// batches are still visited.
   public List<JournalDamage> damages() {
     return List.copyOf(damages);
   }
 
-  /// Begins a new run behind what was read: from now on nothing of that is replayed again. To be
-  /// called when all of it is synced where it belongs.
+  /// Starts a new run after the replayed data, which is then never replayed again. Call it once all
+  /// of that data is synced in the segment files.
   ///
-  /// @param runId drawn at random
+  /// @param runId a random number
   public JournalPlace finish(long runId) throws IOException {
     if (!read) {
       throw new IllegalStateException("the journal was not replayed");
     }
     if (head.capacityBytes() < 4L * settings.groupBytesMax()) {
-      throw new IOException("the ring is too small for groups of " + settings.groupBytesMax());
+      throw new IOException("the journal ring is too small for a group size of " + settings.groupBytesMax());
     }
     JournalHead begun = head.forRun(runId, nextGroup, endPosition, settings.groupBytesMax());
     new JournalRing(file, begun).writeHead(begun);
     return new JournalPlace(file, begun);
   }
 
-  /// Shows the whole frames of a group and gathers the broken ones.
+  /// Visits the intact frames of a group and collects the corrupt ones.
   ///
-  /// @return whether the heads of all its frames are legible
+  /// @return whether all frame headers are readable
   private boolean visit(
       JournalWindow window,
       JournalFormat.GroupHead group,
@@ -210,7 +211,7 @@ public final class JournalReplay {
     return new JournalDamage(words, List.copyOf(broken), onlyThisGroup && allLegible);
   }
 
-  /// Who is shown the batches.
+  /// Receives the replayed batches.
   public interface Visitor {
     /// @param payload the batch; valid during the call only
     void frame(JournalFrame frame, ByteBuffer payload) throws IOException;

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// The ring file while it is written: one group buffer, the head, and where the stream stands.
-/// Owned by the journal's loop; its blocking methods run in tasks that the loop waits for.
+/// The journal's ring file during writing: the group buffer, the header and the stream position.
+/// Owned by the journal's loop; the blocking methods run in disk tasks that the loop waits for.
 public final class JournalRing {
   /// Shared and never changed: direct memory is freed only by a collection.
   private static final ByteBuffer ZEROS = Folder.alignedBuffer(512 << 10);
@@ -51,12 +51,12 @@ public final class JournalRing {
     return nextGroup;
   }
 
-  /// The stream position behind the last group that was written.
+  /// The stream position after the last group that was written.
   long endPosition() {
     return endPosition;
   }
 
-  /// Bytes that live: from the tail to the end.
+  /// The size of the live data, from the tail to the end.
   long liveBytes() {
     return endPosition - head.tailPosition();
   }
@@ -70,13 +70,12 @@ public final class JournalRing {
     return groupLength;
   }
 
-  /// Gathers the groups behind the present one in another buffer of the same size.
+  /// Gathers the groups after the present one in another buffer of the same size.
   void gatherIn(ByteBuffer buffer) {
     nextBuffer = buffer;
   }
 
-  /// Puts an entry into the group being gathered; false if the group or the ring has no room for
-  /// it.
+  /// Adds an entry to the current group; returns false if the group or the ring is full.
   boolean gather(JournalEntry entry) {
     int end = groupLength + JournalFormat.frameBytes(entry.bytes().remaining());
     if (end > group.capacity() || JournalFormat.blocks(end) > head.capacityBytes() - liveBytes()) {
@@ -107,7 +106,7 @@ public final class JournalRing {
     group.clear();
   }
 
-  /// The group was written: what follows begins behind it.
+  /// The group was written: what follows begins after it.
   void groupWritten() {
     endPosition += JournalFormat.blocks(groupLength);
     nextGroup++;
@@ -129,12 +128,12 @@ public final class JournalRing {
     file.write(Folder.BLOCK_BYTES, block.position(0));
   }
 
-  /// That head was written and counts from now on.
+  /// Adopts a header that has been written.
   void headWritten(JournalHead newHead) {
     head = newHead;
   }
 
-  /// Whether nothing that would live behind this tail wraps around the ring's end.
+  /// Whether the live data from this tail on does not wrap around the ring's end.
   boolean isContiguousFrom(long tailPosition) {
     return endPosition - tailPosition <= head.bytesToRingEnd(tailPosition);
   }

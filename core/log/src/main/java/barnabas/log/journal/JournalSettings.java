@@ -2,12 +2,12 @@ package barnabas.log.journal;
 
 import barnabas.world.Folder;
 
-/// The sizes of a journal, in bytes. All but the entry's are multiples of a block.
+/// The sizes of a journal, in bytes. All except `entryBytesMax` are multiples of the block size.
 ///
-/// @param ringBytesMin what a new ring has room for
-/// @param ringBytesMax what it grows to, by doubling, while it fills faster than files are synced
-/// @param groupBytesMax the largest group, padding and heads included
-/// @param entryBytesMax the largest batch; larger ones go past the journal
+/// @param ringBytesMin the capacity of a new ring
+/// @param ringBytesMax the ring doubles up to this size while it fills faster than files are synced
+/// @param groupBytesMax the largest group, including padding and headers
+/// @param entryBytesMax the largest batch; larger ones bypass the journal
 public record JournalSettings(
     long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
 
@@ -32,14 +32,14 @@ public record JournalSettings(
         || ringBytesMax < ringBytesMin
         || groupBytesMax > GROUP_BYTES_LIMIT) {
       throw new IllegalArgumentException(
-          "sizes that don't go together: ring %d to %d, group %d, entry %d"
+          "inconsistent journal sizes: ring %d to %d, group %d, entry %d"
               .formatted(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax));
     }
   }
 
   private static void requireBlocks(String name, long bytes) {
     if (bytes < Folder.BLOCK_BYTES || bytes % Folder.BLOCK_BYTES != 0) {
-      throw new IllegalArgumentException(name + " is not a multiple of a block: " + bytes);
+      throw new IllegalArgumentException(name + " is not a multiple of the block size: " + bytes);
     }
   }
 }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A piece of the ring in memory, that moves forward over the stream. Owned by its replay.
+/// A sliding read buffer over the journal's ring. Owned by its replay.
 final class JournalWindow {
   private static final int READ_AHEAD_BYTES = 1 << 20;
 
@@ -32,7 +32,7 @@ final class JournalWindow {
     return found != null && found.group() == group ? found : null;
   }
 
-  /// The first valid head of a later group within so many bytes behind a broken one; null if there
+  /// The first valid head of a later group within this many bytes after a broken one; null if there
   /// is none.
   JournalFormat.@Nullable GroupHead laterGroup(long position, long group, long searchedBytes)
       throws IOException {
@@ -82,7 +82,7 @@ final class JournalWindow {
       int start = (int) (to - from);
       buffer.limit(start + count).position(start);
       if (file.read(head.filePosition(to), buffer) < count) {
-        throw new IOException(file.path() + " ends within the ring");
+        throw new IOException(file.path() + " is shorter than the ring's capacity");
       }
       buffer.clear();
       to += count;

@@ -14,17 +14,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A loop's way into the journal of one directory. Owned by that loop.
+/// One loop's handle for appending to a directory's journal. Owned by that loop.
 ///
-/// What is appended during a turn goes to the journal in one message at its end, and one message
-/// comes back for each group. The inlet also remembers which files have batches that lie in the
-/// journal, and syncs them, a few at a time, when the journal wants to give that part of its ring
-/// up. A file with many of them is synced before that, one piece at a time: a device that gets much
-/// at once holds the journal's writes up.
+/// The entries appended during a loop iteration are sent to the journal in one message at its end,
+/// and one reply arrives per group. The writer also tracks the files that have journaled batches,
+/// and syncs them a few at a time when the journal needs to reclaim that part of the ring. A file
+/// with much unsynced data is synced earlier, in increments, because one large flush would delay
+/// the journal's writes.
 public final class JournalWriter {
   private static final int SYNCS_AT_ONCE = 2;
 
-  /// Which part of the smallest ring a file may have before it is synced.
+  /// A file is synced early once its unsynced bytes reach this fraction of the smallest ring.
   private static final int PIECES = 8;
 
   private final Receiver journal;
@@ -34,7 +34,7 @@ public final class JournalWriter {
   private final ArrayDeque<JournalEntry> outstanding = new ArrayDeque<>();
   private final Map<DiskFile, Unsynced> unsynced = new LinkedHashMap<>();
 
-  /// Files with a whole piece to sync, in the order in which they got it.
+  /// Files that have reached the threshold for an early sync, in that order.
   private final LinkedHashSet<Unsynced> due = new LinkedHashSet<>();
 
   private final long pieceBytes;
@@ -52,9 +52,9 @@ public final class JournalWriter {
     this.pieceBytes = settings.ringBytesMin() / PIECES;
   }
 
-  /// The messages that an inlet sends. Callable on any loop.
+  /// The messages that a writer sends to the journal. Callable on any loop.
   interface Receiver {
-    /// Takes what an inlet gathered in a turn of its loop.
+    /// Receives the entries that a writer collected in one loop iteration.
     void handOver(JournalWriter inlet, List<JournalEntry> entries);
 
     /// See [JournalWriter#mark].
@@ -108,15 +108,15 @@ public final class JournalWriter {
     }
   }
 
-  /// The file still counts as unsynced: the next checkpoint syncs it once more, for little.
+  /// The file still counts as unsynced: the next checkpoint syncs it again, which is then cheap.
   private void syncPiece(Unsynced pieces) {
     pieces.bytes = 0;
     syncingPiece = true;
     disk.sync(loop, pieces.file, Outcome.of(_ -> syncingPiece = false, journal::syncFailed));
   }
 
-  /// Writes into the journal how far a log is durable, so that a start can tell what was
-  /// acknowledged from what was not. Nobody waits for it.
+  /// Records a log's durable end in the journal, so that recovery can tell acknowledged from
+  /// unacknowledged records. Nothing waits for it.
   ///
   /// @param file an open file of the log
   public void note(LogId log, long durableEnd, DiskFile file) {
@@ -144,8 +144,8 @@ public final class JournalWriter {
     }
   }
 
-  /// Fails the journal because the directory failed elsewhere. To be called before files are closed
-  /// that were not synced: from then on nothing makes the journal give up what it holds of them.
+  /// Fails the journal because the directory has failed elsewhere. Must be called before unsynced
+  /// files are closed, so that the journal never discards its copy of their batches.
   public void abandon(IOException cause) {
     loop.requireCurrent();
     failed(cause);
@@ -164,7 +164,7 @@ public final class JournalWriter {
     }
   }
 
-  /// The journal has failed: so do all entries, now and from now on.
+  /// Fails all outstanding and future entries, because the journal has failed.
   void failed(IOException cause) {
     if (failure != null) {
       return;
@@ -179,7 +179,7 @@ public final class JournalWriter {
     }
   }
 
-  /// Syncs every file that has batches in the journal, then tells it.
+  /// Syncs every file that has batches in the journal, then notifies the journal.
   void syncFiles() {
     if (failure == null) {
       Syncing all = new Syncing(new LinkedHashSet<>(unsynced.keySet()));

@@ -1,13 +1,13 @@
-/// The journal of a log directory: a ring that makes small batches of all logs durable with one
-/// write. `docs/format/journal.md` draws its bytes.
+/// The write-ahead journal of a log directory: a ring file that makes small batches of all logs
+/// durable with a single write. The format is documented in `docs/format/journal.md`.
 ///
-/// Begin with [barnabas.log.journal.JournalWriter], through which a loop hands its batches over,
-/// then [barnabas.log.journal.Journal], which writes them and is owned by the journal loop of the
-/// directory. [barnabas.log.journal.JournalReplay] reads the ring at a start.
+/// Start with [barnabas.log.journal.JournalWriter], through which a loop submits its batches.
+/// [barnabas.log.journal.Journal] writes them on the directory's journal loop, and
+/// [barnabas.log.journal.JournalReplay] reads the ring at startup.
 ///
-/// The journal knows logs by their ids only.
+/// The journal knows logs only by id.
 ///
-/// Never: an outcome before the write is durable, a part of the ring that is written over before
-/// the files have what was in it.
+/// Invariants: an entry completes only after its write is durable; no part of the ring is
+/// overwritten before its batches are synced in their segment files.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.journal;

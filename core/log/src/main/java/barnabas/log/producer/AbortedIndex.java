@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A log's aborted transactions at one moment, in the order of their markers: the older ones in
-/// [AbortedPage]s, the newest in memory. A value, which disk tasks may use while the log goes on.
+/// An immutable index of a log's aborted transactions, in marker order: older ones in
+/// [AbortedPage]s, the newest in memory. Disk tasks may use it while the log continues to change.
 public final class AbortedIndex {
   /// How many transactions make a page.
   public static final int PAGE_ENTRIES = 1024;
@@ -23,12 +23,13 @@ public final class AbortedIndex {
   private static final int ENTRY_BYTES = AbortedPage.ENTRY_BYTES;
   private static final int PAGE_BYTES = PAGE_ENTRIES * ENTRY_BYTES;
 
-  /// Transactions that end before it don't count: their records are gone.
+  /// Transactions that end before this offset are ignored, because their records are gone.
   private final long floor;
 
   private final List<AbortedPage> pages;
 
-  /// Entries up to its limit. The room behind that belongs to the next index.
+  /// The entries up to the buffer's limit. The space after that belongs to the next version of the
+  /// index.
   private final ByteBuffer newest;
 
   private AbortedIndex(long floor, List<AbortedPage> pages, ByteBuffer newest) {
@@ -48,8 +49,7 @@ public final class AbortedIndex {
     return behind.isEmpty() ? Long.MAX_VALUE : behind.getFirst().lastOffset() + 1;
   }
 
-  /// The transactions that reach into the offsets from `from` to before `to`; null if that takes a
-  /// look into files.
+  /// The transactions that overlap the offsets [`from`, `to`); null if that requires reading files.
   public @Nullable List<AbortedTransaction> findInMemory(long from, long to) {
     for (AbortedPage page : pagesFrom(from)) {
       if (page.firstOffset() < to) {
@@ -59,9 +59,9 @@ public final class AbortedIndex {
     return among(newest, from, to);
   }
 
-  /// The same inside a disk task.
+  /// Like [#findInMemory], but reads files. For use inside a disk task.
   ///
-  /// @throws AbortedPageDamaged if a file that it needs is
+  /// @throws AbortedPageDamaged if a required file is corrupt
   public List<AbortedTransaction> find(Folder folder, LogId log, long from, long to)
       throws IOException {
     List<AbortedTransaction> found = new ArrayList<>();
@@ -74,9 +74,9 @@ public final class AbortedIndex {
     return found;
   }
 
-  /// Reads all its files. For use inside a disk task.
+  /// Verifies all files of the index. For use inside a disk task.
   ///
-  /// @throws AbortedPageDamaged if one is
+  /// @throws AbortedPageDamaged if one is corrupt
   public void check(Folder folder, LogId log) throws IOException {
     for (AbortedPage page : pages) {
       page.entries(folder, log);
@@ -125,7 +125,7 @@ public final class AbortedIndex {
     return more.limit() < PAGE_BYTES ? next : next.withPageClosed();
   }
 
-  /// The same with the newest transactions in a page.
+  /// A copy with the newest transactions moved into a page.
   AbortedIndex withPageClosed() {
     if (newest.limit() == 0) {
       return this;
@@ -135,7 +135,7 @@ public final class AbortedIndex {
     return new AbortedIndex(floor, more, EMPTY.newest);
   }
 
-  /// The same once the pages of an earlier index have their files.
+  /// A copy in which the pages of an earlier index are marked as stored.
   AbortedIndex stored(AbortedIndex written) {
     if (written.unstoredPages() == 0) {
       return this;
@@ -183,7 +183,7 @@ public final class AbortedIndex {
     return index.isEmpty() ? EMPTY : index;
   }
 
-  /// The pages that end at or behind an offset. Most readers are near the log's end.
+  /// The pages that end at or after an offset. Most readers are near the log's end.
   private List<AbortedPage> pagesFrom(long offset) {
     int first = pages.size();
     while (first > 0 && pages.get(first - 1).lastOffset() >= offset) {
@@ -205,7 +205,7 @@ public final class AbortedIndex {
     return found;
   }
 
-  /// Where the first entry lies that ends at or behind an offset.
+  /// Where the first entry lies that ends at or after an offset.
   private static int positionOf(ByteBuffer entries, long offset) {
     int at = entries.limit();
     while (at > 0 && AbortedPage.entry(entries, at - ENTRY_BYTES).lastOffset() >= offset) {

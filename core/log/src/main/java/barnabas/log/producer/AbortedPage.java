@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Aborted transactions that have a file of their own, which never changes; drawn in
-/// docs/format/log.md.
+/// A page of the aborted transaction index, stored in its own immutable file (see
+/// docs/format/log.md).
 ///
-/// @param firstOffset the smallest offset at which one of them begins
-/// @param lastOffset where the last one ends; names the file
-/// @param checksum of the entries: after a truncation another file may get the same name
+/// @param firstOffset the lowest first offset of its transactions
+/// @param lastOffset the last transaction's marker offset, which names the file
+/// @param checksum of the entries; needed because a file name may be reused after a truncation
 /// @param unstored the entries, until the file is written
 record AbortedPage(long firstOffset, long lastOffset, int checksum, @Nullable ByteBuffer unstored) {
   /// Producer id, first offset and last offset.

@@ -1,17 +1,17 @@
 package barnabas.log.producer;
 
-/// The offsets between which a producer's records were aborted.
+/// The offset range of one producer's aborted transaction.
 ///
-/// @param lastOffset that of the marker
+/// @param lastOffset the offset of the abort marker
 public record AbortedTransaction(long producerId, long firstOffset, long lastOffset) {
   private static final long ANY_PRODUCER = -1;
 
-  /// Offsets with records of transactions whose markers may have been in a damaged part of the log.
+  /// A range with transactional records whose markers may have been lost to corruption.
   static AbortedTransaction inDoubt(long firstOffset, long lastOffset) {
     return new AbortedTransaction(ANY_PRODUCER, firstOffset, lastOffset);
   }
 
-  /// Whether nobody knows which records between these offsets were aborted.
+  /// Whether it is unknown which records in this range were aborted.
   public boolean isInDoubt() {
     return producerId == ANY_PRODUCER;
   }

@@ -6,10 +6,10 @@ import barnabas.wire.Writer;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// What a log knows of transactions that have their marker: which of them still hold the last
-/// stable offset back, and which were aborted. Owned by [ProducerStates].
+/// A log's completed transactions: those that still hold back the last stable offset, and those
+/// that were aborted. Owned by [ProducerStates].
 public final class EndedTransactions {
-  /// Beyond so many, neighbours count as one: that holds readers back longer, never shorter.
+  /// Beyond this count, adjacent transactions are merged, which can only hold readers back longer.
   private static final int UNSTABLE_MAX = 1024;
 
   /// Those whose marker is not known to be below the high watermark. Both offsets ascend.
@@ -17,7 +17,7 @@ public final class EndedTransactions {
 
   private AbortedIndex aborted = AbortedIndex.EMPTY;
 
-  /// What a later release has stored besides.
+  /// Tagged fields written by a later release.
   private List<UnknownTag> tags = List.of();
 
   EndedTransactions() {}
@@ -52,7 +52,7 @@ public final class EndedTransactions {
     aborted = aborted.with(transaction);
   }
 
-  /// Keeps readers before a transaction until its marker is committed.
+  /// Holds the last stable offset before a transaction until its marker is committed.
   void holdBack(long firstOffset, long markerOffset) {
     while (!unstable.isEmpty() && unstable.getLast().firstOffset >= firstOffset) {
       unstable.removeLast();
@@ -64,7 +64,7 @@ public final class EndedTransactions {
     }
   }
 
-  /// Up to where these transactions let readers go. Forgets those whose marker is committed.
+  /// The last stable offset that these transactions allow. Drops those whose marker is committed.
   long stableOffset(long highWatermark) {
     while (!unstable.isEmpty() && unstable.getFirst().markerOffset < highWatermark) {
       unstable.removeFirst();

@@ -2,7 +2,7 @@ package barnabas.log.producer;
 
 import barnabas.wire.Refusal;
 
-/// What a log's producer state says of a batch.
+/// The result of validating a batch against a log's producer state.
 public sealed interface ProducerDecision {
 
   /// Whether the log holds the batch already.
@@ -10,21 +10,21 @@ public sealed interface ProducerDecision {
     return this instanceof Duplicate || this instanceof OlderDuplicate;
   }
 
-  /// It is the next one, or needs no order: append it.
+  /// The batch is next in sequence, or has no producer id, and can be appended.
   record Accept() implements ProducerDecision {
     static final Accept ACCEPT = new Accept();
   }
 
-  /// It was appended before. Its answer waits until `lastOffset` is committed.
+  /// The batch is a duplicate. The response waits until `lastOffset` is committed.
   record Duplicate(long baseOffset, long lastOffset, long timestampMs)
       implements ProducerDecision {}
 
-  /// It was appended before the batches whose offsets are remembered. Its answer waits until the
-  /// log is committed up to `endOffset`, where the oldest of those begins.
+  /// The batch duplicates one that is older than the cached batches. The response waits until the
+  /// log is committed up to `endOffset`, where the oldest cached batch starts.
   record OlderDuplicate(long endOffset) implements ProducerDecision {}
 
-  /// It must not be appended. The answer waits until the producer's last batch is committed.
+  /// The batch is rejected. The response waits until the producer's last batch is committed.
   ///
-  /// @param dependsOn the offset behind the producer's last batch; 0 if it has none
+  /// @param dependsOn the offset after the producer's last batch; 0 if it has none
   record Refused(Refusal refusal, long dependsOn) implements ProducerDecision {}
 }

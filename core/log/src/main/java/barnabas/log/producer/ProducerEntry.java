@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a log remembers of one producer: its epoch, its last five batches, its open transaction and
-/// its last marker. Owned by [ProducerStates].
+/// The state of one producer in a log: its epoch, last five batches, open transaction and last
+/// marker. Owned by [ProducerStates].
 public final class ProducerEntry {
 
   /// As many as a producer may have in flight on one connection.
@@ -33,13 +33,13 @@ public final class ProducerEntry {
   /// The number of consecutive sequences before [#nextSequence] that were appended to this log.
   int storedSequences;
 
-  /// What a later release has stored of it besides.
+  /// Tagged fields written by a later release.
   public List<UnknownTag> tags = List.of();
 
-  /// When it last appended, by the loop's clock that never goes back.
+  /// The time of its last append, on the loop's monotonic clock.
   long usedNanos;
 
-  /// The offset behind its last batch or marker, and the largest timestamp in that.
+  /// The offset after its last batch or marker, and the largest timestamp in that.
   long endOffset;
 
   long lastTimestampMs = -1;
@@ -95,13 +95,13 @@ public final class ProducerEntry {
     return count == 0 ? 0 : (lastSequence(count - 1) + 1) & Integer.MAX_VALUE;
   }
 
-  /// The offset behind its last record, 0 if none is remembered.
+  /// The offset after its last record, 0 if none is remembered.
   long nextOffset() {
     return endOffset;
   }
 
-  /// The answer to a batch with these sequences if the log holds it, else null. A batch that
-  /// overlaps a remembered one without being equal to it has other records.
+  /// The decision for a batch with these sequences if it is a duplicate, otherwise null. A batch
+  /// that only partly overlaps a cached one is not a duplicate.
   @Nullable ProducerDecision duplicate(int first, int last) {
     for (int index = 0; index < count; index++) {
       if (firstSequence(index) == first && lastSequence(index) == last) {
@@ -196,7 +196,7 @@ public final class ProducerEntry {
     return batches[index * FIELDS + field];
   }
 
-  /// Takes a remembered batch.
+  /// Receives a cached batch.
   public interface Visitor {
     void batch(int firstSequence, int lastSequence, long first, long last, long timestampMs);
   }

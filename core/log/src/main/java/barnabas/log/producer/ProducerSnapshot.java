@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of a log's producer states as they were at an offset; drawn in docs/format/log.md.
+/// Encodes and decodes the snapshot of a log's producer state at an offset (see
+/// docs/format/log.md).
 public final class ProducerSnapshot {
 
   private static final int MAGIC = 0x42505245;
@@ -56,12 +57,12 @@ public final class ProducerSnapshot {
     return WholeFile.decode(path, MAGIC, bytes, (version, in) -> decode(version, in, offset));
   }
 
-  /// Makes a log's snapshots fit for a pass of compaction, which may remove markers: none of them
-  /// may tell of a transaction whose marker is gone. For use inside a disk task; durable with the
-  /// next sync of the log's folder.
+  /// Prepares a log's snapshots for a compaction pass, which may remove markers: no snapshot may
+  /// list a transaction whose marker is gone. For use inside a disk task; durable with the next
+  /// sync of the log's folder.
   ///
-  /// @param compactedTo markers before it may go; aborted records before it are gone
-  /// @param passEnd where the pass ends; the checkpoint needs no snapshot before it
+  /// @param compactedTo markers before it may be removed; aborted records before it are gone
+  /// @param passEnd the end of the pass; the checkpoint needs no snapshot before it
   public static void beforeCompaction(Folder folder, LogId log, long compactedTo, long passEnd)
       throws IOException {
     for (String name : folder.list(log.folderName())) {

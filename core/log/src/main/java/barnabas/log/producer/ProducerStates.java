@@ -13,28 +13,29 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a log remembers of its producers, so that a batch is neither appended twice nor out of its
-/// order (KIP-98, KIP-360). Owned by the log's loop.
+/// The producer state of a log, used to reject duplicate and out-of-order batches (KIP-98,
+/// KIP-360). Owned by the log's loop.
 ///
-/// It has the engine's shape: [#decide] is pure, [#apply] runs at append and at replay alike. The
-/// answers are held by whoever parks appends, since each carries the offset that it depends on.
+/// As in the coordinator engine, [#decide] is pure and [#apply] runs both on append and on replay.
+/// Each decision carries the offset that it depends on, and the caller delays the response until
+/// then.
 ///
-/// A producer that is not known may begin with any sequence, as with Kafka: it may have slept for
-/// days, or its topic may have been made anew. Only what comes behind a batch that was refused must
-/// not be taken for its first, or the producer's order would be lost.
+/// As in Kafka, an unknown producer may start at any sequence: it may have been idle for days, or
+/// its topic may have been re-created. The exception is a batch that follows a rejected one, since
+/// accepting it would break the producer's ordering.
 ///
-/// Producer ids cost a client nothing, so their number is limited: the least recently used producer
-/// is forgotten first. A producer with an open transaction is never forgotten; its coordinator
-/// bounds how many there are, and for how long.
+/// Clients can obtain any number of producer ids, so the state is bounded, and the least recently
+/// used producer is evicted first. A producer with an open transaction is never evicted; its
+/// coordinator bounds the number and duration of those.
 public final class ProducerStates {
 
   /// How many producers without an open transaction one log remembers.
   public static final int COUNT_MAX = 100_000;
 
-  /// Beyond so many, a producer is remembered only within its retry window.
+  /// Beyond this count, a producer is kept only during its retry window.
   static final int IDLE_COUNT_MAX = 10_000;
 
-  /// A producer may retry a batch for so long: twice the default of librdkafka's
+  /// A producer may retry a batch for this long: twice the default of librdkafka's
   /// `message.timeout.ms`, which is longer than Java's `delivery.timeout.ms`.
   public static final long RETRY_WINDOW_NANOS = 600_000_000_000L;
 
@@ -57,7 +58,7 @@ public final class ProducerStates {
     return states;
   }
 
-  /// What is remembered of a producer, null if nothing.
+  /// A producer's state; null if it is unknown.
   public @Nullable ProducerEntry find(long producerId) {
     ProducerEntry entry = entries.get(producerId);
     return entry != null ? entry : open.get(producerId);
@@ -66,8 +67,7 @@ public final class ProducerStates {
   /// Whether a batch may be appended. Changes nothing. A batch without a producer id always may.
   ///
   /// @param fromZero whether a producer of which no batch is known must begin with sequence 0:
-  ///   behind a batch that was refused, and where each transaction has an epoch of its own
-  ///   (KIP-890)
+  /// after a batch that was refused, and where each transaction has an epoch of its own (KIP-890)
   public ProducerDecision decide(RecordBatch batch, boolean fromZero) {
     if (!batch.hasProducerId()) {
       return ProducerDecision.Accept.ACCEPT;
@@ -103,12 +103,12 @@ public final class ProducerStates {
         ? null
         : new Refusal(
             ErrorCode.INVALID_PRODUCER_EPOCH,
-            "producer %d has epoch %d by now, not %d"
+            "producer %d is at epoch %d, but the request has the older epoch %d"
                 .formatted(entry.producerId, entry.epoch, epoch));
   }
 
-  /// The next marker decides on all that the producer has appended since its transaction began, so
-  /// nothing else may get in between.
+  /// The next marker commits or aborts everything that the producer appended since its transaction
+  /// began, so no other batch of that producer may be interleaved.
   private static @Nullable Refusal outsideTransaction(
       ProducerEntry entry, short epoch, boolean transactional) {
     if (!entry.hasOpenTransaction() || (transactional && epoch == entry.epoch)) {
@@ -116,14 +116,14 @@ public final class ProducerStates {
     }
     return new Refusal(
         ErrorCode.INVALID_TXN_STATE,
-        "producer %d has an open transaction of epoch %d from offset %d on"
+        "producer %d has an open transaction with epoch %d, starting at offset %d"
             .formatted(entry.producerId, entry.epoch, entry.transactionOffset));
   }
 
   private static ProducerDecision decideFirst(RecordBatch batch, boolean fromZero, long dependsOn) {
     return batch.baseSequence() == 0 || !fromZero
         ? ProducerDecision.Accept.ACCEPT
-        : outOfOrder(batch, dependsOn, "those before it are missing");
+        : outOfOrder(batch, dependsOn, "earlier sequences are missing");
   }
 
   private static ProducerDecision decideSequence(
@@ -131,7 +131,7 @@ public final class ProducerStates {
     if (batch.producerEpoch() > entry.epoch || (entry.count == 0 && entry.epochRaised)) {
       return batch.baseSequence() == 0
           ? ProducerDecision.Accept.ACCEPT
-          : outOfOrder(batch, entry.nextOffset(), "a new epoch begins with 0");
+          : outOfOrder(batch, entry.nextOffset(), "a new epoch must start at sequence 0");
     }
     if (entry.count == 0) {
       return decideFirst(batch, fromZero, entry.nextOffset());
@@ -142,7 +142,7 @@ public final class ProducerStates {
     ProducerDecision duplicate = entry.duplicate(batch.baseSequence(), batch.lastSequence());
     return duplicate != null
         ? duplicate
-        : outOfOrder(batch, entry.nextOffset(), "the next one is " + entry.nextSequence());
+        : outOfOrder(batch, entry.nextOffset(), "expected sequence " + entry.nextSequence());
   }
 
   private static ProducerDecision outOfOrder(RecordBatch batch, long dependsOn, String why) {
@@ -190,8 +190,9 @@ public final class ProducerStates {
     close(entry);
   }
 
-  /// Notes that batches from an offset on are lost. The marker of any open transaction may be among
-  /// them: left open, it would wait for ever or be decided by the marker of another one.
+  /// Notes that batches from an offset on are lost. They may include the marker of any open
+  /// transaction, which would otherwise stay open forever or be completed by another transaction's
+  /// marker.
   public void lostFrom(long offset) {
     if (!open.isEmpty()) {
       ended.abort(AbortedTransaction.inDoubt(firstOpenOffset(), offset - 1));
@@ -201,15 +202,15 @@ public final class ProducerStates {
 
   /// Notes that these states lack the batches from `from` to before `to`.
   public void missed(long from, long to) {
-    missed = new Damage(from, to, "a start could not read them");
+    missed = new Damage(from, to, "they were unreadable during recovery");
   }
 
-  /// The last batches that these states lack; null if they were made of all.
+  /// The last range of batches that is missing from this state; null if none is.
   public @Nullable Damage missed() {
     return missed;
   }
 
-  /// The entry of a batch's producer with that batch, taken out of those that may be forgotten.
+  /// Updates a producer's entry with a batch, and removes it from the evictable entries.
   private ProducerEntry take(BatchHeader batch, long nowNanos) {
     Long id = batch.producerId();
     ProducerEntry entry = entries.remove(id);
@@ -255,7 +256,7 @@ public final class ProducerStates {
     return ended;
   }
 
-  /// Forgets so many producers, those that have not been heard of for longest.
+  /// Evicts the `count` least recently used producers.
   public void forgetOldest(int count) {
     Iterator<ProducerEntry> oldestFirst = entries.values().iterator();
     for (int i = 0; i < count; i++) {
@@ -269,9 +270,8 @@ public final class ProducerStates {
     return forgetUnused(countMax, nowNanos, RETRY_WINDOW_NANOS / 1_000_000);
   }
 
-  /// Forgets the producers that have not appended for so long. Measured by a clock that never goes
-  /// back and from the start of the process at the earliest, so that no jump of the wall clock
-  /// forgets them all.
+  /// Expires the producers that have not appended for `expirationMs`. Uses a monotonic clock and
+  /// counts from process start at the earliest, so that a wall-clock jump cannot expire them all.
   public void expire(long nowNanos, long expirationMs) {
     forgetUnused(Integer.MAX_VALUE, nowNanos, expirationMs);
   }
@@ -313,7 +313,7 @@ public final class ProducerStates {
     return entries().stream().map(ProducerEntry::summary).toList();
   }
 
-  /// Whether nothing is remembered.
+  /// Whether the state is empty.
   public boolean isBlank() {
     return entries.isEmpty() && open.isEmpty() && ended.isBlank() && missed == null;
   }

@@ -1,6 +1,6 @@
 package barnabas.log.producer;
 
-/// What a log tells of one producer that it remembers.
+/// A read-only summary of one producer's state in a log.
 ///
 /// @param lastSequence of its last record, -1 if no batch of this epoch is remembered
 /// @param lastTimestampMs the largest in its last batch or marker

@@ -1,8 +1,9 @@
-/// What a log remembers of producers: their last batches, and their open and aborted transactions.
+/// The producer state of a log: each producer's last batches, and the open and aborted
+/// transactions.
 ///
-/// Begin with [barnabas.log.producer.ProducerStates]. It is owned by the loop of its log, and
-/// stored with checkpoints as a [barnabas.log.producer.ProducerSnapshot].
+/// Start with [barnabas.log.producer.ProducerStates]. It is owned by its log's loop, and stored at
+/// checkpoints as a [barnabas.log.producer.ProducerSnapshot].
 ///
-/// Never: a decision that changes something; only a batch that was appended does.
+/// Invariant: validating a batch never changes the state; only appending it does.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.producer;

@@ -10,13 +10,12 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Which versions the files of a log directory have; docs/format/versions.md lists them. For use
+/// Checks and upgrades the format version of a log directory (see docs/format/versions.md). For use
 /// inside a disk task.
 ///
-/// The heads of the journal say how new the files beside it may be: a release that doesn't know
-/// their version refuses the directory before it believes anything in it. So they are the first to
-/// change when a directory gets a newer format, and a start need not look into the folder of each
-/// log before it begins.
+/// The version in the journal's header is an upper bound for all files in the directory: a release
+/// that does not know it rejects the directory before reading anything else. An upgrade therefore
+/// rewrites that header first, and startup need not check each log's folder in advance.
 public final class DirectoryFormat {
 
   private DirectoryFormat() {}
@@ -36,11 +35,11 @@ public final class DirectoryFormat {
     Checkpoint.checkVersions(folder);
   }
 
-  /// Gives a directory of an earlier release the newest version, before anything else in it is
-  /// changed: from then on that release refuses it. A crash in its midst leaves a directory that
-  /// both releases can open.
+  /// Upgrades a directory of an earlier release to the current version, before anything else in it
+  /// changes. The earlier release then rejects it. After a crash during the upgrade, both releases
+  /// can open it.
   ///
-  /// @return whether it had an older one
+  /// @return whether it had an older version
   public static boolean upgrade(Folder folder) throws IOException {
     if (!folder.exists(JournalFormat.FILE)) {
       return false;

@@ -29,10 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out what a directory holds: what the journal has kept since its last checkpoint goes into
-/// the logs' files, each log is recovered from its recovery point on and synced, a checkpoint says
-/// how far they go. Only then does the journal begin anew: interrupted anywhere, it can be begun
-/// again. A disk task's work.
+/// Recovers a log directory: replays the journal into the segment files, recovers and syncs each
+/// log from its recovery point, and writes a checkpoint. Only then is the journal reset, so
+/// recovery can be interrupted at any point and repeated. Runs in a disk task.
 public final class DirectoryRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRecovery.class);
@@ -45,7 +44,7 @@ public final class DirectoryRecovery {
   private final List<LogId> futures = new ArrayList<>();
   private final ReplayedWrites writes;
 
-  /// Whether half a checkpoint lies about, which the next one replaces.
+  /// Whether a partly written checkpoint file exists, which the next checkpoint replaces.
   private boolean checkpointUnfinished;
 
   public DirectoryRecovery(Folder folder, JournalSettings settings, long journalRunId) {
@@ -55,11 +54,11 @@ public final class DirectoryRecovery {
     this.journalRunId = journalRunId;
   }
 
-  /// What was found.
+  /// The result of recovery.
   ///
-  /// @param clean whether the last life ended with everything in place
-  /// @param futures the logs that were being moved here
-  /// @param checkpointed the logs of which the stored checkpoint may speak
+  /// @param clean whether the last shutdown was clean
+  /// @param futures the logs that were being moved to this directory
+  /// @param checkpointed the logs that may have an entry in the stored checkpoint
   public record Recovered(
       JournalPlace journal,
       boolean clean,
@@ -74,7 +73,7 @@ public final class DirectoryRecovery {
     boolean pointsLost = stored == null && folder.exists(Checkpoint.NAME);
     findLogs();
     if (!clean && !known.isEmpty() && !folder.exists(JournalFormat.FILE)) {
-      LOG.error("the journal is gone: what was not in the logs' own files yet is lost");
+      LOG.error("the journal is gone: records not yet synced to their segment files are lost");
     }
     JournalReplay replay = JournalReplay.open(folder, settings, 1 + highestFloor());
     replay.forEach(this::replay);
@@ -87,9 +86,9 @@ public final class DirectoryRecovery {
     Set<LogId> checkpointed = new TreeSet<>(now.keySet());
     if ((checkpointUnfinished || !now.equals(checkpoint))
         && !LogTasks.storeCheckpoint(folder, now)) {
-      LOG.warn("no space for a checkpoint: a start will read some of the logs once more");
+      LOG.warn("no space for a checkpoint: the next startup will scan some logs again");
       checkpointed.addAll(checkpoint.keySet());
-      // A folder that a move has just named may be about to become the only one of its log.
+      // A folder that a move has just renamed may be about to become the only copy of its log.
       folder.sync("");
     }
     return new Recovered(
@@ -122,7 +121,7 @@ public final class DirectoryRecovery {
       if (future != null) {
         futures.add(future);
       } else if (name.endsWith(LogFiles.DELETED_SUFFIX)) {
-        // Or a power cut could give it its old name back.
+        // Otherwise a power failure could restore its old name.
         folder.sync("");
         LogTasks.deleteFolder(folder, name);
       } else if (LogId.isFolderName(name)) {
@@ -153,7 +152,7 @@ public final class DirectoryRecovery {
     return true;
   }
 
-  /// What a log's facts and the checkpoint say of it.
+  /// Combines a log's metadata with its checkpoint entry.
   private Known known(LogId log) throws IOException {
     LogMetadata.@Nullable Stored facts = LogMetadata.read(folder, log);
     Checkpoint.@Nullable Entry entry = checkpoint.get(log);
@@ -167,7 +166,8 @@ public final class DirectoryRecovery {
     return new Known(facts, facts.facts().journalFloor(), point);
   }
 
-  /// Entries of groups before it are void for some log, whatever ring they lie in.
+  /// The highest journal floor of all logs. Entries of earlier groups are invalid for some log,
+  /// even in a new ring.
   private long highestFloor() {
     return known.values().stream().mapToLong(log -> log.journalFloor).max().orElse(0);
   }
@@ -189,7 +189,7 @@ public final class DirectoryRecovery {
     }
   }
 
-  /// What is known of a log before it is recovered.
+  /// The information available about a log before it is recovered.
   private static final class Known {
     private final LogMetadata.@Nullable Stored facts;
 

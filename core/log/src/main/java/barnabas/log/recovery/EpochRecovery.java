@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds which leader epochs wrote a log up to an offset: as they are stored, and by a scan of what
-/// is not known of them. For use inside a disk task.
+/// Recovers a log's leader epochs up to an offset, from the epoch file and by scanning the batches
+/// that it does not cover. For use inside a disk task.
 final class EpochRecovery {
 
   private final Folder folder;
@@ -36,13 +36,13 @@ final class EpochRecovery {
     this.log = log;
   }
 
-  /// Says which epochs wrote the log, so that they need not be looked up.
+  /// Supplies the log's epochs, so that they need not be recovered.
   void given(@Nullable List<EpochHistory.Entry> epochs) {
     given = epochs;
   }
 
-  /// Whether the file that [#at] read says so of the log's present generation. Of an older one it
-  /// would soon be believed no more.
+  /// Whether the file read by [#at] has these epochs for the current generation. A file of an older
+  /// generation would soon become invalid.
   boolean isStored(EpochHistory epochs, int generation) {
     List<EpochHistory.Entry> entries = epochs.entries();
     return stored == null
@@ -50,10 +50,10 @@ final class EpochRecovery {
         : stored.entries().equals(entries) && stored.generation() == generation;
   }
 
-  /// @param offset the epochs of what lies before it are wanted
-  /// @param facts null if nothing that is stored can be believed
-  /// @param checkpointed whether a checkpoint vouches for what is stored, up to the offset
-  /// @param segments what lies before the offset
+  /// @param offset the epochs before this offset are recovered
+  /// @param facts null if the stored epochs cannot be trusted
+  /// @param checkpointed whether a checkpoint confirms the stored epochs up to the offset
+  /// @param segments the segments before the offset
   EpochHistory at(
       long offset, @Nullable LogMetadata facts, boolean checkpointed, List<SegmentFacts> segments)
       throws IOException {

@@ -13,14 +13,14 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.List;
 
-/// Makes the folder of a new, empty log. Its facts come last: a start deletes a folder that has
-/// neither facts nor records. A disk task's work.
+/// Creates the folder of a new, empty log. The metadata file is written last: recovery deletes a
+/// folder that has neither metadata nor records. Runs in a disk task.
 public final class LogCreation {
   private LogCreation() {}
 
-  /// Gives the log as recovery would find it, once its folder is durable.
+  /// Durably creates the log, and returns it as recovery would.
   ///
-  /// @param journalFloor entries of earlier journal groups are void for this log
+  /// @param journalFloor entries of earlier journal groups are ignored for this log
   public static RecoveredLog run(Folder folder, LogId log, long journalFloor) throws IOException {
     String path = log.folderName();
     if (folder.exists(path + "/" + LogFiles.FACTS)) {
@@ -48,7 +48,7 @@ public final class LogCreation {
         0);
   }
 
-  /// Leaves nothing of a log that could not be made, or at least not what says that it was.
+  /// Deletes a partly created log, starting with its metadata file.
   private static void undo(Folder folder, String path, IOException cause) {
     try {
       LogTasks.deleteIfThere(folder, path + "/" + LogFiles.FACTS);
@@ -58,12 +58,12 @@ public final class LogCreation {
     }
   }
 
-  /// No fault of the disk.
+  /// Thrown when the log already exists. This is not a disk failure.
   public static final class LogExists extends IOException {
     private static final long serialVersionUID = 1;
 
     private LogExists(LogId log) {
-      super("log " + log + " exists already");
+      super("log " + log + " already exists");
     }
   }
 }

@@ -13,15 +13,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Cuts off the end of a log. What stays is synced first; then the log's facts say durably where it
-/// ends and that older entries of the journal and older checkpoints are void; then the files are
-/// cut. Interrupted anywhere, a start finds the log as it was before or as it is after. None of
-/// that takes room on the disk; on a file system where it does it can be done again.
+/// Truncates a log's files at a given position, atomically with respect to crashes. It syncs the
+/// retained data, then durably updates the metadata with the new end, which invalidates older
+/// journal and checkpoint entries, and then truncates the files. No step should need free space; on
+/// a file system where one does, the operation can be retried.
 ///
-/// @param point where the cut is
-/// @param syncedBefore segments with smaller base offsets are synced
-/// @param journalFloor the first journal group that counts for the log afterwards
-/// @param epochs those that wrote the log
+/// @param point the truncation point
+/// @param syncedBefore segments with lower base offsets are already synced
+/// @param journalFloor the first journal group that is valid for the log afterwards
+/// @param epochs the log's leader epochs
 public record LogCut(
     LogId log,
     LogMetadata facts,
@@ -36,7 +36,7 @@ public record LogCut(
     return LogRecovery.of(folder, log, cutFiles(folder), epochs);
   }
 
-  /// Gives the facts after the cut.
+  /// Truncates the files, and returns the new metadata.
   LogMetadata cutFiles(Folder folder) throws IOException {
     LogMetadata after = facts.truncated(journalFloor, point);
     List<Long> gone = new ArrayList<>();

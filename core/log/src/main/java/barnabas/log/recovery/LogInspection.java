@@ -29,11 +29,11 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Looks into the files of a log directory that no process uses, and changes nothing: what the
-/// command line shows of segments, blocks and checksums. For use inside a disk task.
+/// Read-only access to an unused log directory, for the commands that show segments, blocks and
+/// checksums. For use inside a disk task.
 ///
-/// It sees what lies there. A start may know more: it writes the journal's batches into their
-/// segments first, and cuts off what was torn at the end.
+/// It reports the files as they are. Recovery may give a different result, because it first replays
+/// the journal and truncates torn writes.
 public final class LogInspection {
 
   private final Folder folder;
@@ -115,7 +115,7 @@ public final class LogInspection {
     return Math.max(facts.startOffset(), point.offset());
   }
 
-  /// What is wrong with the small files of a log; a start makes them good.
+  /// The problems with a log's auxiliary files, which recovery repairs.
   public List<String> faults(LogId log) throws IOException {
     var faults = new ArrayList<String>();
     LogMetadata.Stored stored = LogMetadata.read(folder, log);
@@ -195,7 +195,7 @@ public final class LogInspection {
         batches + open.batches, end, damages, open.torn, unlisted - table.storedCount());
   }
 
-  /// Walks on behind the blocks that are known; the offset behind the last batch.
+  /// Walks on after the blocks that are known; the offset after the last batch.
   private long scan(LogId log, SegmentFile segment, BlockBuilder blocks, Visitor visitor)
       throws IOException {
     int size = (int) Math.min(segment.bytes(), Integer.MAX_VALUE);
@@ -210,7 +210,7 @@ public final class LogInspection {
       int left = size - blocks.endPosition();
       long known = segment.isClosed() ? segment.nextBase() : knownEnd(log);
       if (scan.endOffset() < known) {
-        String words = "no sound batch from " + blocks.endPosition() + " on";
+        String words = "no valid batch from position " + blocks.endPosition() + " onwards";
         visitor.damage(new Damage(scan.endOffset(), known, words));
       } else if (left > 0) {
         visitor.torn(blocks.endPosition(), left);
@@ -244,7 +244,7 @@ public final class LogInspection {
     }
   }
 
-  /// A file of batches.
+  /// A segment file.
   ///
   /// @param nextBase where the next segment begins, [#OPEN_END] for the last one
   public record SegmentFile(long baseOffset, long bytes, long nextBase) {
@@ -259,25 +259,25 @@ public final class LogInspection {
 
   /// An entry of a block file.
   ///
-  /// @param end the position behind it
-  /// @param nextOffset the offset behind its last record
+  /// @param end the position after it
+  /// @param nextOffset the offset after its last record
   /// @param maxTimestampMs the largest of its batches; -1 if none has one, or it is damaged
   public record Block(
       int position, int end, long offset, long nextOffset, long maxTimestampMs, int checksum) {}
 
-  /// What was found in a segment.
+  /// The result of verifying a segment.
   ///
-  /// @param endOffset the offset behind its last sound batch
-  /// @param tornBytes bytes behind the last segment's last sound batch: a write that the end of the
-  ///   process interrupted, as a rule
-  /// @param doubtedBlocks entries of the block file that are not believed
+  /// @param endOffset the offset after its last valid batch
+  /// @param tornBytes bytes after the last valid batch of the last segment, usually a write
+  /// interrupted by a crash
+  /// @param doubtedBlocks the number of block index entries that are not trusted
   public record Check(
       long batches, long endOffset, List<Damage> damages, long tornBytes, int doubtedBlocks) {}
 
-  /// Hears what a walk meets.
+  /// Receives the batches and corrupt ranges found by a scan.
   public interface Visitor {
-    /// @param batch good during the call only
-    /// @param bytes those of the batch, likewise
+    /// @param batch valid only during the call
+    /// @param bytes the batch's bytes, also valid only during the call
     void batch(int position, BatchHeader batch, RecordSource bytes);
 
     void damage(Damage damage);
@@ -286,7 +286,7 @@ public final class LogInspection {
     void torn(int position, int bytes);
   }
 
-  /// Counts.
+  /// Counts the batches and collects the corrupt ranges of a scan.
   private static final class Tally implements Visitor {
     final List<Damage> damages = new ArrayList<>();
     long batches;

@@ -8,9 +8,9 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Puts repaired segments into a log. A cut at its end comes first: it removes nothing, but makes
-/// void what the journal and the checkpoint say of positions in the old files. A disk task's work;
-/// where it finds no room, the same object is run again.
+/// Installs repaired segments in a log. It first truncates the log at its end, which removes
+/// nothing but invalidates the journal and checkpoint entries that refer to positions in the old
+/// files. Runs in a disk task; if the disk is full, the same instance is run again.
 public final class LogMending {
   private RepairSwap swap;
   private @Nullable LogMetadata facts;
@@ -20,7 +20,7 @@ public final class LogMending {
     this.swap = swap;
   }
 
-  /// Changes the files and gives what they hold then.
+  /// Changes the files, and returns the recovered log.
   public RecoveredLog run(Folder folder, LogTruncation cut) throws IOException {
     if (facts == null) {
       swap = new RepairSwap(swap.log(), swap.rebuilds() || wasCompacted(folder));
@@ -46,12 +46,13 @@ public final class LogMending {
     }
   }
 
-  /// Then another replica may have given aborted records that were removed and forgotten here.
+  /// If so, another replica may have supplied aborted records that were already removed and
+  /// forgotten here.
   private boolean wasCompacted(Folder folder) throws IOException {
     return folder.exists(swap.log().folderName() + "/" + CompactedFile.NAME);
   }
 
-  /// Whether the repaired segments count.
+  /// Whether the swap is committed.
   public boolean isDecided() {
     return decided;
   }

@@ -3,9 +3,10 @@ package barnabas.log.recovery;
 import barnabas.world.Folder;
 import java.io.IOException;
 
-/// A change of a log's files after which its state is read from them anew. A disk task's work.
+/// A change to a log's files after which the log's state is reloaded from them. Runs in a disk
+/// task.
 public interface LogRebuild {
 
-  /// Changes the files and gives what they hold then.
+  /// Changes the files, and returns the recovered log.
   RecoveredLog run(Folder folder) throws IOException;
 }

@@ -35,10 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out what a log's files hold: everything up to the recovery point is taken as it is, what
-/// lies behind it is scanned. What is not whole behind the last committed record is cut off; what
-/// is missing before it is noted as damaged and stays. A disk task's work, safe to be interrupted
-/// and begun again.
+/// Recovers one log: trusts the data up to the recovery point and scans the rest. Incomplete data
+/// after the last committed record is truncated; data missing before it is recorded as damage, and
+/// the log keeps its end. Runs in a disk task, and can be interrupted and repeated.
 public final class LogRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -58,16 +57,16 @@ public final class LogRecovery {
   /// Everything below is known to have been acknowledged.
   private long committed;
 
-  /// Sound batches below are looked for behind what is damaged.
+  /// Below this offset, the scan looks for valid batches after corrupt data.
   private long sought;
 
-  /// Whether a name was deleted that must not come back.
+  /// Whether a file was deleted that must not reappear after a crash.
   private boolean deleted;
 
   /// Whether there is a [PurgedFile].
   private boolean purged;
 
-  /// @param syncs takes the segments: what was recovered is durable once these are
+  /// @param syncs receives the segment files; the recovery is durable once they are synced
   LogRecovery(Folder folder, LogId log, SyncBatch syncs) {
     this.folder = folder;
     this.log = log;
@@ -75,10 +74,10 @@ public final class LogRecovery {
     this.epochFile = new EpochRecovery(folder, log);
   }
 
-  /// Recovers a log whose facts were written just now, and all of whose files are synced.
+  /// Recovers a log whose metadata was just written and whose files are all synced.
   ///
-  /// @param epochs those that wrote it, possibly also what doesn't belong to it any more; null if
-  ///   its batches have to tell
+  /// @param epochs the log's epochs, possibly including truncated ones; null to rebuild them from
+  /// the batches
   public static RecoveredLog of(
       Folder folder, LogId log, LogMetadata facts, @Nullable List<EpochHistory.Entry> epochs)
       throws IOException {
@@ -96,9 +95,9 @@ public final class LogRecovery {
     }
   }
 
-  /// @param names those in the log's folder
-  /// @param found the facts as they are stored, null if they are missing or damaged
-  /// @param known what the last checkpoint said, if it spoke of this log
+  /// @param names the names in the log's folder
+  /// @param found the stored metadata; null if it is missing or corrupt
+  /// @param known the log's entry in the last checkpoint, if any
   RecoveredLog run(
       List<String> names,
       LogMetadata.@Nullable Stored found,
@@ -172,11 +171,11 @@ public final class LogRecovery {
     return Math.max(Math.max(stored, durableEnd), facts.startOffset());
   }
 
-  /// What a checkpoint may say of what was found: how far the log goes. To store here what else the
-  /// next start would have to find out again is several syncs for each log, while nobody is served
-  /// yet; the next checkpoint does it beside the load.
+  /// The checkpoint entry for the recovered log, normally with only its end updated. Storing the
+  /// rest of the recovered state here would delay startup by several syncs per log, so that is left
+  /// to the next checkpoint.
   ///
-  /// @param current what the last one said, null if that is void
+  /// @param current the entry in the last checkpoint; null if it is invalid
   private Checkpoint.Entry checkpoint(
       Checkpoint.@Nullable Entry current,
       LogMetadata facts,
@@ -194,7 +193,7 @@ public final class LogRecovery {
         : store(first, end, epochs, producers);
   }
 
-  /// Stores what the next start would have to find out again.
+  /// Stores the recovered state, so that the next startup need not rebuild it.
   private Checkpoint.Entry store(
       Checkpoint.Entry before, RecoveryPoint end, EpochHistory epochs, ProducerStates producers)
       throws IOException {
@@ -211,7 +210,7 @@ public final class LogRecovery {
     return stored ? before.at(end, !producers.isBlank()) : before.voided();
   }
 
-  /// Makes sure that a file that was cut stays cut: the sync of that may have failed.
+  /// Repeats the last truncation of a file, because its sync may have failed.
   private void syncCut(RecoveryPoint cut) throws IOException {
     if (bases.contains(cut.segmentBase()) && sizeOf(cut.segmentBase()) == cut.position()) {
       DiskFile file = folder.open(LogFiles.segment(log, cut.segmentBase()));
@@ -256,7 +255,7 @@ public final class LogRecovery {
             ? new LogMetadata(0, first, 0, RecoveryPoint.start(first))
             : new LogMetadata(
                 known.generation(), Math.max(known.startOffset(), first), 0, known.point());
-    LOG.error("log {}: its facts are damaged; going on with {}", log, facts);
+    LOG.error("log {}: its metadata file (facts) is damaged; continuing with {}", log, facts);
     return facts;
   }
 
@@ -267,8 +266,8 @@ public final class LogRecovery {
     }
   }
 
-  /// Deletes what an interrupted cut has left of a log that begins anew. Its first segment is made
-  /// last.
+  /// Deletes the segments that an interrupted restart of the log left behind. The new first segment
+  /// is created last.
   private void finishEmptying(long startOffset, Evidence evidence) throws IOException {
     boolean begun =
         bases.contains(startOffset) || evidence.pointsLost() || evidence.durableEnd() > startOffset;
@@ -286,9 +285,9 @@ public final class LogRecovery {
     }
   }
 
-  /// What was known of producers at the point. Where batches behind a snapshot are gone, it may say
-  /// what is no longer so, such as that a transaction is open. Without it, each transaction is
-  /// still found of which a record is left.
+  /// The producer state at the recovery point. If batches after a snapshot are gone, the snapshot
+  /// may be stale, for example with a transaction still open. Without a snapshot, every transaction
+  /// with a remaining record is still found.
   private ProducerStates producers(
       RecoveryPoint point, Checkpoint.@Nullable Entry current, EpochHistory epochs)
       throws IOException {
@@ -318,7 +317,7 @@ public final class LogRecovery {
       boolean joined = base == end;
       boolean overlaps = base < end;
       if (overlaps || !joined && base > proven) {
-        LOG.debug("log {}: segment {} doesn't belong to it, which ends at {}", log, base, end);
+        LOG.debug("log {}: deleting segment {}, which does not continue the log at offset {}", log, base, end);
         deleteSegment(base);
         continue;
       }
@@ -334,8 +333,8 @@ public final class LogRecovery {
     return finish(point);
   }
 
-  /// The last segment that is known to belong to the log, whatever is damaged before it: all before
-  /// it do, too.
+  /// The last segment that is known to belong to the log despite any earlier corruption. All
+  /// earlier segments belong to it too.
   private long lastProven() throws IOException {
     for (long base : bases.headSet(sought, true).descendingSet()) {
       if (base <= committed || holdsSound(base)) {
@@ -379,16 +378,17 @@ public final class LogRecovery {
         });
     damages.addAll(scan.damages());
     if (blocks.endPosition() < size && scan.endOffset() >= committed) {
-      LOG.debug("log {}: cut {} at {}", log, file.path(), blocks.endPosition());
+      LOG.debug("log {}: truncating {} at position {}", log, file.path(), blocks.endPosition());
     }
-    // Also where nothing is cut: an earlier start may have failed to sync the same.
+    // Even if nothing is truncated: an earlier recovery may have failed to sync the same
+    // truncation.
     if (scan.endOffset() >= committed) {
       file.resize(blocks.endPosition());
     }
     LogTasks.writeAgain(file, (int) trusted, blocks.endPosition());
     ByteBuffer entries = BlockFile.unstored(log, base, table);
     if (entries.hasRemaining()) {
-      // Nothing may be said of blocks before they are durable.
+      // Blocks must be durable before their index entries are written.
       syncs.sync();
       LogTasks.storeBlocks(folder, log, base, table.storedCount(), entries);
     }
@@ -421,8 +421,8 @@ public final class LogRecovery {
     return size;
   }
 
-  /// They tell of records that were cut off. One that stayed would be taken for that of later
-  /// records one day.
+  /// These snapshots describe truncated records. If one remained, it would later be mistaken for
+  /// the state of new records.
   private void dropSnapshotsBehind(long offset) throws IOException {
     for (long behind : snapshots.tailSet(offset, false)) {
       folder.delete(LogFiles.producers(log, behind));
@@ -436,12 +436,12 @@ public final class LogRecovery {
     deleted = true;
   }
 
-  /// What is known of a log besides its files.
+  /// Information about a log from outside its own files.
   ///
-  /// @param durableEnd an offset below which everything was acknowledged, 0 if nothing is known
-  /// @param clean whether all that is in the files is known to be durable
-  /// @param pointsLost whether a checkpoint said more once and is damaged, and the journal says
-  ///   nothing: then whatever lies before a sound batch was not torn but damaged
+  /// @param durableEnd everything below this offset was acknowledged; 0 if unknown
+  /// @param clean whether all data in the files is known to be durable
+  /// @param pointsLost whether the checkpoint is corrupt and the journal has nothing for this log;
+  /// then invalid bytes before a valid batch count as corruption, not as a torn write
   record Evidence(long durableEnd, boolean clean, boolean pointsLost) {
     static final Evidence CLEAN = new Evidence(0, true, false);
   }

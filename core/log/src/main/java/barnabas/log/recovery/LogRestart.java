@@ -9,15 +9,16 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.List;
 
-/// Empties a log, which then begins at an offset: what a follower does that has nothing in common
+/// Empties a log and restarts it at an offset, as a follower does when it has no records in common
 /// with its leader.
 ///
-/// @param journalFloor the first journal group that counts for the log afterwards
+/// @param journalFloor the first journal group that is valid for the log afterwards
 public record LogRestart(LogId log, LogMetadata facts, long offset, long journalFloor)
     implements LogRebuild {
   @Override
   public RecoveredLog run(Folder folder) throws IOException {
-    // First, since they would be believed of the empty log. The old one can do without them.
+    // Deleted first, because they would be trusted for the empty log. The old log is recoverable
+    // without them.
     LogTasks.deleteIfThere(folder, log.folderName() + "/" + LogFiles.EPOCHS);
     LogTasks.deleteIfThere(folder, LogFiles.producers(log, offset));
     folder.sync(log.folderName());

@@ -21,8 +21,8 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a log at an offset, as a follower does whose leader has another history. Where it finds no
-/// room, the same object is run again.
+/// Truncates a log to an offset, as a follower does when it has diverged from its leader. If the
+/// disk is full, the same instance is run again.
 public final class LogTruncation implements LogRebuild {
   private final LogCut whole;
   private final List<SegmentFacts> segments;
@@ -33,9 +33,9 @@ public final class LogTruncation implements LogRebuild {
   /// Kept from the first run, which may have changed the files.
   private @Nullable RecoveryPoint place;
 
-  /// @param whole the cut as it would be if a segment began at its offset, which is not before the
-  ///   log's start
-  /// @param blankOffset one at which no producer was known
+  /// @param whole the cut as it would be if a segment started at its offset, which is not before
+  /// the log's start
+  /// @param blankOffset an offset at which the producer state was empty
   public LogTruncation(LogCut whole, List<SegmentFacts> segments, long blankOffset) {
     this.whole = whole;
     this.segments = segments;
@@ -51,12 +51,12 @@ public final class LogTruncation implements LogRebuild {
     return LogRecovery.of(folder, log, after, epochs());
   }
 
-  /// Those that wrote the log.
+  /// The log's leader epochs.
   List<EpochHistory.Entry> epochs() {
     return whole.epochs();
   }
 
-  /// Gives the facts after the cut.
+  /// Truncates the files, and returns the new metadata.
   LogMetadata cutFiles(Folder folder) throws IOException {
     if (place == null) {
       place = place(folder);
@@ -80,7 +80,7 @@ public final class LogTruncation implements LogRebuild {
     }
   }
 
-  /// Where the first batch that goes begins.
+  /// The position of the first batch to remove.
   private RecoveryPoint place(Folder folder) throws IOException {
     SegmentFacts holding = segments.getFirst();
     for (SegmentFacts segment : segments) {
@@ -94,7 +94,8 @@ public final class LogTruncation implements LogRebuild {
     }
     DiskFile file = folder.open(LogFiles.segment(log, base));
     try {
-      // Appends that found no space have their place in the segment, but not in its file.
+      // Appends that failed on a full disk count towards the segment's size, but are not in its
+      // file.
       int size = (int) Math.min(holding.size(), file.size());
       BlockTable known = BlockFile.read(folder, log, base, size);
       int block = known.holding((int) Math.min(offset - base, Integer.MAX_VALUE));
@@ -107,7 +108,8 @@ public final class LogTruncation implements LogRebuild {
     }
   }
 
-  /// Damaged offsets before the cut stay: they may be committed, and must not be given again.
+  /// Corrupt offsets before the cut are kept: they may be committed, and must not be assigned
+  /// again.
   private RecoveryPoint walk(FileWindow window, int size, RecoveryPoint from) throws IOException {
     long base = from.segmentBase();
     int position = from.position();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds a log's producer states as they were at an offset: from the snapshot there, else from an
-/// older one and the batches behind it, else from all batches. For use inside a disk task.
+/// Recovers a log's producer state at an offset: from the snapshot at that offset, or from an older
+/// snapshot and the batches after it, or else from all batches. For use inside a disk task.
 final class ProducerRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerRecovery.class);
@@ -39,7 +39,7 @@ final class ProducerRecovery {
   }
 
   /// @param offset at which the states are wanted
-  /// @param snapshots the offsets of the snapshots that there are and behind which no batch is gone
+  /// @param snapshots the offsets of the snapshots that there are and after which no batch is gone
   /// @param segments the log's segments
   ProducerStates at(long offset, SortedSet<Long> snapshots, List<SegmentFacts> segments)
       throws IOException {
@@ -70,7 +70,7 @@ final class ProducerRecovery {
       states.ended().aborted().check(folder, log);
       return states;
     } catch (AbortedPageDamaged _) {
-      LOG.warn("log {}: a file of aborted transactions is damaged or missing, and is rebuilt", log);
+      LOG.warn("log {}: rebuilding a damaged or missing file of aborted transactions", log);
       return null;
     }
   }

@@ -12,8 +12,8 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings producer states forward over a log's batches, and tells them where batches are missing.
-/// For use inside a disk task.
+/// Replays a log's batches into its producer state, and records where batches are missing. For use
+/// inside a disk task.
 final class ProducerReplay {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
 
@@ -33,7 +33,7 @@ final class ProducerReplay {
     this.nextOffset = offset;
   }
 
-  /// Takes the batch that a scan is showing.
+  /// Applies the scan's current batch.
   void apply(BatchHeader batch, SegmentScan scan) throws IOException {
     reach(batch.baseOffset());
     nextOffset = batch.nextOffset();
@@ -44,13 +44,13 @@ final class ProducerReplay {
     try {
       states.applyControl(RecordBatch.of(batch, scan::recordBytes), 0);
     } catch (MalformedBatchException unreadable) {
-      LOG.error("log {}: the marker at {} can't be read", log, batch.baseOffset(), unreadable);
+      LOG.error("log {}: cannot read the transaction marker at offset {}", log, batch.baseOffset(), unreadable);
       lostFrom(batch.baseOffset());
     }
     storePages();
   }
 
-  /// Says that no more batches come before an offset.
+  /// Advances to an offset, and records any skipped batches as missing.
   void reach(long offset) throws IOException {
     if (offset > nextOffset) {
       lostFrom(nextOffset);
@@ -63,7 +63,8 @@ final class ProducerReplay {
   private void lostFrom(long offset) {
     if (!states.open().isEmpty()) {
       LOG.warn(
-          "log {}: markers may be lost at offset {}; read_committed is refused from {} up to there",
+          "log {}: transaction markers may be lost at offset {}; rejecting read_committed"
+              + " fetches between offset {} and that offset",
           log,
           offset,
           states.open().iterator().next().transactionOffset());

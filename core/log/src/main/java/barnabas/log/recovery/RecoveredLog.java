@@ -9,12 +9,12 @@ import barnabas.log.file.SegmentFacts;
 import barnabas.log.producer.ProducerStates;
 import java.util.List;
 
-/// A log as its files say it is, at the start of a process or after a truncation: handed from the
-/// task that read it to the loop that owns it.
+/// The state of a log as recovered from its files, at startup or after a truncation. Passed from
+/// the disk task to the owning loop.
 ///
 /// @param segments oldest first, at least one; appends go to the last one
 /// @param endOffset the offset that the next record gets
-/// @param checkpoint what a checkpoint may say of it
+/// @param checkpoint its entry for the next checkpoint
 /// @param damages committed records that are not readable
 /// @param purgedOffset tombstones and markers before it may have been removed
 public record RecoveredLog(

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Writes to segment files what the journal has kept. Neighbouring batches of one file become one
-/// write. For use inside a disk task.
+/// Writes replayed journal batches to their segment files, merging adjacent batches into one write.
+/// For use inside a disk task.
 final class ReplayedWrites {
 
   private static final int PIECE_BYTES = 8 << 10;
@@ -63,7 +63,7 @@ final class ReplayedWrites {
     }
   }
 
-  /// Bytes that lie side by side.
+  /// A contiguous range of bytes to write.
   private record Piece(long position, ByteBuffer bytes) {
 
     boolean joins(long nextPosition, ByteBuffer next) {

@@ -1,13 +1,13 @@
-/// From the files of a log, however a process ended, to a log that can be served.
+/// Recovery of logs from their files after a clean or unclean shutdown.
 ///
-/// Begin with [barnabas.log.recovery.DirectoryRecovery], the work of a start, and
-/// [barnabas.log.recovery.LogRecovery], its part for one log. A log that is cut is recovered in the
-/// same way afterwards ([barnabas.log.recovery.LogCut]). [barnabas.log.recovery.LogInspection]
-/// reads the files without changing them.
+/// Start with [barnabas.log.recovery.DirectoryRecovery], which runs at startup, and
+/// [barnabas.log.recovery.LogRecovery], which handles one log. A truncated log is reloaded the same
+/// way ([barnabas.log.recovery.LogCut]). [barnabas.log.recovery.LogInspection] reads the files
+/// without changing them.
 ///
-/// All of this runs inside disk tasks, and can be interrupted anywhere and done again.
+/// Everything here runs inside disk tasks, and can be interrupted at any point and repeated.
 ///
-/// Never: a committed record that is cut away because it is damaged, a sync of an earlier process
-/// that is believed without proof.
+/// Invariants: committed records are not truncated because they are corrupt; a sync by an earlier
+/// process is not trusted without evidence.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.recovery;

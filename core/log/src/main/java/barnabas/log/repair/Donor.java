@@ -3,9 +3,9 @@ package barnabas.log.repair;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// Another replica of a log, as a repair sees it.
+/// Another replica from which a repair can fetch batches.
 public interface Donor {
-  /// What people call it.
+  /// The replica's display name.
   String name();
 
   /// Whether its history is known to be the leader's.
@@ -16,14 +16,14 @@ public interface Donor {
   /// @param answer called once, on the asking log's loop, after this call has returned
   void fetch(long offset, int maxBytes, Consumer<Answer> answer);
 
-  /// What a donor says.
+  /// A donor's response.
   sealed interface Answer {}
 
-  /// At least one batch, not checked yet.
+  /// One or more batches, not yet verified.
   ///
-  /// @param purgedOffset that of the donor's log, after they were read
+  /// @param purgedOffset the donor's purged offset after the batches were read
   record Copy(ByteBuffer batches, long purgedOffset) implements Answer {}
 
-  /// It can't be reached, or can't give that offset.
+  /// The donor is unreachable or cannot serve the offset.
   record Nothing(String reason) implements Answer {}
 }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Asks donors for an offset, one after the other, until what one gives is taken. Owned by the
-/// log's loop.
+/// Fetches an offset from one donor after another, until a response is accepted. Owned by the log's
+/// loop.
 final class DonorRound {
   private final ArrayDeque<Donor> left;
   private final long offset;
@@ -15,7 +15,7 @@ final class DonorRound {
   private final Consumer<String> failed;
   private final List<String> reasons = new ArrayList<>();
 
-  /// @param failed hears what each donor said, if none could help
+  /// @param failed receives each donor's reason if none could serve the offset
   DonorRound(List<Donor> donors, long offset, int maxBytes, Taker taker, Consumer<String> failed) {
     this.left = new ArrayDeque<>(donors);
     this.offset = offset;
@@ -24,7 +24,7 @@ final class DonorRound {
     this.failed = failed;
   }
 
-  /// Who gets the copies.
+  /// Accepts or rejects the fetched batches.
   interface Taker {
     /// @param refused to be called with the reason if the next donor is to be asked
     void take(Donor donor, Donor.Copy copy, Consumer<String> refused);
@@ -33,7 +33,7 @@ final class DonorRound {
   void run() {
     Donor donor = left.pollFirst();
     if (donor == null) {
-      failed.accept("no replica gives offset " + offset + " " + reasons);
+      failed.accept("no replica can serve offset " + offset + " " + reasons);
       return;
     }
     Consumer<String> refused =

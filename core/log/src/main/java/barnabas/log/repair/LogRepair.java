@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One attempt to repair the first known damage of a log. Its segment is written anew: from the
-/// log's own batches where they are sound, from a donor's where not. The log serves meanwhile.
-/// Owned by the log's loop.
+/// One attempt to repair the first known corrupt range of a log. Its segment is rewritten from the
+/// log's own batches where they are valid, and from a donor's elsewhere. The log stays online
+/// meanwhile. Owned by the log's loop.
 ///
-/// Two replicas may be mixed only behind the last tombstone or marker that either has removed: the
-/// other may still have what that one deleted. Before it, the log's whole beginning comes from one
-/// donor.
+/// Batches of two replicas may be mixed only after the last tombstone or marker that either has
+/// removed, because the other may still hold the records it deleted. If the corruption is before
+/// that offset, the log's whole prefix is fetched from one donor.
 public final class LogRepair {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
 
@@ -40,7 +40,7 @@ public final class LogRepair {
   private static final int LANE = -3;
 
   private static final int PIECE_BYTES = 1 << 20;
-  private static final String CHANGED = "the log has changed meanwhile";
+  private static final String CHANGED = "the log changed during the repair";
 
   private final PartitionLog log;
   private final RepairSite site;
@@ -48,15 +48,15 @@ public final class LogRepair {
   private final Damage damage;
   private final Consumer<@Nullable String> ended;
 
-  /// The one that helped last comes first.
+  /// The donor that succeeded last comes first.
   private final List<Donor> donors;
 
   private final Set<String> helpers = new TreeSet<>();
   private List<Long> bounds = List.of();
   private @Nullable Beginning beginning;
 
-  /// @param log has damage
-  /// @param ended hears why the damage stays; null if it is gone
+  /// @param log a log with known damage
+  /// @param ended receives why the repair failed; null if it succeeded
   public LogRepair(PartitionLog log, List<Donor> donors, Consumer<@Nullable String> ended) {
     this.log = log;
     this.site = log.repairSite();
@@ -80,7 +80,7 @@ public final class LogRepair {
     return Math.max(damaged.fromOffset(), log.startOffset());
   }
 
-  /// Nothing is copied before it is likely to be of use.
+  /// Checks that donors can serve all corrupt offsets before anything is copied.
   private void probe(ArrayDeque<Long> offsets) {
     Long offset = offsets.pollFirst();
     if (site.isVoid() || damage.toOffset() <= log.startOffset()) {
@@ -180,13 +180,13 @@ public final class LogRepair {
     if (site.isVoid()) {
       end(CHANGED);
     } else if (inBeginning && copy.purgedOffset() != requireNonNull(beginning).purgedOffset) {
-      refused.accept("it has compacted meanwhile");
+      refused.accept("its log was compacted during the repair");
     } else if (!inBeginning && !mayMix(output.offset(), copy)) {
       takeBeginning(donor, copy.purgedOffset(), refused);
     } else {
       prefer(donor);
       long limit = log.committedHint();
-      // Epochs that began in what a start could not read are not known here.
+      // Epochs that started in batches that recovery could not read are unknown here.
       EpochHistory epochs =
           donor.isInSync() && wasMissed() ? new EpochHistory(List.of()) : log.segments().epochs();
       run(
@@ -197,7 +197,7 @@ public final class LogRepair {
                   helpers.add(donor.name());
                   next(output);
                 } else {
-                  refused.accept("its batch is damaged, or of another leader epoch");
+                  refused.accept("its batch is damaged or has a different leader epoch");
                 }
               },
               this::failed));
@@ -250,7 +250,7 @@ public final class LogRepair {
             swapped -> {
               if (swapped) {
                 environment.directory().repaired();
-                repaired("are repaired from " + helpers);
+                repaired("were repaired from " + helpers);
               } else {
                 end(CHANGED + ", or its disk is full");
               }
@@ -280,7 +280,7 @@ public final class LogRepair {
     }
   }
 
-  /// A closed log may be in the midst of the swap: its files are left to the next start.
+  /// A closed log may be in the middle of the swap, so its files are left to recovery.
   private void end(@Nullable String reason) {
     if (reason != null) {
       site.postpone();

@@ -20,8 +20,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes new segments beside a log's damaged ones, with the same names for the same offsets.
-/// Handed between a repair's loop and its tasks; interrupted anywhere, nothing has happened yet.
+/// Writes replacement segments next to a log's corrupt ones, with the same base offsets. Passed
+/// between a repair's loop and its disk tasks; an interruption leaves the log unchanged.
 final class RepairedSegments {
   private final LogId log;
 
@@ -60,9 +60,9 @@ final class RepairedSegments {
     return bounds.isEmpty();
   }
 
-  /// Adds batches for as long as they are sound and continue what is there.
+  /// Adds batches for as long as they are valid and continue what is there.
   ///
-  /// @param limitOffset records at or behind it are left out
+  /// @param limitOffset records at or after it are left out
   /// @param epochs those that the batches must have, as far as it tells
   /// @return whether any was taken
   boolean add(Folder folder, ByteBuffer batches, long limitOffset, EpochHistory epochs)

@@ -1,9 +1,9 @@
-/// Damaged records, fetched anew from other replicas.
+/// Repair of corrupt records by fetching them from other replicas.
 ///
-/// Begin with [barnabas.log.repair.LogRepair]. It is owned by the loop of its log, and reaches
-/// other replicas through [barnabas.log.repair.Donor].
+/// Start with [barnabas.log.repair.LogRepair]. It is owned by its log's loop, and reaches other
+/// replicas through [barnabas.log.repair.Donor].
 ///
-/// Never: a truncation, a record that is not committed on both sides, a deleted key or an aborted
-/// record that comes back.
+/// Invariants: a repair never truncates records, copies only records that are committed on both
+/// replicas, and never resurrects a deleted key or an aborted record.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.repair;
