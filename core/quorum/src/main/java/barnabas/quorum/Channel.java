@@ -18,10 +18,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One open link of the quorum. Owned by the quorum's loop.
+/// One open link between quorum members. Owned by the quorum's loop.
 ///
-/// A message begins with a byte for its family, [Signal] or [RaftMessage]. A link that is silent is
-/// pinged, soon if an answer is awaited, and closed if that brings nothing.
+/// The first byte of a message identifies its family, [Signal] or [RaftMessage]. An idle link is
+/// pinged, sooner if a response is outstanding, and closed if the pings go unanswered.
 final class Channel {
   private static final byte SIGNAL = 0;
   private static final byte RAFT = 1;
@@ -41,23 +41,23 @@ final class Channel {
   private int silentTicks;
   private int pings;
 
-  /// Hears what happens on channels.
+  /// Receives channel events.
   interface Listener {
     void opened(Channel channel);
 
-    /// The peer has said who it is, for the first time or anew.
+    /// The peer has sent a greeting, its first or an update.
     void greeted(Channel channel);
 
     void counted(Channel channel, long writeCount);
 
-    /// Only on a channel that is admitted.
+    /// Called only for an admitted channel.
     void received(Channel channel, RaftMessage message);
 
     void closed(Channel channel);
 
-    /// An attempt to dial has failed.
+    /// A connection attempt has failed.
     ///
-    /// @param deadId the node whose port refused it, else [Peer#ANY]
+    /// @param deadId the node whose port refused the connection, otherwise [Peer#ANY]
     void unreached(int deadId);
   }
 
@@ -81,14 +81,14 @@ final class Channel {
   }
 
   Introduction peer() {
-    return Objects.requireNonNull(peer, "not greeted");
+    return Objects.requireNonNull(peer, "the peer has not sent a greeting");
   }
 
   boolean isAdmitted() {
     return admitted;
   }
 
-  /// Lets Raft's messages pass, beginning with the last one that came too early.
+  /// Starts delivering Raft messages, beginning with the last one that arrived before admission.
   void admit() {
     RaftMessage waiting = early;
     admitted = true;
@@ -118,7 +118,7 @@ final class Channel {
         });
   }
 
-  /// Tells this node's write count, unless the peer has it.
+  /// Sends this node's write count, unless the peer already has it.
   void tell(long writeCount) {
     if (writeCount > toldCount) {
       toldCount = writeCount;
@@ -135,7 +135,7 @@ final class Channel {
     if (family == SIGNAL) {
       take(Signal.read(in));
     } else if (family != RAFT) {
-      throw new MalformedMessageException("a message of family " + family);
+      throw new MalformedMessageException("unknown message family " + family);
     } else if (admitted) {
       listener.received(this, RaftMessage.read(in));
     } else {
@@ -166,7 +166,7 @@ final class Channel {
       case Greeting greeting -> {
         Introduction said = Introduction.of(greeting, link.peerId());
         if (peer != null && !(peer.key().equals(said.key()) && peer.life() == said.life())) {
-          throw new MalformedMessageException("a greeting of somebody else");
+          throw new MalformedMessageException("the peer's identity changed between greetings");
         }
         peer = said;
         listener.greeted(this);

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// The quorum's links: those that others have dialled, and one to each address at which a voter may
+/// The quorum's links: the inbound ones, and an outbound one to each address where a voter may
 /// listen. Owned by the quorum's loop.
 ///
-/// Every node keeps a link to every voter. So nobody has to dial during an election, and a new
-/// leader reaches at once even the observers, which have no listener.
+/// Every node keeps a link to every voter. An election therefore needs no new connections, and a
+/// new leader can immediately reach even the observers, which have no listener.
 final class Channels implements LinkHandler {
   private final Links links;
   private final Channel.Listener listener;
@@ -39,7 +39,7 @@ final class Channels implements LinkHandler {
     return open.isEmpty() && dials.isEmpty();
   }
 
-  /// Keeps dialling these and no others. Of two with one address, the first counts.
+  /// Maintains connections to exactly these peers. If two share an address, the first is used.
   void dial(List<Peer> peers) {
     Map<Network.Address, Peer> wanted = new LinkedHashMap<>();
     peers.forEach(peer -> wanted.putIfAbsent(peer.address(), peer));
@@ -58,7 +58,7 @@ final class Channels implements LinkHandler {
     }
   }
 
-  /// What the nodes that were dialled have said, by their addresses.
+  /// The greetings of the dialled nodes, by address.
   Map<Network.Address, Introduction> answers() {
     Map<Network.Address, Introduction> answers = new LinkedHashMap<>();
     dials.forEach(
@@ -71,13 +71,13 @@ final class Channels implements LinkHandler {
     return answers;
   }
 
-  /// Who has answered at an address of [#answers].
+  /// The peer that responded at an address in [#answers].
   Peer peerAt(Network.Address address) {
     Dial dial = Objects.requireNonNull(dials.get(address));
     return new Peer(dial.nodeId, address, dial.dialer.peer().listener());
   }
 
-  /// Whether each address has answered or has failed to.
+  /// Whether every address has either responded or failed.
   boolean allWereTried() {
     return missing().stream().allMatch(Missing::failed);
   }
@@ -97,7 +97,7 @@ final class Channels implements LinkHandler {
     all().forEach(channel -> channel.close("the quorum is closed"));
   }
 
-  /// Another node has dialled, so it is back if it was away.
+  /// An inbound link shows that the node is up, so it is redialled without backoff.
   @Override
   public void opened(Link link) {
     for (Dial dial : List.copyOf(dials.values())) {
@@ -131,18 +131,18 @@ final class Channels implements LinkHandler {
     listener.opened(channel);
   }
 
-  /// An address without an answer.
+  /// An address that has not responded.
   ///
-  /// @param failed whether an attempt has ended
-  /// @param rejection why TLS, the login or the handshake failed there; empty if the last node that
-  ///   was reached there accepted the link, or none was reached
+  /// @param failed whether a connection attempt has failed
+  /// @param rejection why TLS, authentication or the handshake failed; empty if the last node
+  /// reached there accepted the link, or none was reached
   record Missing(Network.Address address, boolean failed, String rejection) {}
 
   /// The attempts to reach one address.
   private final class Dial implements LinkHandler {
     private final Dialer dialer;
 
-    /// Who is expected there, or has answered last.
+    /// The node expected at this address, or the one that responded last.
     private int nodeId;
 
     private boolean failed;

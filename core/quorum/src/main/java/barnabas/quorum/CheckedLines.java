@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A small text file for people: a line for each key and its value, and the CRC-32C of these lines.
+/// The format of a small human-readable file: one `key=value` line per key, followed by the CRC-32C
+/// of those lines.
 ///
 /// ```
 /// version=1
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// checksum=1a2b3c4d
 /// ```
 ///
-/// In version 2 other lines may follow those that this release knows. They are kept. Where there
-/// are none, version 1 is written, which the first release reads too.
+/// In version 2, unknown lines may follow the known ones, and are preserved. If there are none,
+/// version 1 is written, which the first release can also read.
 ///
 /// @param file its name
 /// @param keys those that are known, in their order
@@ -31,13 +32,13 @@ record CheckedLines(String file, List<String> keys) {
     this(file, List.of(keys));
   }
 
-  /// What a file says.
+  /// The parsed content of a file.
   ///
   /// @param values of the keys, in their order
   /// @param others the lines that this release doesn't know
   record Content(List<String> values, List<String> others) {}
 
-  /// The text that has these values.
+  /// Formats a file with these values.
   ///
   /// @param others lines that a later release has written
   String text(List<String> others, Object... values) {
@@ -51,7 +52,7 @@ record CheckedLines(String file, List<String> keys) {
     return text.append(LAST).append(checksum).append('\n').toString();
   }
 
-  /// What a text says, or null if it is damaged.
+  /// Parses a file; returns null if it is corrupt.
   ///
   /// @throws UnknownFormatException if it is whole, and of a version that this release doesn't know
   @Nullable Content read(String text) throws UnknownFormatException {

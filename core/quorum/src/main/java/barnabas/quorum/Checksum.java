@@ -3,8 +3,8 @@ package barnabas.quorum;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// CRC-32C over pieces, with the file's salt and the place in the domain, so that a piece is valid
-/// only where it was written.
+/// A CRC-32C seeded with the file's salt and the data's position, so that data is valid only where
+/// it was written.
 final class Checksum {
   private final CRC32C crc = new CRC32C();
 

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the listener what is committed, and takes its snapshots. Owned by a [Driver].
+/// Delivers committed entries to the listener, and takes snapshots of the listener's state. Owned
+/// by a [Driver].
 ///
-/// A large snapshot is encoded in steps, so that votes and heartbeats don't wait for it.
+/// A large snapshot is encoded incrementally, so that it does not delay votes and heartbeats.
 final class CommittedStream {
   /// About a thousand partitions.
   private static final int STEP_BYTES = 64 << 10;
@@ -29,7 +30,7 @@ final class CommittedStream {
     this.listener = listener;
   }
 
-  /// The last entry or snapshot that the listener has heard.
+  /// The index of the last entry or snapshot delivered to the listener.
   long heardIndex() {
     return heardIndex;
   }
@@ -54,11 +55,11 @@ final class CommittedStream {
     }
   }
 
-  /// Goes on with a snapshot, or begins one at [#heardIndex] if that is due, and says whether
-  /// another step is needed. A snapshot never ends at one of Raft's own entries, so each index that
-  /// one node's listener has heard is reached by all others.
+  /// Continues a snapshot, or starts one at [#heardIndex] if one is due, and returns whether
+  /// another step is needed. A snapshot never ends at one of Raft's internal entries, so every
+  /// index delivered on one node is eventually reached by all other listeners.
   ///
-  /// @param finished takes the pieces and the index of their last entry
+  /// @param finished receives the pieces and the index of the last entry that they cover
   boolean stepSnapshot(ObjLongConsumer<List<ByteBuffer>> finished) {
     if (unfinished == null && isSnapshotDue()) {
       beginBehindSnapshot();

@@ -9,45 +9,45 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Agreement on one sequence of entries. Owned by the quorum's loop: every method is called there,
-/// and every call back happens there.
+/// A replicated log of entries, as the controller sees it. Owned by the quorum's loop: all methods
+/// and callbacks run there.
 ///
-/// Once [#start] was called, the listener hears in this order: the snapshot if there is one, the
-/// entries behind it that are known to be committed, then who leads, then whatever gets committed.
-/// A follower may hear who leads while it is still far behind. A node that is told that it leads
-/// has heard every entry committed under earlier leaders, so what it decides from then on is
-/// decided on the newest state.
+/// After [#start], the listener receives, in order: the snapshot if there is one, the later entries
+/// that are known to be committed, the leader, and then each newly committed entry. A follower may
+/// learn the leader while it is still far behind. A node is notified of its own leadership only
+/// after it has received every entry committed under earlier leaders, so its decisions are based on
+/// the latest state.
 public interface Consensus {
 
-  /// Recovers what is stored and begins to take part. Called once, first.
+  /// Recovers the stored state and joins the quorum. Called once, before any other method.
   void start(Listener listener);
 
-  /// Proposes an entry. On the leader only; elsewhere it is refused.
+  /// Proposes an entry. Only the leader accepts proposals.
   ///
-  /// @param entry not to be changed afterwards
-  /// @param proposal hears the outcome exactly once, possibly before this call returns
+  /// @param entry must not be changed afterwards
+  /// @param proposal receives the outcome exactly once, possibly before this call returns
   void propose(ByteBuffer entry, Proposal proposal);
 
-  /// The same for an entry without which nodes could not start or fail over: on a full disk it may
-  /// use the log's reserved room.
+  /// Like [#propose], for an entry that nodes need in order to start or fail over. On a full disk
+  /// it may use the log's reserved space.
   void proposeUrgent(ByteBuffer entry, Proposal proposal);
 
-  /// Who leads, as far as this node knows.
+  /// The current leader, as far as this node knows.
   Leadership leadership();
 
   /// Where the leader listens, if that is another node.
   @Nullable Peer leader();
 
-  /// Asks how far the log is committed, for a linearizable read. On the leader only.
+  /// Gets the commit index for a linearizable read. On the leader only.
   ///
-  /// @param proposal hears `committed` once a majority has confirmed that this node still leads,
-  ///   with the index of the last entry or snapshot that its listener has heard; else `NOT_LEADER`
-  ///   or `BUSY`. Possibly before this call returns
+  /// @param proposal receives `committed` once a majority has confirmed this node's leadership,
+  /// with the index of the last entry or snapshot delivered to the listener; otherwise `NOT_LEADER`
+  /// or `BUSY`. May be called before this call returns
   void read(Proposal proposal);
 
   /// Makes an observer a voter (KIP-853). On the leader only; one change at a time.
   ///
-  /// @param done hears null once the change is committed
+  /// @param done receives null once the change is committed
   void addVoter(
       int nodeId,
       Uuid directoryId,
@@ -57,16 +57,16 @@ public interface Consensus {
 
   /// Makes a voter an observer (KIP-853). On the leader only; one change at a time.
   ///
-  /// @param done hears null once the change is committed
+  /// @param done receives null once the change is committed
   void removeVoter(int nodeId, Uuid directoryId, Consumer<@Nullable Refusal> done);
 
-  /// Hands the lead over if this node has it and another voter can take it, and stands for election
-  /// no more. It goes on voting and following.
+  /// Transfers leadership if this node is the leader and another voter can take over, and stops
+  /// being a candidate. The node keeps voting and replicating.
   ///
   /// @param done runs within a second, possibly before this call returns
   void resign(Runnable done);
 
-  /// Whether this start's disk turned out to be an older copy.
+  /// Whether the disk was found to be an older copy at this startup.
   boolean wasOutdated();
 
   /// The quorum as this node sees it.
@@ -75,16 +75,16 @@ public interface Consensus {
   /// One line for each configured bootstrap server that can't be in this node's cluster.
   List<String> bootstrapFaults();
 
-  /// Who takes part.
+  /// The current voters.
   Membership membership();
 
-  /// Whose data this is. Known once the listener heard something.
+  /// The identity of this node's data. Available after the listener's first callback.
   Identity identity();
 
-  /// Stops: proposals under way end, later ones are refused, then `closed` runs.
+  /// Stops: pending proposals fail, later ones are rejected, and then `closed` runs.
   void close(Runnable closed);
 
-  /// Who leads in a term.
+  /// The leader of a term.
   ///
   /// @param term grows with every change of leader
   /// @param leaderId the leader's node id, or [#NOBODY]
@@ -98,7 +98,7 @@ public interface Consensus {
     }
   }
 
-  /// The node ids that vote, in order.
+  /// The node ids of the voters, in ascending order.
   record Membership(List<Integer> voters) {
     public Membership {
       voters = List.copyOf(voters);
@@ -107,61 +107,59 @@ public interface Consensus {
 
   /// One committed entry.
   ///
-  /// @param index the place in the sequence; grows, with gaps where consensus itself wrote
-  ///   something
+  /// @param index the position in the log; increasing, with gaps for Raft's internal entries
   /// @param term the term of the leader that proposed it
   /// @param bytes read-only
   record Entry(long index, long term, ByteBuffer bytes) {}
 
-  /// A state, cut into pieces of bytes. An immutable value: it may be written out later.
+  /// An immutable snapshot of the state, split into byte pieces. It may be serialized later.
   interface Snapshot {
-    /// The pieces, made one after the other as they are asked for.
+    /// The pieces, encoded lazily in order.
     Iterable<ByteBuffer> pieces();
   }
 
-  /// Why an entry was not committed. All but [#UNCERTAIN] come before the call that proposed it
-  /// returns, and of all but that nothing happened.
+  /// The reason why an entry was not committed. All except [#UNCERTAIN] are reported before the
+  /// proposing call returns, and guarantee that nothing was appended.
   enum Rejection {
     /// This node does not lead, or is handing the lead over.
     NOT_LEADER,
-    /// Too many bytes wait already; trying again later helps.
+    /// Too many bytes are pending; retry later.
     BUSY,
-    /// The disk is full, and what is left of the log's room is kept for starts and elections.
+    /// The disk is full, and the log's remaining space is reserved for startups and elections.
     FULL,
-    /// The entry is larger than one may be.
+    /// The entry exceeds the size limit.
     TOO_LARGE,
-    /// The node fell out of its role or failed meanwhile. The entry may turn up as committed later.
+    /// The node lost leadership or failed meanwhile. The entry may still be committed later.
     UNCERTAIN
   }
 
-  /// What becomes of a proposal.
+  /// Receives the outcome of a proposal.
   interface Proposal {
-    /// The entry is committed. The listener has heard it just before.
+    /// The entry is committed, and has just been delivered to the listener.
     void committed(long index);
 
     /// The entry was refused.
     void refused(Rejection refusal);
   }
 
-  /// Who follows the sequence.
+  /// The state machine that consumes the committed entries.
   interface Listener {
-    /// The state is to be what these pieces say, whatever it was: the snapshot of all entries up to
-    /// `index`.
+    /// Replaces the state with a snapshot of all entries up to `index`.
     void restored(long index, List<ByteBuffer> pieces);
 
-    /// One more entry is committed. The listener hears nothing else until it has run `applied`,
-    /// which it may do later: votes, heartbeats and writes go on meanwhile.
+    /// Delivers a committed entry. The listener gets no other callback until it has run `applied`,
+    /// which it may do later; votes, heartbeats and writes continue meanwhile.
     void committed(Entry entry, Runnable applied);
 
-    /// Somebody leads now, or nobody does.
+    /// Reports a new leader, or that there is none.
     void leadership(Leadership leadership);
 
     /// The state after the last entry that [#committed] was called with.
     Snapshot snapshot();
 
-    /// This node can no longer take part: its store failed or can't be trusted. It must stop and be
-    /// started anew, for what was written last is unknown (a failed sync is never believed again).
-    /// Called once at most; all proposals have been refused.
+    /// Reports that this node's store has failed or cannot be trusted. The node must be restarted,
+    /// because the outcome of the last write is unknown (a failed sync is never retried). Called at
+    /// most once, after all proposals have been rejected.
     void failed(NodeFailure reason);
   }
 }

@@ -3,8 +3,8 @@ package barnabas.quorum;
 import barnabas.wire.MalformedMessageException;
 import java.io.IOException;
 
-/// What is stored contradicts itself or is not what this node wrote, so that starting from it could
-/// lose or invent metadata. The message is one line for the operator.
+/// Thrown when the stored metadata is inconsistent or was not written by this node, so that
+/// starting from it could lose or fabricate metadata. The message is one line for the operator.
 public final class DamagedException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -12,7 +12,7 @@ public final class DamagedException extends IOException {
     super(message);
   }
 
-  /// For bytes that make no sense although their checksum holds.
+  /// For bytes that cannot be decoded although their checksum matches.
   DamagedException(String path, MalformedMessageException cause) {
     super("%s: %s, which this release can't read".formatted(path, cause.getMessage()), cause);
   }

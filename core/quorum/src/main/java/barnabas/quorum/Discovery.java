@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// How a node finds the quorum, and whether it may vote.
+/// The settings that determine how a node finds the quorum, and whether it may vote.
 ///
 /// @param voters `controller.quorum.voters` or `initial.controllers`: the nodes that form a new
-///   cluster
+/// cluster
 /// @param bootstrap `controller.quorum.bootstrap.servers`: where to ask for the leader
-/// @param mayVote whether `process.roles` has `controller`
+/// @param mayVote whether `process.roles` includes `controller`
 /// @param autoJoin `controller.quorum.auto.join.enable`
 /// @param joinsOnly `initial.controllers=none`: the node never forms a cluster
 public record Discovery(
@@ -40,7 +40,7 @@ public record Discovery(
     return List.copyOf(ids);
   }
 
-  /// Whether it names no node but that one, which then forms a cluster without asking anybody.
+  /// Whether the settings name no other node, so that this one forms a cluster by itself.
   boolean isAlone(Voter self) {
     return mayVote
         && !joinsOnly

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs [Raft] on the quorum's loop, which owns it: at the end of each turn that had inputs, it
-/// carries out the effects. So all entries of a turn share a write and a message, and the listener
-/// may propose while it is being told something.
+/// Runs [Raft] on the quorum's loop, which owns it, and executes the effects at the end of each
+/// loop iteration that had inputs. All entries of an iteration therefore share one write and one
+/// message, and the listener may propose from within a callback.
 final class Driver {
   private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
   private static final long SNAPSHOT_PAUSE_MS = 1;
@@ -49,11 +49,11 @@ final class Driver {
   private boolean flushDue;
   private boolean stopped;
 
-  /// What a driver needs besides disk and listener.
+  /// The driver's callbacks to the node.
   interface Owner {
     void send(NodeKey to, RaftMessage message);
 
-    /// The effects of a turn are carried out.
+    /// Called after the effects of a loop iteration have been executed.
     void flushed();
 
     void failed(IOException cause);
@@ -77,13 +77,13 @@ final class Driver {
     flushLater();
   }
 
-  /// The core, for an input.
+  /// The state machine, for giving it an input. Schedules a flush of its effects.
   Raft input() {
     flushLater();
     return raft;
   }
 
-  /// The core, for questions.
+  /// The state machine, for queries.
   Raft raft() {
     return raft;
   }
@@ -100,7 +100,7 @@ final class Driver {
     return !flushDue && (stopped || (!applying && deferred.isEmpty()));
   }
 
-  /// Whether this is the only voter and has lost something, which nobody can give back.
+  /// Whether this node is the only voter and has lost data that no other node can restore.
   boolean isBeyondRepair() {
     return raft.ballot().outdated()
         && store.state().counts().isOlderCopy()
@@ -145,14 +145,14 @@ final class Driver {
     return leads() && raft.takesProposals();
   }
 
-  /// Carries out nothing more, and ends what is under way.
+  /// Stops executing effects, and fails the pending proposals.
   void stop() {
     stopped = true;
     told = new Leadership(told.term(), Leadership.NOBODY);
     proposals.lose();
   }
 
-  /// The core may be ahead of what the listener was told, and has decided upon.
+  /// Raft may be ahead of the leadership that the listener has seen and based its decisions on.
   private boolean leads() {
     return told.leads(self.nodeId()) && raft.leads() && raft.ballot().term() == told.term();
   }
@@ -179,7 +179,7 @@ final class Driver {
     if (stopped) {
       return;
     }
-    // Behind the effects, of which a snapshot from the leader ends this node's own.
+    // After the effects, because a snapshot from the leader cancels this node's own.
     if (!applying && stream.stepSnapshot((pieces, index) -> input().compact(index, pieces))) {
       loop.after(SNAPSHOT_PAUSE_MS, this::flushLater);
     }
@@ -233,13 +233,13 @@ final class Driver {
     NodeKey leader = announce.leader();
     if (leader == null && told.leads(self.nodeId())) {
       LOG.info(
-          "node {} gives up the lead of term {}: {}",
+          "node {} steps down as leader of term {}: {}",
           self.nodeId(),
           told.term(),
           announce.reason());
     } else if (leader == null) {
       LOG.info(
-          "node {} no longer takes node {} for the leader of term {}: {}",
+          "node {} no longer follows node {}, the leader of term {}: {}",
           self.nodeId(),
           told.leaderId(),
           told.term(),
@@ -252,17 +252,17 @@ final class Driver {
 
   private static DamagedException olderCopyOfOnlyVoter() {
     return new DamagedException(
-        ("its metadata is an older copy, in which this node is the only voter, and other nodes have"
-                + " seen a newer one; put that one back. If there are other voters by now, remove the"
-                + " folder '%s' here. To go on without what is lost, remove that folder on all other"
-                + " nodes and restore the copy once more")
+        ("its metadata is an older copy in which this node is the only voter, and other"
+            + " nodes have seen a newer one; restore the newer one. If the cluster now has other"
+            + " voters, remove the folder '%s' here. To accept the data loss, remove that folder"
+            + " on all other nodes and restore the older copy again")
             .formatted(StoredFiles.FOLDER));
   }
 
   private static DamagedException contradicted(long index) {
     return new DamagedException(
-        ("the leader lacks entry %d of the metadata, which was committed: a majority of the voters"
-                + " has lost data. To follow it all the same, remove the folder '%s' and start again")
+        ("the leader lacks committed metadata entry %d: a majority of the voters has lost"
+            + " data. To follow this leader anyway, remove the folder '%s' and restart")
             .formatted(index, StoredFiles.FOLDER));
   }
 }

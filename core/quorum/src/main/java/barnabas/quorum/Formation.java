@@ -12,24 +12,25 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Decides which cluster a node without metadata belongs to, by what the nodes that it has dialled
-/// say of themselves.
+/// Decides which cluster a node without metadata belongs to, based on the greetings of the nodes it
+/// has dialled.
 ///
-/// If any of them belongs to a cluster, the node joins that. A new cluster is formed only by the
-/// configured voter with the lowest id, and only while all others say that their disks are empty. A
-/// majority would not do: two of three that have lost their disks would begin anew.
+/// If any of them belongs to a cluster, the node joins it. A new cluster is formed only by the
+/// configured voter with the lowest id, and only when all other voters report empty disks. A
+/// majority would not be enough: two of three voters that had lost their disks would form a second
+/// cluster.
 ///
-/// @param clusterId the one that the node is configured for or has stored; else empty
-/// @param blank whether its own disk has never been part of a cluster
+/// @param clusterId the configured or stored cluster id; otherwise empty
+/// @param blank whether this node's disk has never been part of a cluster
 record Formation(Discovery discovery, Voter self, String clusterId, boolean blank) {
 
-  /// What the node is to do.
+  /// The node's next action.
   sealed interface Step {}
 
-  /// @param clusterId empty if one is to be drawn
+  /// @param clusterId empty if a new one is to be generated
   record Join(String clusterId, VoterSet founders, String reason) implements Step {}
 
-  /// @param what goes on from "waits for"
+  /// @param what completes the log message "node N waits for"
   record Wait(String what) implements Step {}
 
   record Refuse(String reason) implements Step {}
@@ -59,7 +60,7 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
         : form(answers);
   }
 
-  /// A standalone node that has lost its disk must find the cluster that has grown from it.
+  /// A standalone node that has lost its disk must rejoin the cluster that was expanded from it.
   private Step formStandalone(
       Map<Network.Address, Introduction> answers,
       List<Channels.Missing> missing,
@@ -71,9 +72,10 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
       }
       if (!its.isEmpty() && !its.equals(discovery.voterIds())) {
         return new Refuse(
-            ("node %d is the only first voter by its settings, but the node at %s has the first"
-                    + " voters %s. Give initial.controllers=standalone (--standalone) to one node"
-                    + " only, and none (--no-initial-controllers) to the others")
+            ("node %d is configured as the only initial voter, but the node at %s has the"
+                + " initial voters %s. Set initial.controllers=standalone (--standalone) on one"
+                + " node only, and initial.controllers=none (--no-initial-controllers) on the"
+                + " others")
                 .formatted(self.nodeId(), answer.getKey(), its));
       }
     }
@@ -96,7 +98,7 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
     int id = member.key().nodeId();
     if (id == self.nodeId()) {
       return new Refuse(
-          "node.id %d is that of the controller at %s".formatted(id, member.sender().address()));
+          "node.id %d is already used by the controller at %s".formatted(id, member.sender().address()));
     }
     return clusterId.isEmpty() || clusterId.equals(its)
         ? new Join(its, member.founders(), "node " + id + " belongs to it")
@@ -127,7 +129,7 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
     if (!allHaveAnswered(awaited)) {
       return new Wait(
           String.join(" and ", awaited)
-              + ": a new cluster forms once every voter has answered that its disk is empty");
+              + ": a new cluster forms once every voter has reported an empty disk");
     }
     if (clusterIds.size() > 1) {
       return new Wait("the voters to be given the same cluster id; they have " + clusterIds);
@@ -138,15 +140,15 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
     return new Join(
         clusterIds.isEmpty() ? "" : clusterIds.first(),
         new VoterSet(0, List.copyOf(founders.values())),
-        "it is new, since all voters " + founders.keySet() + " have empty disks");
+        "it is a new cluster, because all voters " + founders.keySet() + " have empty disks");
   }
 
   private static boolean allHaveAnswered(List<String> awaited) {
     return awaited.isEmpty();
   }
 
-  /// Kafka's controllers learn the first voters when their storage is formatted. Here they need a
-  /// setting, which is spelled out once all ids are known.
+  /// Kafka's controllers learn the initial voters when their storage is formatted. Here they need a
+  /// setting, which the message spells out with the ids known so far.
   private String advice(Map<Network.Address, Introduction> answers) {
     if (!discovery.mayVote()) {
       return "";
@@ -164,8 +166,8 @@ record Formation(Discovery discovery, Voter self, String clusterId, boolean blan
         voters.add((its == null ? "ID" : String.valueOf(its.key().nodeId())) + "@" + address);
       }
     }
-    return ": controller.quorum.bootstrap.servers only finds one that exists. To form a new one,"
-        + " start its controllers with controller.quorum.voters="
+    return ": controller.quorum.bootstrap.servers only finds an existing cluster. To form a new"
+        + " one, start its controllers with controller.quorum.voters="
         + String.join(",", voters)
         + ", or give that list as initial.controllers";
   }

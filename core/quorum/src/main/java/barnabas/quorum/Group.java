@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The unit in which records are written and synced: all of it is there, or none of it counts.
+/// A set of metadata log records that is written and synced atomically.
 ///
 /// A group is written only after the one before it was synced. A valid group therefore proves that
 /// everything before it was once durable, which tells a torn tail from damage.
@@ -15,7 +15,7 @@ import java.util.List;
 /// 0   magic       int32   "BMG2"
 /// 4   size        int32   bytes of the group, this header included
 /// 8   checksum    int32   CRC-32C of salt, position in the file and all bytes from 12 on
-/// 12  count       int32   records; 0 in the group that a start writes and in one that seals the file
+/// 12  count       int32   records; 0 in a startup group and in one that seals the file
 /// 16  records             each: size int32, bytes
 /// ```
 record Group(List<ByteBuffer> records, int size) {
@@ -23,7 +23,7 @@ record Group(List<ByteBuffer> records, int size) {
   static final int HEADER_BYTES = 16;
   private static final int RECORD_HEADER_BYTES = 4;
 
-  /// The bytes of a group that is going to lie at `position` of the file with that salt.
+  /// Encodes a group for `position` in the file with the given salt.
   static ByteBuffer encode(long salt, long position, List<ByteBuffer> records) {
     int size = HEADER_BYTES;
     for (ByteBuffer each : records) {

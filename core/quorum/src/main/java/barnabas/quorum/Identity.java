@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Whose data a log directory holds: a small text file at its root, written at the first start and
-/// checked at every later one, so that a node never takes another's disk for its own.
+/// The cluster, node and directory id of a log directory: a small text file at its root, written at
+/// the first startup and checked at every later one, so that a node never uses another node's disk.
 ///
 /// ```
 /// version=1
@@ -23,41 +23,41 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The checksum is CRC-32C of the lines above it.
 ///
-/// @param clusterId any text of one line, as Kafka has it; drawn ones are 22 characters of base64
-/// @param directoryId differs for every log directory that ever was
+/// @param clusterId any single line, as in Kafka; generated ids are 22 characters of base64
+/// @param directoryId unique to each log directory
 public record Identity(String clusterId, int nodeId, Uuid directoryId) {
 
   /// The name of the file.
   public static final String FILE = "barnabas.identity";
 
-  /// The file of the same purpose in a log directory of Apache Kafka's.
+  /// The equivalent file in an Apache Kafka log directory.
   public static final String KAFKA_FILE = "meta.properties";
 
   private static final int FILE_BYTES_MAX = 4096;
   private static final CheckedLines LINES =
       new CheckedLines(FILE, "cluster.id", "node.id", "directory.id");
 
-  /// Who expects to own the directory.
+  /// The expected owner of the directory.
   ///
-  /// @param clusterId null when any cluster will do
+  /// @param clusterId null to accept any cluster
   public record Wanted(@Nullable String clusterId, int nodeId) {
     public Wanted {
       if (clusterId != null && !legalClusterId(clusterId)) {
-        throw new IllegalArgumentException("cluster id '" + clusterId + "'");
+        throw new IllegalArgumentException("invalid cluster id '" + clusterId + "'");
       }
     }
   }
 
-  /// What a directory without identity will be called.
+  /// The ids to assign to a directory that has no identity yet.
   public record Fresh(String clusterId, Uuid directoryId) {
-    /// Draws both.
+    /// Generates both ids randomly.
     public static Fresh draw(Randomness randomness) {
       return new Fresh(drawId(randomness).toString(), drawId(randomness));
     }
   }
 
-  /// Draws an id that Kafka's own tools take: none of its reserved ones, and not beginning with
-  /// `-`, which a command line would take for an option.
+  /// Generates an id that Kafka's tools accept: not a reserved one, and not starting with `-`,
+  /// which a command line would parse as an option.
   public static Uuid drawId(Randomness randomness) {
     while (true) {
       Uuid id = Uuid.random(randomness.nextLong(), randomness.nextLong());
@@ -67,22 +67,23 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
     }
   }
 
-  /// Whether a cluster may be called so.
+  /// Whether a string is a valid cluster id.
   public static boolean legalClusterId(String clusterId) {
     return clusterId.matches("\\P{Cntrl}{1,200}") && clusterId.strip().equals(clusterId);
   }
 
-  /// Reads and checks the identity of a directory, or gives null if it has none yet. In a disk's
-  /// task.
+  /// Reads and checks the identity of a directory; returns null if it has none yet. For use inside
+  /// a disk task.
   ///
-  /// @throws DamagedException when the directory is somebody else's, or the file is damaged
+  /// @throws DamagedException if the directory belongs to another node or cluster, or the file is
+  /// corrupt
   public static @Nullable Identity read(Folder folder, Wanted wanted) throws IOException {
     if (!folder.exists(FILE)) {
       if (folder.exists(KAFKA_FILE)) {
         throw new DamagedException(
             "this log directory belongs to Apache Kafka ("
                 + KAFKA_FILE
-                + " is there); choose another one");
+                + " exists); choose another one");
       }
       return null;
     }
@@ -112,7 +113,7 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
     }
   }
 
-  /// Reads the identity of a directory, or gives it one. In a disk's task.
+  /// Reads the identity of a directory, or assigns it one. For use inside a disk task.
   public static Identity claim(Folder folder, Wanted wanted, Fresh fresh) throws IOException {
     Identity found = read(folder, wanted);
     if (found != null) {
@@ -150,7 +151,7 @@ public record Identity(String clusterId, int nodeId, Uuid directoryId) {
     return new Identity(values.get(0), Integer.parseInt(values.get(1)), Uuid.parse(values.get(2)));
   }
 
-  /// Refuses a file of a version that this release doesn't know.
+  /// Throws if the file has an unsupported version.
   static void checkVersion(Folder folder) throws IOException {
     if (folder.exists(FILE)) {
       LINES.read(readText(folder));

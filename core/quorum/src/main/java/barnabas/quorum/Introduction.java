@@ -8,7 +8,7 @@ import barnabas.quorum.raft.VoterSet;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 
-/// What a node has said of itself: a [Greeting], with its voters decoded.
+/// A peer's self-description: its [Greeting], with the voters decoded.
 record Introduction(Greeting greeting, Voter sender, VoterSet founders, VoterSet voters) {
 
   /// @throws MalformedMessageException if no correct node could have sent it
@@ -22,7 +22,7 @@ record Introduction(Greeting greeting, Voter sender, VoterSet founders, VoterSet
             ? named || greeting.clusterId().isEmpty()
             : named && founders.areFounders();
     if (!possible || sender.nodeId() != nodeId || sender.seat() != Voter.Seat.VOTING) {
-      throw new MalformedMessageException("a greeting that contradicts itself");
+      throw new MalformedMessageException("inconsistent greeting");
     }
     return new Introduction(
         greeting, sender, founders, codec.readVoterSet(new Reader(greeting.voters())));
@@ -40,8 +40,8 @@ record Introduction(Greeting greeting, Voter sender, VoterSet founders, VoterSet
     return !founders.isEmpty();
   }
 
-  /// Whether its cluster was formed by these very disks. The cluster id does not say so: one that
-  /// is configured outlives the loss of all metadata.
+  /// Whether the peer's cluster was formed by exactly these disks. The cluster id cannot show that,
+  /// because a configured id survives the loss of all metadata.
   boolean stemsFrom(VoterSet origin) {
     return founders.voting().size() == origin.voting().size()
         && founders.voting().stream().allMatch(founder -> origin.votes(founder.key()));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// In which life of its node a log directory was used last: a small text file at its root. Held
-/// against what the metadata says of the node's last life, it tells a disk of an earlier day.
+/// The broker incarnation that last used a log directory: a small text file at its root. Comparing
+/// it with the last incarnation in the metadata detects a disk restored from an older copy.
 ///
 /// ```
 /// version=1
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 /// checksum=1a2b3c4d
 /// ```
 ///
-/// The checksum is CRC-32C of the lines above it. Changed in place, and less than a sector long: a
-/// full disk has room for it, and a power cut leaves the old one or the new one.
+/// The checksum is the CRC-32C of the lines above it. The file is smaller than a sector and updated
+/// in place, so an update needs no free space and is atomic on power failure.
 ///
-/// @param begun the life that began last: what it registers as
-/// @param before the life that the metadata knew then; zero once it is known to have registered
-/// @param epoch the broker epoch of the life before it
-/// @param turn counts through a life: no directory is marked with the next one before all bear this
+/// @param begun the id with which the latest incarnation registers
+/// @param before the incarnation in the metadata at that time; zero once `begun` has registered
+/// @param epoch the broker epoch of the previous incarnation
+/// @param turn a counter within an incarnation; it advances only once all directories have it
 public record LifeMark(Uuid begun, Uuid before, long epoch, long turn) {
 
   /// The name of the file.
@@ -38,22 +38,23 @@ public record LifeMark(Uuid begun, Uuid before, long epoch, long turn) {
   private static final CheckedLines LINES =
       new CheckedLines(FILE, "begun", "before", "epoch", "turn");
 
-  /// Whether the metadata that knows this life as the node's last one is of the same time.
+  /// Whether this marker is current, given the incarnation that the metadata has as the node's
+  /// last.
   public boolean follows(@Nullable Uuid life) {
     return life != null && (life.equals(begun) || life.equals(before));
   }
 
-  /// The mark once its life is known to have registered.
+  /// The marker after its incarnation has registered.
   public LifeMark registered() {
     return new LifeMark(begun, Uuid.ZERO, epoch, 0);
   }
 
-  /// The mark of the next turn.
+  /// The marker with the next turn number.
   public LifeMark next() {
     return new LifeMark(begun, before, epoch, turn + 1);
   }
 
-  /// Reads a directory's mark; null where there is none, or none that is legible. In a disk's task.
+  /// Reads a directory's marker; null if it is missing or corrupt. For use inside a disk task.
   public static @Nullable LifeMark read(Folder folder) throws IOException {
     CheckedLines.Content found = content(folder);
     if (found == null) {
@@ -82,12 +83,12 @@ public record LifeMark(Uuid begun, Uuid before, long epoch, long turn) {
     }
   }
 
-  /// Refuses a file of a version that this release doesn't know.
+  /// Throws if the file has an unsupported version.
   static void checkVersion(Folder folder) throws IOException {
     content(folder);
   }
 
-  /// Makes this the mark of a directory, durably. In a disk's task.
+  /// Durably writes this marker to a directory. For use inside a disk task.
   public void write(Folder folder) throws IOException {
     CheckedLines.Content there = content(folder);
     String text =

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A file of groups, open for appending. A value; what it names is written by the disk's tasks, one
-/// at a time.
+/// A metadata log file of [Group]s, open for appending. The record is immutable; disk tasks write
+/// the file, one at a time.
 ///
-/// Behind its groups lie zeros, its room: groups are written into it, so a full disk leaves a place
-/// for what a voter has to write before it may lead.
+/// The file ends in preallocated zeros, its *room*. Groups are written there, so even on a full
+/// disk a voter can write what it needs to become the leader.
 ///
 /// ```
 /// 0   magic       int64   "BARNMLOG"
@@ -33,7 +33,7 @@ import java.util.List;
 /// @param capacity the length of the file; from `size` on it is zeros
 record LogFile(
     DiskFile file, EntryCodec codec, long salt, long baseIndex, long size, long capacity) {
-  /// The room that a file has at least, unless the disk is full.
+  /// The minimum preallocated space of a file, unless the disk is full.
   static final int ROOM_BYTES = 256 << 10;
 
   private static final int GROWTH_BYTES = 64 << 10;
@@ -42,7 +42,7 @@ record LogFile(
   private static final int FIRST_VERSION = 2;
   private static final int VERSION = 3;
 
-  /// A file that is whole, with its room, and synced, but not under its name yet.
+  /// A complete, preallocated and synced file that still has its temporary name.
   record Prepared(String path, long salt, long baseIndex, long size, long capacity) {
     LogFile commit(Folder folder) throws IOException {
       folder.rename(path + StoredFiles.TEMPORARY, path);
@@ -51,7 +51,7 @@ record LogFile(
     }
   }
 
-  /// Makes a new file with one group, for [Prepared#commit]. Until that, it counts for nothing.
+  /// Creates a file with one group. It takes effect only with [Prepared#commit].
   static Prepared prepare(
       Folder folder, String path, long salt, long baseIndex, List<ByteBuffer> records)
       throws IOException {
@@ -71,8 +71,7 @@ record LogFile(
     return new Prepared(path, salt, baseIndex, size, capacity);
   }
 
-  /// Writes a group at the end of the groups and syncs it, with new room behind it if the disk
-  /// gives any.
+  /// Appends a group and syncs it, preallocating more space if the disk allows.
   LogFile append(List<ByteBuffer> records) throws IOException {
     ByteBuffer group = Group.encode(salt, size, records);
     long end = size + group.remaining();
@@ -84,7 +83,7 @@ record LogFile(
     return grown;
   }
 
-  /// Whether it has the version that is written.
+  /// Whether the file has the current version.
   boolean isNewest() {
     return codec.equals(EntryCodec.NEWEST);
   }
@@ -94,13 +93,13 @@ record LogFile(
     return capacity - size;
   }
 
-  /// Whether the disk has refused the room that a file should have.
+  /// Whether the disk was too full to preallocate the usual space.
   boolean isCramped() {
     return room() < ROOM_BYTES;
   }
 
-  /// Grows the file to have so much room, with zeros that are written: a hole would be no room. On
-  /// a full disk it stays as it is. The next group's sync makes it durable.
+  /// Preallocates this much space by writing zeros, since a sparse hole would reserve nothing. On a
+  /// full disk the file stays as it is. The next group's sync makes the space durable.
   LogFile withRoom(long bytes) throws IOException {
     if (room() >= bytes) {
       return this;
@@ -122,21 +121,21 @@ record LogFile(
     }
   }
 
-  /// Makes a torn tail of so many bytes room again.
+  /// Overwrites a torn tail of this length with zeros.
   void clear(long tornBytes) throws IOException {
     writeZeros(file, size, size + tornBytes);
   }
 
-  /// A file as it was found, and the valid groups in it.
+  /// A scanned file and its valid groups.
   ///
-  /// @param lastGroup the bytes of the last one; none if there is none
-  /// @param cutBytes the length of a torn tail, up to its last byte that is not 0
+  /// @param lastGroup the bytes of the last group; empty if there is none
+  /// @param cutBytes the length of a torn tail, up to its last non-zero byte
   record Scan(LogFile log, List<Group> groups, ByteBuffer lastGroup, long cutBytes) {}
 
   /// Reads a whole file and finds its end. A torn tail is left out of `size`; the caller clears it.
   ///
   /// @throws DamagedException when the header is damaged, or a group that was once durable
-  /// @throws UnknownFormatException when it is of a version that this release doesn't know
+  /// @throws UnknownFormatException if its version is unsupported
   static Scan scan(Folder folder, String path) throws IOException {
     DiskFile file = folder.open(path);
     ByteBuffer bytes = StoredFiles.readAll(file);
@@ -162,7 +161,7 @@ record LogFile(
     checkVersion(path, bytes);
   }
 
-  /// Refuses a file with a whole header of a version that this release doesn't know.
+  /// Throws if the header is intact and has an unsupported version.
   static void checkVersion(String path, ByteBuffer bytes) throws UnknownFormatException {
     if (hasHeader(bytes)) {
       UnknownFormatException.check(path, bytes.getInt(8), FIRST_VERSION, VERSION);
@@ -189,7 +188,7 @@ record LogFile(
     return position;
   }
 
-  /// Where the zeros begin with which a file ends, not before `from`.
+  /// The start of the file's trailing zeros, at least `from`.
   private static int endOfData(ByteBuffer bytes, int from) {
     byte[] zeros = new byte[1 << 10];
     int end = bytes.limit();

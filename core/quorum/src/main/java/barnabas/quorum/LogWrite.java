@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The disk task for one [Effect.Store]: a group at the end of the log file, or a snapshot with a
-/// new file behind it.
+/// The disk task for one [Effect.Store]: appends a group to the log file, or writes a snapshot and
+/// starts a new log file.
 ///
-/// @param changes records that are written in any case
-/// @param lastIndex the last entry that the file has
-/// @param keptBytes room that proposed entries must leave
-/// @param replacement takes the place of `entries` if the disk has room for it
+/// @param changes records that are always written
+/// @param lastIndex the last entry in the file
+/// @param keptBytes reserved space that proposed entries must not use
+/// @param replacement written instead of `entries` if the disk has space for it
 record LogWrite(
     LogFile log,
     List<ByteBuffer> changes,
@@ -29,7 +29,7 @@ record LogWrite(
     @Nullable Replacement replacement)
     implements Disk.Task<LogWrite.Result> {
 
-  /// A snapshot, and what the file behind it begins with.
+  /// A snapshot, and the initial content of the log file that follows it.
   record Replacement(
       LogSnapshot snapshot, List<ByteBuffer> head, List<LogEntry> entries, long salt) {}
 
@@ -65,7 +65,7 @@ record LogWrite(
     return new Result(file, newLastIndex, new Stored(false, fits, file.isCramped()));
   }
 
-  /// Raft's own entries are small, and may take the last of the room.
+  /// Raft's internal entries are small, and may use the last of the reserved space.
   private long neededBytes() {
     long bytes = keptBytes;
     boolean proposed = false;
@@ -76,9 +76,9 @@ record LogWrite(
     return proposed ? bytes : 0;
   }
 
-  /// A crash between any two steps leaves the old pair or the new one whole, or the new snapshot
-  /// with the old log, which a start completes. Both files are written before either gets its name,
-  /// so a full disk only means that the old pair goes on; then this gives null.
+  /// A crash between any two steps leaves the old pair of files, the new pair, or the new snapshot
+  /// with the old log, which recovery completes. Both files are written before either is renamed,
+  /// so on a full disk the old pair stays in use and this returns null.
   private @Nullable Result replace(Folder folder, Replacement by) throws IOException {
     long index = by.snapshot().index();
     List<ByteBuffer> records = new ArrayList<>(by.head());

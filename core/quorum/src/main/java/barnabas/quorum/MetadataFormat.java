@@ -5,14 +5,14 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Which versions the files have that tell of the cluster and of whose a log directory is;
-/// docs/format/versions.md lists them. For use inside a disk task.
+/// Checks the format versions of the metadata and identity files (see docs/format/versions.md). For
+/// use inside a disk task.
 public final class MetadataFormat {
 
   private MetadataFormat() {}
 
-  /// Refuses a directory that holds a file of a version which this release doesn't know. Changes
-  /// nothing, and leaves damage to those who read the files.
+  /// Throws if the directory has a file of an unsupported version. Changes nothing, and leaves the
+  /// detection of corruption to the readers.
   public static void check(Folder folder) throws IOException {
     Identity.checkVersion(folder);
     LifeMark.checkVersion(folder);

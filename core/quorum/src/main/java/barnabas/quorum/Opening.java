@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The disk task with which a start begins: reads the metadata, checks it and makes it whole.
+/// The first disk task of a startup: reads, validates and recovers the metadata.
 ///
-/// An empty directory gets its id at once, in the log, so that it keeps it through any crash while
-/// a cluster forms. Its [Identity] follows when the cluster is known.
+/// An empty directory gets its id immediately, in the log, so that the id survives a crash during
+/// cluster formation. Its [Identity] file is written once the cluster is known.
 ///
-/// @param self this node with its listener, and with the directory id that an empty directory gets
-/// @param freshClusterId for a cluster that it forms alone, if none is wanted
+/// @param self this node, with its listener and the directory id to assign to an empty directory
+/// @param freshClusterId the id of a cluster that it forms alone, if none is configured
 /// @param alone whether it knows of no other node
-/// @param salt for a new log file, should one be needed
+/// @param salt for a new log file, if one is needed
 record Opening(Identity.Wanted wanted, Voter self, String freshClusterId, boolean alone, long salt)
     implements Disk.Task<Opening.Opened> {
 
@@ -68,7 +68,8 @@ record Opening(Identity.Wanted wanted, Voter self, String freshClusterId, boolea
     }
   }
 
-  /// The first records that a log lacks: who writes it and, if that node is alone, its founder.
+  /// The initial records that a log lacks: its writer and, for a standalone node, the initial
+  /// voter.
   private List<ByteBuffer> missing(VoterState state, NodeKey key, Records form) {
     List<ByteBuffer> records = new ArrayList<>();
     if (state.self() == null) {
@@ -84,7 +85,7 @@ record Opening(Identity.Wanted wanted, Voter self, String freshClusterId, boolea
   private static void requireOwn(NodeKey writer, NodeKey self) throws DamagedException {
     if (!writer.equals(self)) {
       throw new DamagedException(
-          "the metadata in this log directory is that of voter %s, not of %s"
+          "the metadata in this log directory belongs to voter %s, not to %s"
               .formatted(writer, self));
     }
   }

@@ -10,10 +10,9 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The entries and reads that a leader has begun and that have no outcome yet, in their order.
-/// Owned by a [Driver].
+/// The leader's pending proposals and reads, in order. Owned by a [Driver].
 final class Proposals {
-  /// Entries that may wait, and reads.
+  /// The limit on pending entries, and on pending reads.
   private static final int PENDING_MAX = 10_000;
 
   private final QuorumSettings settings;
@@ -25,7 +24,7 @@ final class Proposals {
     this.settings = settings;
   }
 
-  /// Why an entry of so many bytes may not be proposed now; null if it may.
+  /// Why an entry of this size cannot be proposed now; null if it can.
   @Nullable Rejection rejection(int sizeBytes) {
     if (sizeBytes > settings.entryBytesMax()) {
       return Rejection.TOO_LARGE;
@@ -35,7 +34,7 @@ final class Proposals {
     return busy ? Rejection.BUSY : null;
   }
 
-  /// What the log needs for all that is under way and an entry of so many bytes.
+  /// The log space needed for all pending entries plus one of this size.
   long loggedBytes(int sizeBytes) {
     return pendingBytes + sizeBytes + (entries.size() + 1L) * LogEntry.OVERHEAD_BYTES;
   }
@@ -71,7 +70,7 @@ final class Proposals {
     }
   }
 
-  /// Ends all of them, since the node leads no more.
+  /// Fails all pending proposals and reads, because the node is no longer the leader.
   void lose() {
     pendingBytes = 0;
     while (!entries.isEmpty()) {

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Consensus by Raft, from a node's start to its stop. Owned by the quorum's loop, which it never
-/// blocks.
+/// The Raft implementation of [Consensus], from a node's startup to its shutdown. Owned by the
+/// quorum's loop, which it never blocks.
 ///
-/// A start reads the disk ([Opening]), finds or forms a cluster if the disk knows of none
+/// Startup reads the disk ([Opening]), finds or forms a cluster if the disk belongs to none
 /// ([Formation]), and then runs Raft ([Driver]).
 public final class Quorum implements Consensus {
   private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);
@@ -68,11 +68,11 @@ public final class Quorum implements Consensus {
     ENDED
   }
 
-  /// Begins nothing yet; [#start] does.
+  /// Creates the quorum without starting it; see [#start].
   ///
-  /// @param links those of the quorum's loop
+  /// @param links the links of the quorum's loop
   /// @param disk the first log directory
-  /// @param wanted whose data is expected there
+  /// @param wanted the expected owner of that directory
   public Quorum(
       Links links,
       Disk disk,
@@ -90,7 +90,7 @@ public final class Quorum implements Consensus {
     this.self = new Voter(new NodeKey(wanted.nodeId(), Uuid.ZERO));
   }
 
-  /// Says where this node's controller listener is reached. Before [#start], if it has one.
+  /// Sets the address of this node's controller listener, if it has one. Call before [#start].
   public void advertise(String listenerName, Network.Address address) {
     if (phase == Phase.NEW && discovery.mayVote()) {
       self = self.at(listenerName, address);
@@ -101,7 +101,7 @@ public final class Quorum implements Consensus {
   @Override
   public void start(Listener heard) {
     if (phase != Phase.NEW) {
-      throw new IllegalStateException("started twice");
+      throw new IllegalStateException("the quorum was already started");
     }
     listener = heard;
     phase = Phase.RUNNING;
@@ -213,8 +213,8 @@ public final class Quorum implements Consensus {
     return store != null && store.state().counts().isOlderCopy();
   }
 
-  /// Says that the node has registered with what it may have lost. Until then, [#wasOutdated] holds
-  /// for later starts too.
+  /// Notes that the node has registered and reported its possible data loss. Until then,
+  /// [#wasOutdated] stays true across restarts.
   public void registered() {
     if (store != null && driver != null) {
       store.state().counts().markReported();
@@ -236,7 +236,7 @@ public final class Quorum implements Consensus {
         afterClose = closed;
         loop.atTurnEnd(this::sealIfIdle);
       }
-      case CLOSING -> throw new IllegalStateException("closed twice");
+      case CLOSING -> throw new IllegalStateException("the quorum is already closing");
     }
   }
 
@@ -244,7 +244,7 @@ public final class Quorum implements Consensus {
     RaftLogRecovery recovery = found.recovery();
     if (recovery.cutBytes() > 0) {
       LOG.info(
-          "cut {} bytes of an unfinished write off the metadata log of {}",
+          "truncated {} bytes of an incomplete write from the metadata log of {}",
           recovery.cutBytes(),
           disk.path());
     }
@@ -284,10 +284,11 @@ public final class Quorum implements Consensus {
         LOG.warn(
             "{}",
             ownCluster(
-                "its settings name other controllers. It goes on, and those with empty disks can join it"));
+                "its settings name other controllers. It keeps running, and controllers"
+                    + " with empty disks can join it"));
       }
     }
-    // Nobody could send commands to a leader without a listener.
+    // Other nodes could not send commands to a leader that has no listener.
     if (resigned || !discovery.mayVote() || (self.address() == null && !onlyVoter)) {
       raft.resign();
     }
@@ -298,7 +299,7 @@ public final class Quorum implements Consensus {
     }
   }
 
-  /// Words for a node that has run on its own, and now has the settings of one among several.
+  /// The message for a formerly standalone node whose settings now name other nodes.
   private String ownCluster(String conflict) {
     return "%s holds cluster %s, whose only voter is this node, but %s. To join another cluster instead, give this node empty log directories"
         .formatted(disk.path(), identity().clusterId(), conflict);
@@ -358,7 +359,7 @@ public final class Quorum implements Consensus {
     }
   }
 
-  /// Takes nothing more from others, and waits until what it has is written.
+  /// Closes the transport, and seals the log once all pending writes are done.
   private void sealIfIdle() {
     if (phase != Phase.CLOSING) {
       return;
@@ -376,7 +377,7 @@ public final class Quorum implements Consensus {
     if (cause instanceof DamagedException) {
       fail("log directory %s: %s".formatted(disk.path(), cause.getMessage()));
     } else {
-      String advice = OutOfRoom.causedBy(cause) ? "; make room there and start again" : "";
+      String advice = OutOfRoom.causedBy(cause) ? "; free up space there and restart" : "";
       fail(
           "the metadata log in %s failed: %s%s".formatted(disk.path(), cause.getMessage(), advice));
     }
@@ -422,8 +423,8 @@ public final class Quorum implements Consensus {
       transport().send(to, message);
     }
 
-    /// A hand-over has ended when another node leads, for that may have needed this one's vote, or
-    /// when this one goes on for lack of a successor.
+    /// A leadership transfer ends when another node is the leader, since that may have needed this
+    /// node's vote, or when this node remains the leader for lack of a successor.
     @Override
     public void flushed() {
       Driver running = Objects.requireNonNull(driver);

@@ -1,18 +1,18 @@
 package barnabas.quorum;
 
-/// The bounds of the metadata log.
+/// The size limits of the metadata log.
 ///
 /// @param snapshotAfterBytes a log file that has grown by more than this is replaced by a snapshot
-///   and a new file
-/// @param snapshotAfterEntries the same after so many entries, however short; 10 or more
-/// @param entryBytesMax the longest entry that may be proposed
-/// @param pendingBytesMax bytes that may wait for their commit; proposals beyond are refused
+/// and a new file
+/// @param snapshotAfterEntries the same limit as an entry count; 10 or more
+/// @param entryBytesMax the largest entry that may be proposed
+/// @param pendingBytesMax the limit on uncommitted bytes; further proposals are rejected
 public record QuorumSettings(
     int snapshotAfterBytes, int snapshotAfterEntries, int entryBytesMax, int pendingBytesMax) {
 
-  /// 4 MiB of log replay within half a second of a cold start even when all its entries are small;
-  /// an entry of 8 MiB holds the creation of some 100,000 partitions. What waits is written in one
-  /// piece, so that it takes memory three times.
+  /// 4 MiB of log replays within half a second on a cold JVM, even if all entries are small. An
+  /// entry of 8 MiB can create about 100,000 partitions. Pending entries are written in one piece,
+  /// so they take three times their size in memory.
   public static final QuorumSettings DEFAULT =
       new QuorumSettings(4 << 20, 10_000, 8 << 20, 16 << 20);
 
@@ -21,7 +21,7 @@ public record QuorumSettings(
         || snapshotAfterEntries < 10
         || entryBytesMax < 1
         || pendingBytesMax < entryBytesMax) {
-      throw new IllegalArgumentException("bounds of the metadata log: " + snapshotAfterBytes);
+      throw new IllegalArgumentException("invalid metadata log limits, with snapshotAfterBytes=" + snapshotAfterBytes);
     }
   }
 }

@@ -10,22 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a voter finds back what it must not forget. Runs as one blocking step.
+/// Recovers a node's persistent Raft state from the metadata folder. Runs as one blocking step.
 ///
-/// @param snapshot the state that the entries follow, if there is one
-/// @param state what the log says; its entries begin behind the snapshot
-/// @param log open, its torn tail cleared, synced, and begun with a group of this start
-/// @param cutBytes bytes of a torn, never acknowledged group that were cleared
+/// @param snapshot the snapshot that precedes the entries, if there is one
+/// @param state the replayed log; its entries start after the snapshot
+/// @param log open and synced, with its torn tail cleared and a first group of this startup
+/// appended
+/// @param cutBytes the size of the torn, never acknowledged group that was cleared
 record RaftLogRecovery(
     @Nullable LogSnapshot snapshot, VoterState state, LogFile log, long cutBytes) {
-  /// Room without which no start is tried: a term and its first entry take a few hundred bytes.
+  /// The free space that startup requires. A term and its first entry take a few hundred bytes.
   private static final int START_BYTES = 4 << 10;
 
-  /// Reads the folder and makes all of it durable that is kept.
+  /// Reads the folder and makes everything that is kept durable.
   ///
-  /// @param salt for a new log file, should one be needed
-  /// @param first the records with which a log begins if there is none; null if there must be one
-  /// @throws DamagedException when what is there can't be trusted
+  /// @param salt for a new log file, if one is needed
+  /// @param first the initial records if there is no log; null if a log must exist
+  /// @throws DamagedException if the stored data cannot be trusted
   static RaftLogRecovery recover(Folder folder, long salt, @Nullable List<ByteBuffer> first)
       throws IOException {
     folder.makeFolders(StoredFiles.FOLDER);
@@ -47,7 +48,7 @@ record RaftLogRecovery(
     return begin(folder, snapshot, LogFile.scan(folder, StoredFiles.log(baseIndex)), salt);
   }
 
-  /// The same with more records, synced.
+  /// Appends and syncs more records, and returns the updated result.
   RaftLogRecovery append(List<ByteBuffer> records) throws IOException {
     state.replay(log.codec(), records);
     return records.isEmpty()
@@ -55,7 +56,7 @@ record RaftLogRecovery(
         : new RaftLogRecovery(snapshot, state, log.append(records), cutBytes);
   }
 
-  /// What Raft goes on with.
+  /// The state from which Raft resumes.
   Recovered recovered() {
     return new Recovered(
         state.ballot(),
@@ -87,8 +88,8 @@ record RaftLogRecovery(
     long covered = snapshot == null ? 0 : snapshot.index();
     boolean inPlace = scan.log().baseIndex() > covered;
     boolean whole = inPlace || snapshot == null || state.holds(covered, snapshot.term());
-    // A log that lacks the last entry of a leader's snapshot has another leader's behind that
-    // place.
+    // If the log lacks the last entry of a leader's snapshot, its later entries are from another
+    // leader.
     state.dropUpTo(whole ? covered : Long.MAX_VALUE);
     if (!state.entries().isEmpty() && state.entries().getFirst().index() != covered + 1) {
       throw new DamagedException(
@@ -114,8 +115,8 @@ record RaftLogRecovery(
     return new RaftLogRecovery(snapshot, state, log, scan.cutBytes());
   }
 
-  /// The file behind a snapshot that has none yet, or none of the newest version. None on a full
-  /// disk, if the file that is there says all that is needed: then that one goes on.
+  /// Prepares a log file for a snapshot that has none, or none of the current version. Returns null
+  /// on a full disk if the existing file is sufficient, which then stays in use.
   private static LogFile.@Nullable Prepared next(
       Folder folder, long baseIndex, long salt, VoterState state, boolean oldIsWhole)
       throws IOException {
@@ -130,9 +131,9 @@ record RaftLogRecovery(
     }
   }
 
-  /// Clears a torn tail, and writes the last group once more: if the last process ended because its
-  /// sync failed, the system may show bytes that it counts as written and that never will be, and
-  /// syncing them again would do nothing. Every group before it was synced before it was written.
+  /// Clears a torn tail and rewrites the last group. If the last process died because its sync
+  /// failed, the page cache may hold bytes that are marked clean but are not on disk, and another
+  /// sync would not write them. Each earlier group was synced before the next was written.
   private static void makeEndDurable(LogFile.Scan scan) throws IOException {
     LogFile log = scan.log();
     log.clear(scan.cutBytes());
@@ -149,7 +150,7 @@ record RaftLogRecovery(
     return newest;
   }
 
-  /// Removes files that are not whole.
+  /// Removes temporary files.
   static void removeTemporary(Folder folder) throws IOException {
     for (String name : folder.list(StoredFiles.FOLDER)) {
       if (name.endsWith(StoredFiles.TEMPORARY)) {
@@ -158,7 +159,7 @@ record RaftLogRecovery(
     }
   }
 
-  /// Removes logs and snapshots that a log file beginning at `baseIndex` makes needless.
+  /// Removes the logs and snapshots made obsolete by a log file that starts at `baseIndex`.
   static void removeOlder(Folder folder, long baseIndex) throws IOException {
     List<String> old = new ArrayList<>();
     for (String name : folder.list(StoredFiles.FOLDER)) {

@@ -11,9 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The records of the log file, as docs/format/metadata-log.md draws them. [VoterState] reads them.
+/// Encodes the records of the log file (see docs/format/metadata-log.md). [VoterState] decodes
+/// them.
 ///
-/// @param codec that of the file that they are going to be in
+/// @param codec the codec of the target file
 record Records(EntryCodec codec) {
   static final Records NEWEST = new Records(EntryCodec.NEWEST);
 

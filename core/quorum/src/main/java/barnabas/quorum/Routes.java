@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Over which channel each peer is reached, and the inputs for Raft that follow from that. Owned by
-/// the quorum's loop.
+/// Chooses the channel for each peer, and turns channel events into Raft inputs. Owned by the
+/// quorum's loop.
 ///
-/// Two voters have two channels, since each dials the other. They use the one that was heard last.
+/// Two voters have two channels, since each dials the other. Each node sends on the one on which it
+/// last received a message.
 final class Routes {
   private final Driver driver;
   private final Channels channels;
@@ -47,7 +48,8 @@ final class Routes {
     }
   }
 
-  /// A port that refuses means a dead process, unless the node has only moved away from there.
+  /// A refused connection means that the process is dead, unless the node has moved to another
+  /// address.
   void refused(int nodeId) {
     if (listening(nodeId) == null) {
       driver.input().died(nodeId);
@@ -59,7 +61,8 @@ final class Routes {
     driver.input().received(channel.peer().key(), message);
   }
 
-  /// The write count goes first, so whoever relies on a vote or a sync can tell if it is forgotten.
+  /// The write count is sent first, so that a peer that relies on a vote or a sync can detect its
+  /// loss.
   void send(NodeKey to, RaftMessage message) {
     Channel channel = routes.get(to);
     if (channel != null) {
@@ -68,14 +71,14 @@ final class Routes {
     }
   }
 
-  /// Tells the write count also to the peers that get no messages.
+  /// Sends the write count to all peers, including those that get no other messages.
   void tellCount() {
     for (Channel channel : List.copyOf(routes.values())) {
       channel.tell(counts.synced());
     }
   }
 
-  /// A node as it has introduced itself, if it has an address and there is a channel to it.
+  /// A node as described by its greeting, if it has an address and a channel.
   @Nullable Voter listening(int nodeId) {
     for (Channel channel : routes.values()) {
       if (channel.peerId() == nodeId && channel.peer().sender().address() != null) {
@@ -85,11 +88,11 @@ final class Routes {
     return null;
   }
 
-  /// After a power cut, the links of the node's last process still look open.
+  /// After a power failure, the links of the node's previous process still appear open.
   private void closeOtherLives(Introduction peer) {
     for (Channel other : admitted(peer.key())) {
       if (other.peer().life() != peer.life()) {
-        other.close("the node has started again");
+        other.close("the node has restarted");
         driver.input().died(other.peerId());
       }
     }

@@ -38,7 +38,7 @@ final class SnapshotFile {
 
   private SnapshotFile() {}
 
-  /// Writes a snapshot whole and synced, for [#commit]. Until that, it counts for nothing.
+  /// Writes and syncs a snapshot under a temporary name. It takes effect only with [#commit].
   static void prepare(Folder folder, LogSnapshot snapshot) throws IOException {
     List<ByteBuffer> pieces = new ArrayList<>();
     pieces.add(EntryCodec.encode(snapshot.voters()));
@@ -52,7 +52,7 @@ final class SnapshotFile {
     }
   }
 
-  /// Gives a prepared snapshot its name.
+  /// Renames a prepared snapshot to its final name.
   static void commit(Folder folder, long index) throws IOException {
     String path = StoredFiles.snapshot(index);
     folder.rename(path + StoredFiles.TEMPORARY, path);
@@ -85,8 +85,7 @@ final class SnapshotFile {
   /// Reads a snapshot.
   ///
   /// @throws DamagedException when any byte of it is not what was written
-  /// @throws UnknownFormatException when it is whole, and of a version that this release doesn't
-  ///   know
+  /// @throws UnknownFormatException if it is intact but has an unsupported version
   static LogSnapshot read(Folder folder, String path) throws IOException {
     DiskFile file = folder.open(path);
     ByteBuffer bytes = StoredFiles.readAll(file);
@@ -128,7 +127,7 @@ final class SnapshotFile {
     }
   }
 
-  /// Refuses a snapshot of a version that this release doesn't know.
+  /// Throws if the snapshot has an unsupported version.
   static void checkVersion(Folder folder, String path) throws IOException {
     DiskFile file = folder.open(path);
     try {
@@ -147,7 +146,7 @@ final class SnapshotFile {
     }
   }
 
-  /// Whether its end fits its header: then it is a snapshot, whatever its version is.
+  /// Whether the trailer matches the header, which identifies a snapshot of any version.
   private static boolean isWhole(ByteBuffer bytes, long index) {
     int end = bytes.limit() - END_BYTES;
     return bytes.getInt(end) == END

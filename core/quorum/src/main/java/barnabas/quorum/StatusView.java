@@ -7,9 +7,9 @@ import barnabas.quorum.raft.Voter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Describes what a node's Raft knows as a [QuorumStatus].
+/// Builds a [QuorumStatus] from a node's Raft state.
 ///
-/// @param nowMs the wall clock, by which ticks become times
+/// @param nowMs the wall-clock time, used to convert ticks to timestamps
 record StatusView(Raft raft, long nowMs) {
   private static final long UNKNOWN = -1;
 

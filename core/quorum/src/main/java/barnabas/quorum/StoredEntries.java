@@ -8,17 +8,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads what a log directory holds of the cluster's metadata, for those who only look: changes
-/// nothing, and needs no voter. The last entries may never have been committed. For use inside a
-/// disk task.
+/// Read-only access to the cluster metadata in a log directory, without a running voter. The last
+/// entries may be uncommitted. For use inside a disk task.
 public final class StoredEntries {
 
   private StoredEntries() {}
 
-  /// The snapshot's pieces, then the entries that were proposed behind it; nothing where the
-  /// directory holds no metadata.
+  /// The snapshot's pieces, followed by the entries proposed after it; empty if the directory has
+  /// no metadata.
   ///
-  /// @throws IOException also if it is damaged
+  /// @throws IOException also if the metadata is corrupt
   public static List<ByteBuffer> read(Folder folder) throws IOException {
     List<ByteBuffer> found = new ArrayList<>();
     if (!folder.exists(StoredFiles.FOLDER)) {

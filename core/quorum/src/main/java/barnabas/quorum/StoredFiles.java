@@ -4,7 +4,7 @@ import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Names and whole reads of the files in the metadata folder.
+/// File names in the metadata folder, and reading of whole files.
 final class StoredFiles {
   /// The folder, relative to the log directory.
   static final String FOLDER = "metadata";
@@ -12,7 +12,7 @@ final class StoredFiles {
   static final String LOG = ".log";
   static final String SNAPSHOT = ".snapshot";
 
-  /// What the name of a file that is not whole yet ends in.
+  /// The suffix of a file that is still being written.
   static final String TEMPORARY = ".tmp";
 
   private static final int INDEX_DIGITS = 20;
@@ -49,7 +49,7 @@ final class StoredFiles {
   static ByteBuffer readAll(DiskFile file, int sizeMax) throws IOException {
     long size = file.size();
     if (size > sizeMax) {
-      throw new DamagedException("%s: %d bytes are too many".formatted(file.path(), size));
+      throw new DamagedException("%s: the file is too large (%d bytes)".formatted(file.path(), size));
     }
     ByteBuffer bytes = ByteBuffer.allocate((int) size);
     while (bytes.hasRemaining()) {

@@ -21,22 +21,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node among others: whom it dials, how it greets, and whom it lets talk to Raft. Owned by the
-/// quorum's loop. A node without a controller listener that knows of no other has none.
+/// The quorum's network layer: dials peers, exchanges greetings, and decides which peers may talk
+/// to Raft. Owned by the quorum's loop. A node that has no controller listener and knows no other
+/// node has no transport.
 ///
-/// Links may open at any time. They are greeted once the disk is read, and admitted once both ends
-/// belong to the same cluster.
+/// Links may open at any time. Greetings are sent once the disk has been read, and a link is
+/// admitted once both ends belong to the same cluster.
 final class Transport implements Channel.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
 
-  /// So long a start waits for silent voters, any of which may know that its disk is an older copy.
+  /// How long startup waits for unresponsive voters, any of which may know that this node's disk is
+  /// an older copy.
   private static final int WITNESS_TICKS = 3;
 
-  /// So long a standalone node with an empty disk retries unreachable bootstrap servers. The JDK
+  /// How long a standalone node with an empty disk retries unreachable bootstrap servers. The JDK
   /// caches a failed DNS lookup for 10 s.
   private static final int STANDALONE_TICKS = 15_000 / Raft.TICK_MS;
 
-  /// Between two looks at the addresses, and two writes of nothing but peers' write counts.
+  /// The interval for rechecking addresses, and for writes that contain only peers' write counts.
   private static final int CHORE_TICKS = 10;
 
   private final Links links;
@@ -53,9 +55,9 @@ final class Transport implements Channel.Listener {
   private boolean admitting;
   private long ticks;
 
-  /// What a transport needs from the node.
+  /// The transport's callbacks to the node.
   interface Owner {
-    /// Stores that the node belongs to a cluster, and then calls [Transport#run].
+    /// Persists the node's cluster membership, and then calls [Transport#run].
     void join(Formation.Join cluster);
 
     void refuse(String reason);
@@ -64,7 +66,7 @@ final class Transport implements Channel.Listener {
     void needsTicks();
   }
 
-  /// @param life differs at each start
+  /// @param life the id of this process, different at each startup
   Transport(Links links, Discovery discovery, long life, Owner owner) {
     this.links = links;
     this.discovery = discovery;
@@ -75,15 +77,15 @@ final class Transport implements Channel.Listener {
     links.serve(Service.QUORUM, () -> channels);
   }
 
-  /// The disk is read, and belongs to no cluster yet.
+  /// Starts looking for a cluster, after the disk was found to belong to none.
   ///
-  /// @param clusterId the one that is wanted; empty if any will do
+  /// @param clusterId the expected cluster id; empty to accept any
   void seek(Voter self, String clusterId, WriteAheadLog store) {
     local = new Local(self, clusterId, store);
     changed();
   }
 
-  /// The node belongs to a cluster.
+  /// Starts serving Raft, once the node belongs to a cluster.
   void run(Voter self, String clusterId, WriteAheadLog store, Driver driver) {
     local = new Local(self, clusterId, store);
     running = new Running(driver, new Routes(driver, channels, store.state().counts()));
@@ -96,7 +98,7 @@ final class Transport implements Channel.Listener {
     Objects.requireNonNull(running).routes.send(to, message);
   }
 
-  /// Where a node is reached: at an address that is known to work, if there is one.
+  /// A node's address, preferring one that is known to work.
   @Nullable Peer peer(int nodeId) {
     if (local == null) {
       return null;
@@ -174,7 +176,7 @@ final class Transport implements Channel.Listener {
     try {
       Objects.requireNonNull(running).routes.received(channel, message);
     } catch (MalformedMessageException e) {
-      LOG.warn("the link with node {} is closed: {}", channel.peerId(), e.getMessage());
+      LOG.warn("closing the link to node {}: {}", channel.peerId(), e.getMessage());
       channel.close(e.toString());
     }
   }
@@ -216,7 +218,7 @@ final class Transport implements Channel.Listener {
     review();
   }
 
-  /// Does what the greetings so far allow.
+  /// Admits channels or advances cluster formation, based on the greetings so far.
   private void review() {
     if (local != null && running != null) {
       admit(running);
@@ -254,7 +256,8 @@ final class Transport implements Channel.Listener {
           && seen.life() != life
           && state().counts().revealsLoss(seen.writeCount())) {
         LOG.warn(
-            "the metadata of node {} is an older copy, for node {} has seen a later state of that disk; it is part of no majority until it has caught up",
+            "the metadata of node {} is an older copy: node {} has seen a later state of"
+                + " that disk. It counts towards no majority until it has caught up",
             self.nodeId(),
             witness.key().nodeId());
         driver.input().outdated();
@@ -285,10 +288,11 @@ final class Transport implements Channel.Listener {
 
   private void refuseSecondCluster(Introduction peer) {
     owner.refuse(
-        ("node %1$d has formed a second cluster on an empty disk: node %2$d belongs to the first, in which"
-                + " node %1$d is a voter. Records that were written here since are in no other node. Copy"
-                + " them from a start without controller.quorum.bootstrap.servers and on other ports; then"
-                + " empty the log directories and start with initial.controllers=none")
+        ("node %1$d has formed a second cluster on an empty disk: node %2$d belongs to the"
+            + " original cluster, in which node %1$d is a voter. Records written here since then"
+            + " exist on no other node. To copy them, start this node on other ports and without"
+            + " controller.quorum.bootstrap.servers; then empty the log directories and start"
+            + " with initial.controllers=none")
             .formatted(local().self.nodeId(), peer.key().nodeId()));
   }
 
@@ -319,7 +323,7 @@ final class Transport implements Channel.Listener {
   private void warnOfStranger(Introduction peer) {
     int ownId = local().self.nodeId();
     if (peer.key().nodeId() == ownId && peer.life() != life) {
-      LOG.error("another process has node.id {} too, and is ignored", ownId);
+      LOG.error("ignoring another process that also has node.id {}", ownId);
     } else if (isInOtherCluster(peer)) {
       LOG.error(
           "node {} ignores node {}: their clusters were formed separately, so their metadata differs. Empty the log directories of the node that is to join the other",
@@ -328,8 +332,9 @@ final class Transport implements Channel.Listener {
     }
   }
 
-  /// What is configured, and the voters that this node or one that it has dialled knows of. A
-  /// configured voter is sought elsewhere only once its configured address has failed for a while.
+  /// The configured peers, plus the voters known to this node or to a node it has dialled. Other
+  /// addresses of a configured voter are tried only after its configured address has failed for a
+  /// while.
   private List<Peer> contacts() {
     Voter self = local().self;
     Map<Network.Address, Introduction> answers = channels.answers();

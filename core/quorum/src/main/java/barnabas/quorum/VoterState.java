@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the [Records] of a log file say. Owned by the disk task that reads the file, then by the
-/// [WriteAheadLog], which keeps all but the entries up to date.
+/// The state replayed from the [Records] of a log file. Owned by the disk task that reads the file,
+/// then by the [WriteAheadLog], which keeps everything but the entries up to date.
 final class VoterState {
   private final List<LogEntry> entries = new ArrayList<>();
   private final WriteCounts counts = new WriteCounts();
@@ -39,7 +39,7 @@ final class VoterState {
     return ballot;
   }
 
-  /// Who writes here. Earlier releases began a file without saying so.
+  /// The node that writes this log. Earlier releases did not record it at the start of a file.
   @Nullable Voter self() {
     return self;
   }
@@ -62,14 +62,15 @@ final class VoterState {
     entries.removeIf(entry -> entry.index() <= index);
   }
 
-  /// Whether it has this very entry, and so all of that leader's before it.
+  /// Whether the log contains exactly this entry, and therefore all of that leader's earlier
+  /// entries.
   boolean holds(long index, long term) {
     return entries.stream().anyMatch(entry -> entry.index() == index && entry.term() == term);
   }
 
-  /// Takes the ballot of the next write, and gives the records for what has changed.
+  /// Adopts the ballot of the next write, and returns the records for the changes.
   ///
-  /// @param withEntries whether that write is to change the log too
+  /// @param withEntries whether that write also changes the log
   List<ByteBuffer> advance(Records form, Ballot next, boolean withEntries) {
     List<ByteBuffer> records = new ArrayList<>();
     boolean newBallot = !next.equals(ballot);
@@ -85,7 +86,7 @@ final class VoterState {
     return records;
   }
 
-  /// The records that make all of this of nothing, in the newest form.
+  /// The records that rebuild this state from scratch, in the current encoding.
   List<ByteBuffer> records() {
     Records form = Records.NEWEST;
     List<ByteBuffer> records = new ArrayList<>();
@@ -104,10 +105,10 @@ final class VoterState {
     return records;
   }
 
-  /// Applies what records say.
+  /// Applies records.
   ///
-  /// @param codec that of the file that they are in
-  /// @throws MalformedMessageException if this release doesn't know one
+  /// @param codec the codec of their file
+  /// @throws MalformedMessageException if a record type is unknown
   void replay(EntryCodec codec, List<ByteBuffer> records) {
     for (ByteBuffer record : records) {
       Reader in = new Reader(record.duplicate());
@@ -140,7 +141,7 @@ final class VoterState {
       }
       case Records.SEEN ->
           counts.recover(new WriteCounts.Seen(codec.readVoter(in).key(), in.int64(), in.int64()));
-      default -> throw new MalformedMessageException("a record of kind " + kind);
+      default -> throw new MalformedMessageException("unknown record type " + kind);
     }
   }
 

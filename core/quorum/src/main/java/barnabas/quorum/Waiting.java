@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Says in the log what a node waits for: after a second, when that changes, and twice a minute.
-/// Owned by the quorum's loop.
+/// Logs what a node is waiting for: after one second, whenever the reason changes, and every 30
+/// seconds. Owned by the quorum's loop.
 final class Waiting {
   private static final Logger LOG = LoggerFactory.getLogger(Waiting.class);
   private static final int LOOK_TICKS = 1_000 / Raft.TICK_MS;
@@ -42,7 +42,7 @@ final class Waiting {
     ticks = 0;
   }
 
-  /// What keeps a node of a cluster from having a leader.
+  /// Describes why a cluster member has no leader.
   static String forLeader(Raft raft) {
     List<NodeKey> linked = raft.peers().stream().map(Voter::key).toList();
     StringBuilder words = new StringBuilder("a majority of the voters ");
@@ -57,7 +57,7 @@ final class Waiting {
       }
     }
     return raft.ballot().outdated()
-        ? words + "; its own disk is outdated, and counts only if all voters are there"
+        ? words + "; its own disk is outdated, and counts only when all voters are up"
         : words.toString();
   }
 }

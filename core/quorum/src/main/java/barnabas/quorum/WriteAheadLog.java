@@ -16,22 +16,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Raft's store: a log file and a snapshot in the metadata folder. Owned by the quorum's loop,
-/// which never waits for it. One task is under way at a time, and none after one has failed.
+/// Raft's persistent store: a log file and a snapshot in the metadata folder. Owned by the quorum's
+/// loop, which never blocks on it. One disk task runs at a time, and none after a failure.
 ///
-/// A full disk is no failure: groups go into the file's room, what finds none waits, and [#admits]
-/// keeps proposals from what elections and starts need.
+/// A full disk is not a failure: groups are written to the file's preallocated space, entries that
+/// do not fit wait, and [#admits] keeps proposals out of the space that elections and startups
+/// need.
 final class WriteAheadLog {
   /// Shared with nothing else, so that no vote waits for a partition's sync.
   static final int LANE = Integer.MIN_VALUE + 16;
 
-  /// Room that proposals leave.
+  /// Preallocated space that ordinary proposals must not use.
   private static final int KEPT_BYTES = LogFile.ROOM_BYTES / 2;
 
-  /// Room that urgent proposals leave.
+  /// Preallocated space that urgent proposals must not use.
   private static final int KEPT_BY_URGENT_BYTES = 16 << 10;
 
-  /// Room that entries leave which are in the log already, as a leader's are.
+  /// Preallocated space that not even entries already in the in-memory log, such as those from a
+  /// leader, may use.
   private static final int KEPT_LAST_BYTES = 12 << 10;
 
   private static final long SNAPSHOT_AGAIN_NANOS = 900_000_000;
@@ -49,7 +51,7 @@ final class WriteAheadLog {
   private boolean busy;
   private boolean full;
 
-  /// @param failed hears of a task that has failed, in place of whoever waits for it
+  /// @param failed is called instead of a task's own callback if the task fails
   WriteAheadLog(
       Loop loop,
       Disk disk,
@@ -75,13 +77,14 @@ final class WriteAheadLog {
     return busy;
   }
 
-  /// Whether peers' write counts wait for a write. They get none of a full disk's room.
+  /// Whether peers' write counts are waiting to be stored. They never use the reserve of a full
+  /// disk.
   boolean hasUnwrittenCounts() {
     return !full && !log.isCramped() && state.counts().hasUnwritten();
   }
 
-  /// Whether so many bytes more will find room. If the file has to grow for them this is a
-  /// forecast, which the write checks.
+  /// Whether this many more bytes will fit. If the file has to grow, this is an estimate that the
+  /// write verifies.
   boolean admits(long bytes, boolean urgent) {
     int kept = urgent ? KEPT_BY_URGENT_BYTES : KEPT_BYTES;
     long lacking = bytes + kept - log.room();
@@ -96,7 +99,8 @@ final class WriteAheadLog {
     return true;
   }
 
-  /// Makes the directory part of a cluster. Until the founders are synced it has promised nothing.
+  /// Durably makes the directory part of a cluster. The node is not bound until the initial voters
+  /// are synced.
   void join(Identity identity, VoterSet founders, Runnable joined) {
     LogFile before = log;
     List<ByteBuffer> records = List.of(new Records(log.codec()).founders(founders));
@@ -116,7 +120,7 @@ final class WriteAheadLog {
   }
 
   void store(Effect.Store write, Consumer<Stored> done) {
-    // Attempts that keep failing on a full disk must not use up its room by being counted.
+    // Retries that keep failing on a full disk are not counted, or they would use up the reserve.
     boolean counted = !full && (!write.entries().isEmpty() || write.snapshot() != null);
     List<ByteBuffer> changes = state.advance(new Records(log.codec()), write.ballot(), counted);
     long writeCount = changes.isEmpty() ? state.counts().synced() : state.counts().own();
@@ -135,7 +139,7 @@ final class WriteAheadLog {
         });
   }
 
-  /// Writes a last group, so that damage to the one before can't be taken for a torn tail, and
+  /// Writes a last group, so that damage to the one before can't be mistaken for a torn tail, and
   /// closes the file.
   void seal(Runnable sealed) {
     LogFile last = log;
@@ -173,11 +177,11 @@ final class WriteAheadLog {
     full = stored.full() || !stored.entries() || (write.snapshot() != null && !stored.snapshot());
     if (full && !wasFull) {
       LOG.warn(
-          "{} is full: the metadata log has {} bytes of reserved room left",
+          "{} is full: the metadata log has {} bytes of reserved space left",
           disk.path(),
           log.room());
     } else if (wasFull && !full) {
-      LOG.info("{} has room for the metadata log again", disk.path());
+      LOG.info("{} has free space for the metadata log again", disk.path());
     }
   }
 

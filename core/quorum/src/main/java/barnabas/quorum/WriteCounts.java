@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Reveals a disk that was put back from an older copy. Owned by its [VoterState].
+/// Detects a disk that was restored from an older copy. Owned by its [VoterState].
 ///
-/// A node counts its writes, and tells its peers the count once it is synced. They remember it. If
-/// one of them has heard more from an earlier process than this one found at its start, the disk
-/// has gone back in time.
+/// A node counts its writes and sends each synced count to its peers, which remember it. If a peer
+/// has received a higher count from an earlier process than this process found at startup, the disk
+/// has been rolled back.
 final class WriteCounts {
-  /// So many disks are remembered. The one that was heard of longest ago goes first.
+  /// The limit on remembered disks. The least recently updated one is evicted first.
   private static final int SEEN_MAX = 4096;
 
-  /// Takes the count past what any other peer may remember, so that one loss is noticed only once.
+  /// Raises the count above anything that another peer may remember, so that a loss is detected
+  /// only once.
   private static final long LEAP = 1L << 32;
 
   private final Map<NodeKey, Seen> seen = new LinkedHashMap<>();
@@ -27,9 +28,9 @@ final class WriteCounts {
   private boolean olderCopy;
   private boolean reported;
 
-  /// The highest count that was heard of a peer's disk.
+  /// The highest write count received for a peer's disk.
   ///
-  /// @param life the process that told it
+  /// @param life the id of the process that sent it
   record Seen(NodeKey key, long life, long writeCount) {}
 
   void recover(long writeCount, boolean outdated, boolean wasOlderCopy) {
@@ -61,7 +62,7 @@ final class WriteCounts {
     return counts;
   }
 
-  /// The count that peers may be told.
+  /// The count that may be sent to peers.
   long synced() {
     return synced;
   }
@@ -74,19 +75,19 @@ final class WriteCounts {
     return olderCopy;
   }
 
-  /// The controller knows what the node may have lost.
+  /// Notes that the controller has been informed of the possible data loss.
   void markReported() {
     reported = true;
   }
 
-  /// Whether the next start has to know too that the disk is an older copy.
+  /// Whether the older-copy flag must be persisted for the next startup.
   boolean staysOlderCopy(boolean outdated) {
     return olderCopy && (outdated || !reported);
   }
 
-  /// Takes what a peer has heard from an earlier process on this disk.
+  /// Checks the count that a peer received from an earlier process on this disk.
   ///
-  /// @return whether that reveals a loss which was not known
+  /// @return whether it reveals a previously unknown loss
   boolean revealsLoss(long remembered) {
     if (remembered <= atStart) {
       return false;

@@ -1,12 +1,12 @@
 /// Consensus on the cluster's metadata, behind one narrow interface.
 ///
-/// [Consensus] is what the controller sees: propose an entry, hear the committed ones in order,
-/// know who leads. [Quorum] carries it out with the state machine in `barnabas.quorum.raft`, which
-/// [Driver] connects to a disk ([WriteAheadLog]) and to other nodes ([Transport]).
+/// Start with [Consensus], the controller's view: propose an entry, receive the committed entries
+/// in order, and learn the leader. [Quorum] implements it with the state machine in
+/// `barnabas.quorum.raft`, which [Driver] connects to the disk ([WriteAheadLog]) and to other nodes
+/// ([Transport]).
 ///
-/// Owner: the quorum's loop. What entries mean is none of this room's business: they are bytes
-/// here.
+/// Everything is owned by the quorum's loop. Entries are opaque bytes to this module.
 ///
-/// The bytes on disk are drawn in `docs/format/metadata-log.md`; ADR 5 explains the design.
+/// `docs/format/metadata-log.md` describes the files, and ADR 5 explains the design.
 @org.jspecify.annotations.NullMarked
 package barnabas.quorum;

@@ -227,7 +227,7 @@ class FormationTest {
 
     assertThat(all.stream().flatMap(each -> each.failures.stream()))
         .hasSizeGreaterThanOrEqualTo(2)
-        .allMatch(reason -> reason.contains("to one node only"));
+        .allMatch(reason -> reason.contains("on one node only"));
     assertThat(all).noneMatch(each -> cluster.medium(each.id).exists(Identity.FILE));
   }
 

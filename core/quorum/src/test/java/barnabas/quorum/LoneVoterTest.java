@@ -228,7 +228,7 @@ class LoneVoterTest {
     assertThat(started(SMALL).failures)
         .singleElement()
         .asString()
-        .contains("the metadata log in " + Follower.DISK, "No space left", "make room");
+        .contains("the metadata log in " + Follower.DISK, "No space left", "free up space");
     node.medium(Follower.DISK).capacity(SimMedium.ROOMY_BYTES);
     assertThat(restarted(SMALL).state).isEqualTo(follower.state);
   }

@@ -3,18 +3,18 @@ package barnabas.quorum.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What [Raft] wants done. Effects are carried out in their order, and none waits for another: a
-/// message that depends on a sync comes only after [Raft#stored].
+/// An action that [Raft] asks its driver to perform. Effects are executed in order, without waiting
+/// for each other: a message that depends on a sync is emitted only after [Raft#stored].
 public sealed interface Effect {
 
-  /// Send a message, or lose it.
+  /// Send a message, best effort.
   record Send(NodeKey to, RaftMessage message) implements Effect {}
 
-  /// Write and sync, then call [Raft#stored]. No other one comes until then.
+  /// Write and sync, then call [Raft#stored]. No further store is emitted until then.
   ///
-  /// @param entries they replace what is stored from the first one's index on
-  /// @param snapshot if there is one, it replaces the whole log, together with `behindSnapshot`;
-  ///   `entries` are then needed only if there is no room for that
+  /// @param entries replace the stored entries from the first one's index on
+  /// @param snapshot if present, replaces the whole log together with `behindSnapshot`; `entries`
+  /// are then needed only if the disk is too full for the snapshot
   record Store(
       Ballot ballot,
       List<LogEntry> entries,
@@ -28,13 +28,13 @@ public sealed interface Effect {
   /// Apply the next committed entry. It need not be on this node's own disk yet.
   record Apply(LogEntry entry) implements Effect {}
 
-  /// Tell who leads, or that nobody does. A node is named to itself only once it has applied all
-  /// that was committed before its term.
+  /// Announce the leader, or that there is none. A node is announced to itself only once it has
+  /// applied all entries committed before its term.
   record Announce(int term, @Nullable NodeKey leader, String reason) implements Effect {}
 
-  /// Answer the reads for which [Raft#read] gave this round.
+  /// Complete the reads for which [Raft#read] returned this round.
   record Confirm(long round) implements Effect {}
 
-  /// Stop for good: the leader contradicts a committed entry, so a majority has lost data.
+  /// Stop permanently: the leader contradicts a committed entry, so a majority has lost data.
   record Halt(long index) implements Effect {}
 }

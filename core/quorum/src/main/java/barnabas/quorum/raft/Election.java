@@ -6,30 +6,31 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Asks for votes and gives them (sections 5.2 and 5.4.1). Owned by its [Raft].
+/// Requests and grants votes (sections 5.2 and 5.4.1). Owned by its [Raft].
 ///
-/// A node first asks for pre-votes, which change nothing, so one that can't win disturbs nobody.
-/// When a leader dies, all ask at the same moment. Votes are not split even so: each waits for the
-/// answers of all that it can reach, and gives way to a rival with a better log or, if the logs are
-/// the same, a lower node id.
+/// A node first requests pre-votes, which change no state, so a node that cannot win does not
+/// disrupt the cluster. When a leader dies, all voters start at the same moment. To avoid a split
+/// vote, each waits for the responses of all reachable voters, and yields to a rival with a more
+/// up-to-date log or, if the logs are equal, a lower node id.
 final class Election {
-  /// So often a node gives way until there is a leader: the rival may be unable to reach a quorum.
+  /// How often a node yields before a leader is elected. Limited, because the rival may be unable
+  /// to reach a quorum.
   private static final int YIELDS_MAX = 2;
 
   private final RaftState state;
   private final Randomness randomness;
   private @Nullable Tally preVotes;
 
-  /// Kept during later rounds of pre-votes, so that an election ends however slow the disks are.
+  /// Kept during later pre-vote rounds, so that an election completes however slow the disks are.
   private @Nullable Tally votes;
 
   /// The leader, or the candidate that this node has voted for.
   private @Nullable NodeKey favourite;
 
-  /// The favourite that was given up. Nobody waits for it or gives way to it.
+  /// The previous favourite, which timed out. This node neither waits for it nor yields to it.
   private @Nullable NodeKey givenUp;
 
-  /// The candidate that hears of this node's vote once it is synced.
+  /// The candidate to which this node's vote is sent once it is synced.
   private @Nullable NodeKey owed;
 
   private int quietTicks;
@@ -41,7 +42,7 @@ final class Election {
     this.randomness = randomness;
   }
 
-  /// Counts a tick; true if the time has come for [#canvass].
+  /// Counts a tick, and returns true if [#canvass] is due.
   boolean tick() {
     boolean waitsForOwnDisk = (votes != null || owed != null) && state.voteIsUnsynced();
     if (!waitsForOwnDisk) {
@@ -50,7 +51,7 @@ final class Election {
     return quietTicks >= (state.mayLead() ? timeoutTicks : Ticks.OBSERVER);
   }
 
-  /// The leader of this term was heard, or this node has become it.
+  /// Called on a message from this term's leader, or when this node becomes the leader.
   void follow(NodeKey leader) {
     votes = null;
     givenUp = null;
@@ -58,7 +59,7 @@ final class Election {
     favour(leader);
   }
 
-  /// Ends this node's own campaign and its loyalty. The timer runs on.
+  /// Ends this node's campaign and clears its favourite. The timer keeps running.
   void withdraw() {
     preVotes = null;
     votes = null;
@@ -74,7 +75,7 @@ final class Election {
     return preVotes != null;
   }
 
-  /// Gives up its favourite and, if it may stand, begins a round of pre-votes.
+  /// Drops the favourite and, if this node is eligible, starts a pre-vote round.
   void canvass() {
     givenUp = favourite == null ? givenUp : favourite;
     favourite = null;
@@ -83,7 +84,8 @@ final class Election {
     askAll();
   }
 
-  /// Stands in the term that was just entered. The others sync their votes while it syncs its own.
+  /// Becomes a candidate in the term just entered. The other voters sync their votes in parallel
+  /// with this node's.
   void stand() {
     state.voteFor(state.self);
     favour(state.self);
@@ -116,8 +118,8 @@ final class Election {
     ask(peer);
   }
 
-  /// Takes a request of this term. It does not ask whether either node is a voter: the candidate
-  /// may know of a change that this node lacks.
+  /// Handles a vote request of this term. Does not check whether either node is a voter, because
+  /// the candidate may know of a membership change that this node lacks.
   void asked(NodeKey candidate, VoteRequest request) {
     if (request.preVote()) {
       settleRivalry(candidate, request);
@@ -134,7 +136,7 @@ final class Election {
     }
   }
 
-  /// Takes an answer of this term.
+  /// Handles a vote response of this term.
   void answered(NodeKey voter, VoteAnswer answer) {
     Tally tally = answer.preVote() ? preVotes : votes;
     if (tally != null) {
@@ -155,7 +157,8 @@ final class Election {
         candidate, new VoteAnswer(state.term(), preVote, granted, state.isOutdated(), List.of()));
   }
 
-  /// The better of two asks again before it answers, so the other gives way before it can win.
+  /// The better candidate repeats its request before it responds, so the other yields before it can
+  /// win.
   private void settleRivalry(NodeKey rival, VoteRequest request) {
     if (preVotes == null) {
       return;
@@ -208,7 +211,7 @@ final class Election {
     }
   }
 
-  /// The answers to one round of requests.
+  /// The responses to one round of vote requests.
   private final class Tally {
     private final Map<NodeKey, VoteAnswer> answers = new TreeMap<>();
 
@@ -216,7 +219,7 @@ final class Election {
       return state.log.voters().isQuorum(this::hasGranted, this::isOutdated);
     }
 
-    /// Whether all voters have answered from which an answer can be expected.
+    /// Whether all voters that can be expected to respond have done so.
     boolean isComplete() {
       for (NodeKey peer : state.peers.keySet()) {
         if (state.log.voters().votes(peer) && !peer.equals(givenUp) && !answers.containsKey(peer)) {

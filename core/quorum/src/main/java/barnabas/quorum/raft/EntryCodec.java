@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The bytes of entries and voters, the same on disk and on the wire; docs/format/metadata-log.md
-/// draws them. Files of earlier releases keep their form until they are written anew.
+/// Encodes log entries and voters, identically on disk and on the wire (see
+/// docs/format/metadata-log.md). Files of earlier releases keep their encoding until they are
+/// rewritten.
 public enum EntryCodec {
-  /// What f18e3c6 wrote: a voter has neither length nor tags.
+  /// The encoding of release 0.1, in which a voter has neither length nor tags.
   FIRST,
-  /// What is written.
+  /// The current encoding.
   NEWEST;
 
   private static final byte PROPOSED = 1;
@@ -27,14 +28,14 @@ public enum EntryCodec {
   private static final int REMOVED_TAG = 1;
   private static final int VOTER_BYTES_MIN = 20;
 
-  /// An entry for a message.
+  /// Encodes an entry for a message.
   static ByteBuffer encode(LogEntry entry) {
     Writer out = new Writer();
     NEWEST.writeEntry(out, entry);
     return out.toBuffer();
   }
 
-  /// Voters for a message or a snapshot.
+  /// Encodes voters for a message or a snapshot.
   public static ByteBuffer encode(VoterSet voters) {
     Writer out = new Writer();
     NEWEST.writeVoterSet(out, voters);
@@ -69,16 +70,16 @@ public enum EntryCodec {
           case PROPOSED -> new Operation.Proposed(in.bytes(true).asReadOnlyBuffer());
           case BARRIER -> new Operation.Barrier(in.int32());
           case VOTERS -> new Operation.Voters(readVotersMadeBy(index, index, in));
-          default -> throw new MalformedMessageException("a log entry of kind " + kind);
+          default -> throw new MalformedMessageException("unknown log entry type " + kind);
         };
     return new LogEntry(index, term, operation);
   }
 
-  /// Reads voters that must stem from an entry in a range.
+  /// Reads a voter set whose entry index must be in the given range.
   VoterSet readVotersMadeBy(long firstIndex, long lastIndex, Reader in) {
     VoterSet voters = readVoterSet(in);
     if (voters.voting().isEmpty() || voters.index() < firstIndex || voters.index() > lastIndex) {
-      throw new MalformedMessageException("no voters for entry " + lastIndex);
+      throw new MalformedMessageException("invalid voter set for entry " + lastIndex);
     }
     return voters;
   }

@@ -6,21 +6,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Copies the log of one term's leader (sections 5.3 and 7), as a voter or an observer. Owned by
-/// its [Raft].
+/// The follower role: replicates the log of one term's leader (sections 5.3 and 7), as a voter or
+/// an observer. Owned by its [Raft].
 ///
-/// Every message is answered at once, with what is synced so far, and again when that has grown. So
-/// a slow disk does not look like a dead node.
+/// Every message is acknowledged immediately with the current synced index, and again when that
+/// index advances, so a slow disk is not mistaken for a dead node.
 final class Following {
   private final RaftState state;
   private final RaftLog log;
   private final NodeKey leader;
   private final List<ByteBuffer> pieces = new ArrayList<>();
 
-  /// The index of the snapshot that the pieces are of.
+  /// The index of the snapshot that the received pieces belong to.
   private long piecesIndex;
 
-  /// The log is known to be the leader's up to here.
+  /// The log is known to match the leader's up to this index.
   private long matchIndex;
 
   private long round;
@@ -84,7 +84,7 @@ final class Following {
     accept(part.lastIndex(), part.lastIndex());
   }
 
-  /// Tells the leader what has changed since the last answer.
+  /// Sends another response if the synced index or the fitness has changed.
   void flush() {
     if (told.accepted() && (told.storedIndex() != syncedIndex() || told.fit() != state.isFit())) {
       answer(true, matchIndex);
@@ -101,7 +101,8 @@ final class Following {
     }
   }
 
-  /// Entries behind the match may be an earlier leader's, so the commit stops there.
+  /// Entries after the match index may come from an earlier leader, so the commit index stops
+  /// there.
   private void accept(long index, long commitIndex) {
     matchIndex = Math.max(matchIndex, index);
     state.commitUpTo(Math.min(commitIndex, matchIndex));
@@ -165,7 +166,7 @@ final class Following {
 
   private void requirePossible(long index, int term) {
     if (index < 0 || term < 0 || term > state.term()) {
-      throw new MalformedMessageException("entry " + index + " of term " + term);
+      throw new MalformedMessageException("impossible log position: entry " + index + " of term " + term);
     }
   }
 }

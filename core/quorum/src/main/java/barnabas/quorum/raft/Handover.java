@@ -3,17 +3,17 @@ package barnabas.quorum.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the lead on when a leader stops, is removed, or can't write (dissertation, section 3.10).
-/// Owned by its [Raft], for one term.
+/// Transfers leadership when the leader stops, is removed, or cannot write (dissertation, section
+/// 3.10). Owned by its [Raft], for one term.
 ///
-/// The leader takes no further proposals, commits those that it has, and steps down in favour of a
-/// voter that has them all. Without such a voter it goes on leading, unless it was removed.
+/// The leader stops accepting proposals, commits the pending ones, and steps down in favour of a
+/// voter that has them all. Without such a voter it remains the leader, unless it was removed.
 final class Handover {
   private final RaftState state;
   private final Leading leading;
   private boolean underWay;
 
-  /// Until the attempt under way ends, or else until the next may begin.
+  /// Ticks until the current attempt times out or, between attempts, until the next may start.
   private int ticksLeft;
 
   Handover(RaftState state, Leading leading) {
@@ -29,9 +29,9 @@ final class Handover {
     ticksLeft = Math.max(0, ticksLeft - 1);
   }
 
-  /// Takes the next step.
+  /// Advances the transfer.
   ///
-  /// @return why the leader has to step down now; null if it goes on
+  /// @return why the leader must step down now; null if it remains the leader
   @Nullable String advance() {
     String reason = reason();
     NodeKey successor = reason == null ? null : successor();
@@ -46,7 +46,7 @@ final class Handover {
     }
     if (underWay && (isSettled(successor) || (leaves && ticksLeft == 0))) {
       state.send(successor, new TakeOver(state.term(), List.of()));
-      return reason + ", and hands over to node " + successor.nodeId();
+      return reason + "; transferring leadership to node " + successor.nodeId();
     }
     if (underWay && ticksLeft == 0) {
       underWay = false;
@@ -63,9 +63,9 @@ final class Handover {
       return "it is stopping";
     }
     if (state.writes.lasts(Ticks.HUNG_DISK)) {
-      return "it has a disk that hangs";
+      return "its disk is not responding";
     }
-    return state.writes.isFull() ? "it has a full disk" : null;
+    return state.writes.isFull() ? "its disk is full" : null;
   }
 
   private boolean isSettled(NodeKey successor) {
@@ -74,7 +74,7 @@ final class Handover {
         && leading.is(successor, progress -> progress.storedIndex() == lastIndex);
   }
 
-  /// Of the voters that could lead, the one that has synced most.
+  /// The eligible voter with the highest synced index.
   private @Nullable NodeKey successor() {
     NodeKey best = null;
     long bestIndex = -1;

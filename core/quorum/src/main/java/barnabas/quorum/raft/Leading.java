@@ -8,16 +8,16 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Leads for one term: appends, commits (sections 5.3 and 5.4.2) and confirms reads (section 8).
-/// Owned by its [Raft].
+/// The leader role for one term: appends and commits entries (sections 5.3 and 5.4.2) and confirms
+/// reads (section 8). Owned by its [Raft].
 ///
-/// Entries are sent while the leader syncs them itself, and its own disk counts like any other
-/// (dissertation, section 10.2.1).
+/// The leader replicates entries in parallel with its own sync, and its disk counts like any other
+/// voter's (dissertation, section 10.2.1).
 final class Leading {
   private final RaftState state;
   private final RaftLog log;
 
-  /// Of all nodes with a link, and of voters that have had one.
+  /// The progress of all connected nodes, and of voters that were connected earlier.
   private final SortedMap<NodeKey, Progress> followers = new TreeMap<>();
 
   private final long firstIndex;
@@ -39,7 +39,7 @@ final class Leading {
     recentIndex = firstIndex;
   }
 
-  /// Whether it has committed an entry of its own, and with it all of earlier terms.
+  /// Whether an entry of this term is committed, and with it all entries of earlier terms.
   boolean isReady() {
     return log.commitIndex() >= firstIndex;
   }
@@ -54,7 +54,7 @@ final class Leading {
     return progress != null && test.test(progress);
   }
 
-  /// The peer may be a new process, so what was known of it is void.
+  /// The peer may have restarted, so its progress is reset.
   void connected(NodeKey peer) {
     Progress progress = new Progress(state, peer);
     Progress earlier = followers.put(peer, progress);
@@ -82,7 +82,7 @@ final class Leading {
     recentIndex = Math.max(firstIndex, log.commitIndex());
   }
 
-  /// Whether a quorum has answered lately (dissertation, section 6.2).
+  /// Whether a quorum has responded recently (dissertation, section 6.2).
   boolean hearsQuorum() {
     return isQuorum(log.voters(), progress -> progress.silentTicks() < Ticks.QUORUM);
   }
@@ -95,10 +95,10 @@ final class Leading {
   void answered(NodeKey peer, AppendAnswer answer) {
     if (answer.round() >= round
         || Math.max(answer.index(), answer.storedIndex()) > log.lastIndex()) {
-      throw new MalformedMessageException("an answer to what was never sent");
+      throw new MalformedMessageException("response to a round or entry that was never sent");
     }
     if (answer.round() == 0) {
-      // It refuses a message that this node sent in an earlier term.
+      // A rejection of a message that this node sent in an earlier term.
       return;
     }
     Progress progress = Objects.requireNonNull(followers.get(peer));
@@ -118,7 +118,7 @@ final class Leading {
     }
     if (isReady()) {
       state.readmit(state.self);
-      state.announce(state.self, "a quorum has elected it");
+      state.announce(state.self, "elected by a quorum");
     }
     while (!readRounds.isEmpty() && isConfirmed(readRounds.first())) {
       state.emit(new Effect.Confirm(readRounds.removeFirst()));

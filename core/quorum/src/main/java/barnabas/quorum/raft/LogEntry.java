@@ -2,10 +2,10 @@ package barnabas.quorum.raft;
 
 /// One entry of the log. The first has index 1.
 public record LogEntry(long index, int term, Operation operation) {
-  /// More than what an entry and its group take in the file, besides the proposed bytes.
+  /// An upper bound on the file overhead of an entry and its group.
   public static final int OVERHEAD_BYTES = 64;
 
-  /// About what it takes in a file or a message.
+  /// The approximate size in a file or a message.
   public int sizeBytes() {
     return OVERHEAD_BYTES
         + (operation instanceof Operation.Proposed proposed ? proposed.bytes().remaining() : 0);

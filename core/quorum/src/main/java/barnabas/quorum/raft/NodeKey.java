@@ -3,11 +3,12 @@ package barnabas.quorum.raft;
 import barnabas.wire.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Who takes part: a node with the log directory that holds its vote. The same node with another
-/// disk is somebody else, for it doesn't remember what it has promised (KIP-853).
+/// The identity of a quorum member: its node id and the id of the log directory that stores its
+/// vote. The same node with a different disk is a different member, because it has lost its earlier
+/// votes (KIP-853).
 public record NodeKey(int nodeId, Uuid directoryId) implements Comparable<NodeKey> {
 
-  /// Spelled out, since a record's own would cost each start 10 ms at its first call.
+  /// Handwritten, because the first call of a record's generated method adds 10 ms to startup.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof NodeKey key && compareTo(key) == 0;

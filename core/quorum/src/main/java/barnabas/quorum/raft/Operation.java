@@ -2,18 +2,17 @@ package barnabas.quorum.raft;
 
 import java.nio.ByteBuffer;
 
-/// What a log entry holds.
+/// The payload of a log entry.
 public sealed interface Operation {
 
-  /// What somebody proposed.
+  /// Proposed application data.
   ///
-  /// @param bytes read-only; its position and limit are never moved
+  /// @param bytes read-only; its position and limit must not be changed
   record Proposed(ByteBuffer bytes) implements Operation {}
 
-  /// Nothing but the proof, once it is committed, that a quorum follows this leader. Each term
-  /// begins with one.
+  /// A no-op entry. Its commit proves that a quorum follows this leader. Each term starts with one.
   record Barrier(int leaderId) implements Operation {}
 
-  /// The voters from this entry on, whether it is committed or not.
+  /// A new voter set, effective from this entry on, even before it is committed.
   record Voters(VoterSet voters) implements Operation {}
 }

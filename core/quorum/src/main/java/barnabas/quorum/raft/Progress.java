@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader knows of one voter or observer, and what it sends there next. Owned by its [Raft].
+/// The leader's replication state for one voter or observer. Owned by its [Raft].
 ///
-/// One message with entries or pieces is under way at a time. It is answered before it is synced,
-/// so this costs a round trip, not a sync. A node that is far behind costs no more than any other.
+/// At most one message with entries or snapshot pieces is in flight. The peer responds before it
+/// syncs, so this costs a round trip, not a sync. A node that lags far behind costs no more than
+/// any other.
 public final class Progress {
   private static final int NEVER = -1;
 
@@ -21,7 +22,7 @@ public final class Progress {
   private @Nullable LogSnapshot transfer;
   private int nextPiece;
 
-  /// The last round that carried data. Answers to earlier ones say nothing of where to go on.
+  /// The last round that carried data. Responses to earlier rounds do not indicate where to resume.
   private long dataRound;
 
   private long sentRound;
@@ -33,7 +34,7 @@ public final class Progress {
   private boolean outdated;
   private boolean fit;
 
-  /// An entry that was appended after the peer had said that it is outdated; else 0.
+  /// The index of an entry appended after the peer reported that it is outdated; otherwise 0.
   private long barrierIndex;
 
   Progress(RaftState state, NodeKey peer) {
@@ -48,7 +49,7 @@ public final class Progress {
     return storedIndex;
   }
 
-  /// Whether it has answered this leader over its present link.
+  /// Whether the peer has responded to this leader over its current link.
   public boolean hasAnswered() {
     return answeredRound > 0;
   }
@@ -58,7 +59,7 @@ public final class Progress {
     return silentTicks;
   }
 
-  /// Ticks since it said that it has all that was committed; -1 if it never did.
+  /// Ticks since the peer last reported having all committed entries; -1 if it never did.
   public long behindTicks() {
     return behindTicks;
   }
@@ -96,7 +97,7 @@ public final class Progress {
     barrierIndex = index;
   }
 
-  /// A new link is no answer: one that flaps must not keep a leader in office.
+  /// A reconnect does not count as a response: a flapping link must not keep a leader in office.
   void inheritSilence(Progress earlier) {
     silentTicks = earlier.silentTicks;
   }
@@ -107,7 +108,7 @@ public final class Progress {
     behindTicks += behindTicks == NEVER ? 0 : 1;
   }
 
-  /// @param recentIndex whoever has synced so much has caught up
+  /// @param recentIndex a peer that has synced up to this index counts as caught up
   void answered(AppendAnswer answer, long recentIndex) {
     silentTicks = 0;
     storedIndex = Math.max(storedIndex, answer.storedIndex());
@@ -188,8 +189,8 @@ public final class Progress {
         List.of());
   }
 
-  /// With the barrier, the peer has all that it may once have acknowledged. And as a quorum has the
-  /// barrier, no candidate can win any more with a vote that the peer has forgotten.
+  /// Once the peer has the barrier, it has every entry that it may have acknowledged before. And
+  /// once a quorum has the barrier, no candidate can win with a vote that the peer has forgotten.
   private boolean isReadmitted() {
     return barrierIndex > 0 && Math.min(storedIndex, log.commitIndex()) >= barrierIndex;
   }

@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One node's part in Raft. Owned by whoever drives it: that one gives it any number of inputs,
-/// then carries out its [#effects].
+/// The Raft state machine of one node. Owned by its driver, which feeds it any number of inputs and
+/// then executes its [#effects].
 ///
-/// Messages may be lost, doubled and reordered. But they pass only between [#connected] and
+/// Messages may be lost, duplicated and reordered. They are delivered only between [#connected] and
 /// [#disconnected], and never from or to an earlier process of a node.
 public final class Raft {
   /// The time between two calls of [#tick].
@@ -23,7 +23,7 @@ public final class Raft {
   private @Nullable Following following;
   private @Nullable Office office;
 
-  /// @param randomness spreads the timeouts
+  /// @param randomness randomizes the timeouts
   public Raft(RaftSettings settings, Recovered recovered, Randomness randomness) {
     state = new RaftState(settings, recovered);
     election = new Election(state, randomness);
@@ -33,7 +33,7 @@ public final class Raft {
     election.canvass();
   }
 
-  /// Time has passed.
+  /// Advances time by one tick.
   public void tick() {
     state.writes.tick();
     if (office != null) {
@@ -43,13 +43,13 @@ public final class Raft {
         seekLeader("it has not heard from a majority of the voters");
       }
     } else if (election.tick()) {
-      seekLeader("the leader is silent");
+      seekLeader("the leader has timed out");
     }
   }
 
-  /// There is a link to a node now.
+  /// Reports a new link to a node.
   ///
-  /// @param peer with an address if it could be a voter
+  /// @param peer has an address if it could be a voter
   public void connected(Voter peer) {
     state.peers.put(peer.key(), peer);
     election.connected(peer.key());
@@ -58,19 +58,19 @@ public final class Raft {
     }
   }
 
-  /// There is no link to that node any more. It may well be alive.
+  /// Reports that the link to a node is closed. The node may still be alive.
   public void disconnected(NodeKey peer) {
     state.disconnect(peer);
   }
 
-  /// Another node's process is known to have ended, so no timeout needs to be waited for.
+  /// Reports that another node's process has exited, so there is no need to wait for a timeout.
   public void died(int nodeId) {
     if (nodeId != state.self.nodeId() && election.favours(nodeId)) {
       seekLeader("the process of node " + nodeId + " has ended");
     }
   }
 
-  /// A message has come.
+  /// Handles a message.
   ///
   /// @throws MalformedMessageException if no correct node could have sent it
   public void received(NodeKey from, RaftMessage message) {
@@ -90,41 +90,42 @@ public final class Raft {
       }
       case TakeOver takeOver -> {
         if (isCurrent(from, takeOver.term(), false) && election.mayStand()) {
-          stand("node " + from.nodeId() + " hands the lead over");
+          stand("node " + from.nodeId() + " is transferring leadership");
         }
       }
     }
   }
 
-  /// The last [Effect.Store] is done.
+  /// Reports that the last [Effect.Store] has completed.
   public void stored(Stored stored) {
     state.writes.done(stored);
     RaftLog log = state.log;
     if (!stored.entries() && leadsAlone() && log.storedIndex() >= log.commitIndex()) {
-      // Nobody else can commit them, and they would hold up the small changes that make room.
+      // No other node can commit these entries, and they would block the small changes that free up
+      // space.
       log.cutBehind(log.storedIndex());
-      seekLeader("its disk has no room for what was proposed");
+      seekLeader("its disk is too full for the proposed entries");
     }
   }
 
-  /// Asks for an [Effect.Store], even if it holds nothing new.
+  /// Requests an [Effect.Store], even if there is nothing new to write.
   public void storeAgain() {
     state.writes.ask();
   }
 
-  /// The disk turns out to have forgotten something; see [Ballot#outdated].
+  /// Reports that the disk has lost data; see [Ballot#outdated].
   public void outdated() {
     state.outdate();
     election.withdraw();
     seekLeader("its disk is an older copy");
   }
 
-  /// Hands the lead over if it can, and stands for election no more.
+  /// Transfers leadership if possible, and stops being a candidate in elections.
   public void resign() {
     state.resign();
   }
 
-  /// Replaces the log up to an applied entry by the state after it.
+  /// Replaces the log up to an applied entry with a snapshot of the state.
   public void compact(long index, List<ByteBuffer> pieces) {
     state.log.compact(index, pieces, !state.peers.isEmpty());
     state.writes.ask();
@@ -135,30 +136,32 @@ public final class Raft {
     office().leading.append(new Operation.Proposed(bytes.asReadOnlyBuffer()));
   }
 
-  /// Appends a change at [#lastIndex], or says why not. Only while it [#takesProposals].
+  /// Appends a voter change at [#lastIndex], or returns why it is refused. Only while it
+  /// [#takesProposals].
   public @Nullable Refusal addVoter(Voter voter) {
     return office().changes.add(voter);
   }
 
-  /// Appends a change at [#lastIndex], or says why not. Only while it [#takesProposals].
+  /// Appends a voter change at [#lastIndex], or returns why it is refused. Only while it
+  /// [#takesProposals].
   public @Nullable Refusal removeVoter(NodeKey voter) {
     return office().changes.remove(voter);
   }
 
-  /// Begins a linearizable read, and gives the round of its [Effect.Confirm]. Only while it
+  /// Starts a linearizable read, and returns the round of its [Effect.Confirm]. Only while it
   /// [#leads].
   public long read() {
     return office().leading.read();
   }
 
-  /// What follows from the inputs since the last call.
+  /// Returns the effects of the inputs since the last call.
   public List<Effect> effects() {
     if (election.hasWon()) {
       election.follow(state.self);
       Leading leading = new Leading(state);
       office = new Office(leading, new VoterChanges(state, leading), new Handover(state, leading));
     } else if (election.hasWonPreVote()) {
-      stand("it stands for election");
+      stand("it is starting an election");
     }
     election.flush();
     if (office != null) {
@@ -173,7 +176,7 @@ public final class Raft {
     return state.takeEffects();
   }
 
-  /// Whether it leads, and knows all that was committed before.
+  /// Whether this node is the leader and knows all entries committed in earlier terms.
   public boolean leads() {
     return office != null && office.leading.isReady();
   }
@@ -188,7 +191,7 @@ public final class Raft {
     return leads() && voters().isOnly(state.self);
   }
 
-  /// Whether time matters. It does not to a node on its own whose disk has room.
+  /// Whether ticks are needed. A standalone node whose disk has free space needs none.
   public boolean needsTicks() {
     return !voters().isOnly(state.self) || !state.peers.isEmpty() || state.writes.isFull();
   }
@@ -223,7 +226,7 @@ public final class Raft {
     return List.copyOf(state.peers.values());
   }
 
-  /// How far another node has come, if this one leads and knows it.
+  /// Another node's progress, if this node is the leader and knows it.
   public @Nullable Progress progress(NodeKey peer) {
     return office == null ? null : office.leading.progress(peer);
   }
@@ -270,15 +273,16 @@ public final class Raft {
     }
     election.follow(leader);
     step.accept(following);
-    state.announce(leader, "it was heard");
+    state.announce(leader, "it has contacted this node");
   }
 
-  /// Enters a message's term if that is later; false if it is an earlier one (section 5.1).
+  /// Adopts a message's term if it is later; returns false if it is earlier (section 5.1).
   ///
-  /// @param preVote whether the message is no sign of a leader or candidate in that term
+  /// @param preVote whether the message is a pre-vote, which implies no leader or candidate in that
+  /// term
   private boolean isCurrent(NodeKey from, int term, boolean preVote) {
     if (term == Integer.MAX_VALUE) {
-      throw new MalformedMessageException("a term that none can follow");
+      throw new MalformedMessageException("the term is at its maximum value");
     }
     if (term > state.term()) {
       boolean goesOn = preVote && election.isCanvassing();
@@ -316,6 +320,6 @@ public final class Raft {
     return Objects.requireNonNull(office, "not the leader");
   }
 
-  /// The parts of a leader, which last for one term.
+  /// The components of the leader role, which last for one term.
   private record Office(Leading leading, VoterChanges changes, Handover handover) {}
 }

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The log in memory: a snapshot, the entries behind it and some before it, and how much of that is
-/// committed and on the disk. Owned by its [Raft].
+/// The in-memory Raft log: a snapshot, the entries after it and some before it, and the commit and
+/// stored indexes. Owned by its [Raft].
 final class RaftLog {
   private final List<LogEntry> entries = new ArrayList<>();
 
@@ -18,7 +18,7 @@ final class RaftLog {
   private long commitIndex;
   private long storedIndex;
 
-  /// What [#storedIndex] becomes when the write under way is synced.
+  /// The value of [#storedIndex] once the current write is synced.
   private long writingIndex;
 
   RaftLog(LogSnapshot snapshot, List<LogEntry> stored) {
@@ -49,7 +49,7 @@ final class RaftLog {
     return commitIndex;
   }
 
-  /// The disk has this very log up to here.
+  /// The log on disk matches this log up to this index.
   long storedIndex() {
     return storedIndex;
   }
@@ -66,13 +66,14 @@ final class RaftLog {
     return List.copyOf(entries.subList(countUpTo(index), entries.size()));
   }
 
-  /// Whether it has a leader's entry, and so all before it (section 5.3). What is no longer in
-  /// memory was committed, in no later term than the base.
+  /// Whether the log contains a leader's entry, and therefore all before it (section 5.3). Entries
+  /// that are no longer in memory were committed, in a term no later than the base's.
   boolean holds(long index, int term) {
     return index < baseIndex ? term <= baseTerm : index <= lastIndex() && termAt(index) == term;
   }
 
-  /// Above 0 if this log is more up to date than one that ends so, below 0 if less (section 5.4.1).
+  /// Positive if this log is more up to date than one with the given last entry, negative if less
+  /// (section 5.4.1).
   int compareWith(long index, int term) {
     return term != lastTerm()
         ? Integer.compare(lastTerm(), term)
@@ -84,7 +85,7 @@ final class RaftLog {
     return voterSets.getLast();
   }
 
-  /// The voters after an entry, from the snapshot's last one on.
+  /// The voter set in effect after an entry, which must not precede the snapshot's last entry.
   VoterSet votersAt(long index) {
     int at = voterSets.size() - 1;
     while (voterSets.get(at).index() > index) {
@@ -98,8 +99,8 @@ final class RaftLog {
   }
 
   void append(LogEntry entry) {
-    require(entry.index() == lastIndex() + 1, "indexes have no gaps");
-    require(entry.term() >= lastTerm(), "terms never fall");
+    require(entry.index() == lastIndex() + 1, "entry indexes must be contiguous");
+    require(entry.term() >= lastTerm(), "terms must not decrease");
     entries.add(entry);
     if (entry.operation() instanceof Operation.Voters change) {
       voterSets.add(change.voters());
@@ -107,7 +108,7 @@ final class RaftLog {
   }
 
   void cutBehind(long index) {
-    require(index >= commitIndex, "what is committed stays");
+    require(index >= commitIndex, "committed entries must not be truncated");
     entries.subList(countUpTo(index), entries.size()).clear();
     voterSets.removeIf(voters -> voters.index() > index);
     forgetStoredBehind(index);
@@ -119,7 +120,7 @@ final class RaftLog {
 
   /// Drops all entries for a leader's snapshot.
   void replaceBy(LogSnapshot newer) {
-    require(newer.index() >= commitIndex, "what is committed stays");
+    require(newer.index() >= commitIndex, "a snapshot must not replace later committed entries");
     forgetStoredBehind(commitIndex);
     entries.clear();
     voterSets.clear();
@@ -130,12 +131,12 @@ final class RaftLog {
     commitIndex = newer.index();
   }
 
-  /// Takes a snapshot of this node's own state.
+  /// Installs a snapshot of this node's own state.
   ///
-  /// @param keepsTail whether the entries since the last snapshot stay in memory, for nodes that
-  ///   are a little behind
+  /// @param keepsTail whether the entries since the previous snapshot stay in memory, for slightly
+  /// lagging nodes
   void compact(long index, List<ByteBuffer> pieces, boolean keepsTail) {
-    require(index > snapshot.index() && index <= commitIndex, "a snapshot is new and committed");
+    require(index > snapshot.index() && index <= commitIndex, "a snapshot must be committed and newer than the previous one");
     long newBase = Math.max(snapshot.index(), keepsTail ? 0 : Math.min(index, storedIndex));
     snapshot = new LogSnapshot(index, termAt(index), votersAt(index), pieces);
     voterSets.removeIf(voters -> voters.index() < snapshot.voters().index());
@@ -152,7 +153,7 @@ final class RaftLog {
     storedIndex = writingIndex;
   }
 
-  /// What the disk has or is getting behind that entry is no longer this log.
+  /// Notes that the entries stored, or being stored, after this index no longer match this log.
   private void forgetStoredBehind(long index) {
     storedIndex = Math.min(storedIndex, index);
     writingIndex = Math.min(writingIndex, index);

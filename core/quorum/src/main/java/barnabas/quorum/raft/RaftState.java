@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a node has in every role, and the effects that it has gathered. Owned by its [Raft].
+/// The state that all Raft roles share, and the pending effects. Owned by its [Raft].
 final class RaftState {
   private static final Logger LOG = LoggerFactory.getLogger(RaftState.class);
 
@@ -18,7 +18,7 @@ final class RaftState {
   final RaftLog log;
   final Writes writes;
 
-  /// The nodes to which there is a link, as they describe themselves.
+  /// The connected nodes, as they describe themselves.
   final SortedMap<NodeKey, Voter> peers = new TreeMap<>();
 
   private final List<Effect> effects = new ArrayList<>();
@@ -53,7 +53,7 @@ final class RaftState {
     ballot = new Ballot(term(), candidate, isOutdated());
   }
 
-  /// Whether it has voted in this term, and a crash would undo that.
+  /// Whether this node has cast a vote in this term that a crash would lose.
   boolean voteIsUnsynced() {
     Ballot stored = writes.storedBallot();
     return ballot.vote() != null && (stored.term() != term() || stored.vote() == null);
@@ -67,11 +67,12 @@ final class RaftState {
     ballot = new Ballot(term(), ballot.vote(), true);
   }
 
-  /// Counts again. It may have voted in this term, so it gives no further vote in it.
+  /// Clears the outdated flag. The node may already have voted in this term, so it casts no further
+  /// vote in it.
   void readmit(NodeKey leader) {
     if (isOutdated()) {
       ballot = new Ballot(term(), leader, false);
-      LOG.info("node {} has all metadata that it may have lost, in term {}", self.nodeId(), term());
+      LOG.info("node {} has recovered all metadata that it may have lost, in term {}", self.nodeId(), term());
     }
   }
 
@@ -83,13 +84,13 @@ final class RaftState {
     return resigned;
   }
 
-  /// Whether it would make a good leader.
+  /// Whether this node is a suitable target for a leadership transfer.
   boolean isFit() {
     return !resigned && !isOutdated() && !writes.isFull() && !writes.lasts(Ticks.SLOW_DISK);
   }
 
-  /// Whether it votes, or its removal is not committed: its log may then be the only one that can
-  /// win (dissertation, section 4.2.2).
+  /// Whether this node is a voter, or its removal is uncommitted: its log may then be the only one
+  /// that can win (dissertation, section 4.2.2).
   boolean mayLead() {
     return log.voters().votes(self)
         || (!log.votersAreCommitted() && log.votersAt(log.voters().index() - 1).votes(self));
@@ -114,7 +115,7 @@ final class RaftState {
     }
   }
 
-  /// Forgets a link. What was meant for this process of the peer must not reach its next one.
+  /// Forgets a link and drops its pending messages, which must not reach the peer's next process.
   void disconnect(NodeKey peer) {
     peers.remove(peer);
     effects.removeIf(effect -> effect instanceof Effect.Send send && send.to().equals(peer));

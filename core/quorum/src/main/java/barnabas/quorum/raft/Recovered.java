@@ -2,7 +2,7 @@ package barnabas.quorum.raft;
 
 import java.util.List;
 
-/// What a node finds on its disk when it starts. All of it is synced.
+/// The Raft state read from disk at startup. All of it is synced.
 ///
-/// @param entries those behind the snapshot
+/// @param entries the entries after the snapshot
 public record Recovered(Ballot ballot, LogSnapshot snapshot, List<LogEntry> entries) {}

@@ -1,9 +1,9 @@
 package barnabas.quorum.raft;
 
-/// What became of an [Effect.Store]. Its ballot is synced in any case; a full disk may have had no
-/// room for the rest.
+/// The result of an [Effect.Store]. The ballot is always synced; the rest may not have fit on a
+/// full disk.
 ///
-/// @param snapshot whether the snapshot and the entries behind it are synced
-/// @param entries whether the entries are synced, in either way
-/// @param full whether the disk has no room for further proposals
+/// @param snapshot whether the snapshot and the entries after it are synced
+/// @param entries whether the entries are synced, with or without the snapshot
+/// @param full whether the disk is too full for further proposals
 public record Stored(boolean snapshot, boolean entries, boolean full) {}

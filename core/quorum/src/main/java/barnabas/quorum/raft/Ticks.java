@@ -1,44 +1,46 @@
 package barnabas.quorum.raft;
 
-/// Raft's times, in ticks of [Raft#TICK_MS]. A process that gets no CPU gets no ticks, and so does
-/// not take its own pause for the others' silence.
+/// Raft's intervals and timeouts, in ticks of [Raft#TICK_MS]. A stalled process receives no ticks,
+/// so it does not mistake its own pause for the silence of its peers.
 final class Ticks {
-  /// Between two heartbeats to a voter.
+  /// The heartbeat interval for voters.
   static final int HEARTBEAT = 2;
 
-  /// So long after its leader was heard or its vote was given, a node refuses pre-votes.
+  /// A node rejects pre-votes for this long after a message from its leader or after casting a
+  /// vote.
   static final int LOYALTY = 7;
 
-  /// Of silence before a voter gives its leader up, plus less than [#SPREAD].
+  /// A voter's election timeout, plus a jitter below [#SPREAD].
   static final int ELECTION = 9;
 
-  /// Between two rounds of pre-votes, plus less than [#SPREAD].
+  /// The interval between pre-vote rounds, plus a jitter below [#SPREAD].
   static final int PRE_VOTE = 2;
 
   static final int SPREAD = 4;
 
-  /// Without answers from a quorum before a leader steps down.
+  /// A leader steps down after this long without responses from a quorum.
   static final int QUORUM = 13;
 
-  /// Between two heartbeats to an observer. It needs few: a new leader calls on it at once.
+  /// The heartbeat interval for observers. It can be long, because a new leader contacts them at
+  /// once.
   static final int OBSERVER_HEARTBEAT = 10;
 
-  /// Of silence before an observer gives its leader up.
+  /// An observer's timeout for its leader.
   static final int OBSERVER = 30;
 
-  /// A node whose write takes so long is not handed the lead.
+  /// A node whose write takes this long is not chosen for a leadership transfer.
   static final int SLOW_DISK = 10;
 
-  /// A node whose write takes so long hands the lead over, and does not stand for election.
+  /// A node whose write takes this long transfers leadership, and does not become a candidate.
   static final int HUNG_DISK = 30;
 
-  /// Between two attempts to write to a full disk.
+  /// The retry interval for writes to a full disk.
   static final int FULL_DISK = 10;
 
-  /// For a successor to catch up, while proposals are refused.
+  /// How long a successor may take to catch up. Proposals are rejected meanwhile.
   static final int HANDOVER = 4;
 
-  /// Between a hand-over that failed and the next one.
+  /// The backoff after a failed leadership transfer.
   static final int HANDOVER_PAUSE = 50;
 
   private Ticks() {}

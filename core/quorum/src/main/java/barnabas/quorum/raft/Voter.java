@@ -5,11 +5,11 @@ import barnabas.world.Network;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A node that votes, did so, or could.
+/// A current, former or potential voter.
 ///
 /// @param listener the name of its controller listener; empty if it has none
-/// @param address where that listener is reached
-/// @param tags what a later release says of it besides
+/// @param address the address of that listener
+/// @param tags tagged fields written by a later release
 public record Voter(
     NodeKey key,
     String listener,
@@ -17,16 +17,16 @@ public record Voter(
     Seat seat,
     List<UnknownTag> tags) {
 
-  /// Its place in a [VoterSet].
+  /// A node's status in a [VoterSet].
   public enum Seat {
     VOTING,
-    /// The node's earlier disk has lost its vote, and the new one is about to get it.
+    /// The node's previous disk is no longer a voter, and its new disk is about to become one.
     RESERVED,
-    /// An operator took its vote away, and only an operator gives it back.
+    /// Removed by an operator; only an operator can add it again.
     REMOVED
   }
 
-  /// One without a listener.
+  /// A voter without a listener.
   public Voter(NodeKey key) {
     this(key, "", null, Seat.VOTING, List.of());
   }
@@ -35,12 +35,12 @@ public record Voter(
     return key.nodeId();
   }
 
-  /// The same with another listener.
+  /// A copy with another listener.
   public Voter at(String name, Network.@Nullable Address where) {
     return new Voter(key, name, where, seat, tags);
   }
 
-  /// The same under another key.
+  /// A copy with another key.
   public Voter as(NodeKey other) {
     return new Voter(other, listener, address, seat, tags);
   }

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Changes the voters, one at a time (dissertation, section 4.1; KIP-853). Owned by its [Raft], for
-/// one term.
+/// Changes the voter set, one voter at a time (dissertation, section 4.1; KIP-853). Owned by its
+/// [Raft], for one term.
 ///
-/// Besides what an operator asks for, it takes up changed addresses, lets configured voters in, and
-/// gives the vote of a lost disk to the node's new one. That takes two changes, the removal first:
-/// in one, the old disk and the new one could each be part of a majority.
+/// Besides an operator's requests, it updates changed addresses, adds configured voters, and
+/// replaces a voter's lost disk with the node's new one. A replacement takes two changes, the
+/// removal first: with a single change, the old and the new disk could each be part of a majority.
 final class VoterChanges {
   private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
 
@@ -29,7 +29,7 @@ final class VoterChanges {
     Voter seated = log.voters().find(voter.nodeId());
     Voter peer = state.peers.get(voter.key());
     if (seated != null && seated.seat() == Voter.Seat.VOTING) {
-      return refusal(ErrorCode.DUPLICATE_VOTER, seated.key(), "is a voter already");
+      return refusal(ErrorCode.DUPLICATE_VOTER, seated.key(), "is already a voter");
     }
     if (peer == null) {
       return refusal(ErrorCode.REQUEST_TIMED_OUT, voter.key(), "is not connected to the leader");
@@ -54,7 +54,7 @@ final class VoterChanges {
     return change(seated.at("", null).with(Voter.Seat.REMOVED), "is removed by an operator");
   }
 
-  /// Begins a change that nobody has to ask for, if one is due.
+  /// Starts an automatic voter change, if one is due.
   void tend() {
     tend(state.settings.self());
     state.peers.values().forEach(this::tend);
@@ -80,7 +80,7 @@ final class VoterChanges {
         change(node, "is in controller.quorum.voters and has caught up");
       }
     } else if (seated.seat() == Voter.Seat.RESERVED) {
-      change(node, "gets the vote of its earlier disk");
+      change(node, "replaces its previous disk as a voter");
     } else if (seated.seat() == Voter.Seat.VOTING && isAway(seated.key())) {
       change(
           node.with(Voter.Seat.RESERVED), "has a new disk, so " + seated.key() + " loses its vote");
@@ -89,20 +89,20 @@ final class VoterChanges {
 
   private @Nullable Refusal change(Voter voter, String reason) {
     if (!mayChange()) {
-      return new Refusal(ErrorCode.REQUEST_TIMED_OUT, "Another change of voters is under way.");
+      return new Refusal(ErrorCode.REQUEST_TIMED_OUT, "Another voter change is in progress.");
     }
     VoterSet next = log.voters().with(log.lastIndex() + 1, voter);
     if (!leading.isQuorum(next, Progress::isLive)) {
       return new Refusal(
           ErrorCode.REQUEST_TIMED_OUT,
-          "The voters would be " + next.nodeIds() + ", and no majority of them answers.");
+          "The voters would be " + next.nodeIds() + ", but a majority of them is not responding.");
     }
     leading.append(new Operation.Voters(next));
     LOG.info("node {} {}; the voters are now {}", voter.key(), reason, next.nodeIds());
     return null;
   }
 
-  /// Until an entry of this term is committed, a change by an earlier leader may still turn up.
+  /// Until an entry of this term is committed, an earlier leader's change may still take effect.
   private boolean mayChange() {
     return leading.isReady() && log.votersAreCommitted();
   }

@@ -9,17 +9,18 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Who votes, and what makes a quorum of them. Immutable. A node id occurs once at most.
+/// An immutable set of voters, with the rule for a quorum of them. Each node id occurs at most
+/// once.
 public final class VoterSet {
-  /// Of a node that has not joined a cluster.
+  /// The voters of a node that has not joined a cluster.
   public static final VoterSet NONE = new VoterSet(0, List.of());
 
   private final long index;
   private final List<Voter> all;
   private final List<Voter> voting;
 
-  /// @param index the entry that made it so; 0 for the founders
-  /// @param all also those whose seat has no vote
+  /// @param index the entry that established this set; 0 for the initial voters
+  /// @param all includes the reserved and removed seats
   public VoterSet(long index, List<Voter> all) {
     List<Voter> withVote = new ArrayList<>();
     for (Voter voter : all) {
@@ -55,7 +56,7 @@ public final class VoterSet {
     return all.isEmpty();
   }
 
-  /// Whether a cluster can begin with them.
+  /// Whether this is a valid initial voter set.
   public boolean areFounders() {
     return index == 0 && !voting.isEmpty();
   }
@@ -69,7 +70,7 @@ public final class VoterSet {
     return voting.size() == 1 && votes(key);
   }
 
-  /// The seat of a node, with whichever disk.
+  /// The seat of a node, regardless of its directory id.
   public @Nullable Voter find(int nodeId) {
     for (Voter voter : all) {
       if (voter.nodeId() == nodeId) {
@@ -79,7 +80,7 @@ public final class VoterSet {
     return null;
   }
 
-  /// The same with one node's seat added or replaced, by the entry at `entryIndex`.
+  /// A copy with one node's seat added or replaced by the entry at `entryIndex`.
   VoterSet with(long entryIndex, Voter changed) {
     SortedMap<Integer, Voter> byId = new TreeMap<>();
     all.forEach(voter -> byId.put(voter.nodeId(), voter));
@@ -87,8 +88,8 @@ public final class VoterSet {
     return new VoterSet(entryIndex, List.copyOf(byId.values()));
   }
 
-  /// The largest value that a quorum has reached. A quorum is a majority in which no disk is
-  /// outdated, or else all voters: then nobody is left who could know better.
+  /// The largest value that a quorum has reached. A quorum is a majority without outdated disks, or
+  /// else all voters, since no other node could then have newer data.
   ///
   /// @param value 0 or more
   long reached(ToLongFunction<NodeKey> value, Predicate<NodeKey> outdated) {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the disk up to what is in memory, one write at a time. Owned by its [Raft].
+/// Persists the in-memory Raft state, one write at a time. Owned by its [Raft].
 ///
-/// Each write holds all that the disk lacks, so nothing queues behind a slow disk, and a vote does
-/// not wait behind entries for which a full one has no room.
+/// Each write contains everything that is not stored yet, so no queue builds up behind a slow disk,
+/// and a vote never waits for entries that do not fit on a full disk.
 final class Writes {
   private final RaftLog log;
   private Ballot storedBallot;
@@ -30,7 +30,7 @@ final class Writes {
     return storedBallot;
   }
 
-  /// Has a write begun although ballot and entries may be stored.
+  /// Requests a write even if the ballot and entries are already stored.
   void ask() {
     asked = true;
   }
@@ -62,7 +62,7 @@ final class Writes {
   }
 
   void done(Stored stored) {
-    Effect.Store write = Objects.requireNonNull(underWay, "no write is under way");
+    Effect.Store write = Objects.requireNonNull(underWay, "no write is in progress");
     underWay = null;
     storedBallot = write.ballot();
     if (stored.snapshot()) {
@@ -79,7 +79,7 @@ final class Writes {
     return full;
   }
 
-  /// Whether the write under way has lasted so many ticks.
+  /// Whether the current write has taken at least this many ticks.
   boolean lasts(int ticksMin) {
     return underWay != null && ticks >= ticksMin;
   }
