@@ -57,7 +57,7 @@ final class AcceptedLogin extends LoginPhase {
       return;
     }
     if (!(step instanceof Login next)) {
-      failOpenly("this listener needs a login, for its protocol is " + security.protocol());
+      failOpenly("this listener requires authentication; its protocol is " + security.protocol());
     } else if (login != null) {
       login.evaluate(Bytes.copy(next.token()), this::proceed);
     } else if (!security.protocol().hasSasl() && next.mechanism().isEmpty()) {

@@ -49,7 +49,7 @@ public final class Caller {
   public <A> void call(
       Consumer<Writer> request, Function<Reader, A> decoder, long timeoutMs, Reply<A> reply) {
     if (calls.size() >= CALLS_MAX) {
-      links.loop().post(() -> reply.failed("too many calls wait for " + peer, false));
+      links.loop().post(() -> reply.failed("too many pending calls to " + peer, false));
       return;
     }
     Call<A> call = new Call<>(++lastId, request, decoder, timeoutMs, reply);

@@ -81,7 +81,7 @@ public final class Dialer {
     @Override
     public void opened(Link opened) {
       if (!warned.isEmpty()) {
-        LOG.info("{} is reached for {}", peer, service);
+        LOG.info("{} is reachable again for {}", peer, service);
       }
       warned = "";
       reached = true;

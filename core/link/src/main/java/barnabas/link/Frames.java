@@ -41,6 +41,6 @@ final class Frames {
   }
 
   static MalformedMessageException noHandshake() {
-    return new MalformedMessageException("no handshake of a Barnabas node");
+    return new MalformedMessageException("the peer did not send a Barnabas node handshake");
   }
 }

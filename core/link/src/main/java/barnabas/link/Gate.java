@@ -85,7 +85,7 @@ public final class Gate {
 
   void enter(AcceptedLogin login) {
     if (underWay.size() == LOGINS_MAX) {
-      oldestOfBusiestHost().abort("too many logins are under way");
+      oldestOfBusiestHost().abort("too many concurrent logins");
     }
     underWay.add(login);
   }

@@ -51,7 +51,7 @@ public final class Link {
     this.handler = handler;
     this.peerId = hello == null ? Peer.ANY : hello.expectedNodeId();
     this.heardNanos = links.loop().nanos();
-    this.handshake = links.loop().after(timeoutMs, () -> close("no answer in time"));
+    this.handshake = links.loop().after(timeoutMs, () -> close("the handshake timed out"));
   }
 
   /// The node at the other end.
@@ -141,7 +141,7 @@ public final class Link {
     if (hello == null && step instanceof Hello theirs) {
       greet(theirs);
     } else if (hello == null && step instanceof Login) {
-      refuse("this listener expects no login; see listener.security.protocol.map");
+      refuse("this listener does not use authentication; see listener.security.protocol.map");
     } else if (hello != null && step instanceof Welcome welcome) {
       welcomed(welcome, hello.service());
     } else if (hello != null && step instanceof Unwelcome unwelcome) {
@@ -193,10 +193,10 @@ public final class Link {
     switch (state) {
       case HANDSHAKE -> shake(Frames.readHandshake(message));
       case OPEN -> handler.received(this, message);
-      case UNWELCOME, CLOSED -> close("it was not welcome");
+      case UNWELCOME, CLOSED -> close("the handshake was rejected");
     }
     if (queuedBytes() > Math.max(QUEUED_BYTES_MAX, QUEUED_MESSAGES_MAX * longestSentBytes)) {
-      close("it asks and does not read");
+      close("the peer sends requests but does not read the responses");
     }
   }
 
@@ -223,7 +223,7 @@ public final class Link {
     public void opened(Connection opened) {
       connection = opened;
       if (state == State.CLOSED) {
-        opened.close("given up");
+        opened.close("the connection attempt was cancelled");
       } else if (mute) {
         handler.opened(Link.this);
       } else if (hello != null) {
@@ -245,7 +245,7 @@ public final class Link {
           take(message);
         }
       } catch (MalformedMessageException e) {
-        String reason = "it sent what can't be read: " + e.getMessage();
+        String reason = "the peer sent a malformed message: " + e.getMessage();
         links.warn(remote(), reason);
         rejected = state == State.HANDSHAKE;
         close(reason);

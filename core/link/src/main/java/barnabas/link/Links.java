@@ -147,7 +147,7 @@ public final class Links {
   /// Closes all links for good. Dialers stop.
   public void close() {
     closed = true;
-    List.copyOf(links).forEach(link -> link.close("the node stops"));
+    List.copyOf(links).forEach(link -> link.close("the node is stopping"));
   }
 
   boolean isClosed() {
@@ -229,7 +229,7 @@ public final class Links {
   void warn(Network.Address remote, String reason) {
     if (warnedNanos == null || loop.nanos() - warnedNanos >= WARNING_PAUSE_NANOS) {
       warnedNanos = loop.nanos();
-      LOG.warn("the link with {} is closed: {}", remote, reason);
+      LOG.warn("closed the link with {}: {}", remote, reason);
     }
   }
 
@@ -249,7 +249,7 @@ public final class Links {
     sweeping = false;
     for (Link link : List.copyOf(links)) {
       if (link.silentMs() > SILENT_MS_MAX) {
-        link.close("silent for too long");
+        link.close("idle for too long");
       }
     }
     sweepLater();

@@ -30,7 +30,7 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
   LoginPhase(Loop loop, ListenerSecurity.Limits limits, boolean peerBegins) {
     this.messageBytesMax = limits.frameBytesMax();
     this.peersTurn = peerBegins;
-    this.deadline = loop.after(limits.timeoutMs(), () -> abort("no login in time"));
+    this.deadline = loop.after(limits.timeoutMs(), () -> abort("authentication timed out"));
   }
 
   /// Called when the connection is established.
@@ -80,7 +80,7 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
   public final void opened(Connection opened) {
     connection = opened;
     if (closed) {
-      opened.close("given up");
+      opened.close("the connection attempt was cancelled");
     } else {
       begin();
     }
@@ -100,13 +100,13 @@ abstract sealed class LoginPhase implements ConnectionHandler permits AcceptedLo
     try {
       for (ByteBuffer message; !closed && (message = reader.next(messageBytesMax)) != null; ) {
         if (!peersTurn || link != null) {
-          throw new MalformedMessageException("a message out of turn");
+          throw new MalformedMessageException("unexpected message during authentication");
         }
         peersTurn = false;
         take(Frames.readHandshake(message));
       }
     } catch (MalformedMessageException e) {
-      abort("it sent what can't be read: " + e.getMessage());
+      abort("the peer sent a malformed message: " + e.getMessage());
     }
   }
 

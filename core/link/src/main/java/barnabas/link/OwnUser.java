@@ -106,7 +106,7 @@ final class OwnUser {
           switch (step) {
             case ClientExchange.Send send -> askServer(client, server, send.token());
             case ClientExchange.Failed failed -> fail(failed.reason());
-            case ClientExchange.Done _ -> fail("the login ends too early");
+            case ClientExchange.Done _ -> fail("the exchange ended before the listener accepted it");
           }
         });
   }
@@ -128,7 +128,8 @@ final class OwnUser {
     if (!reason.equals(warned)) {
       warned = reason;
       LOG.warn(
-          "this node can't log in at its own listener {}, and so does not know other nodes by their principal: {}",
+          "this node cannot authenticate at its own listener {}, so it cannot recognize"
+              + " other nodes by their principal: {}",
           listener.name(),
           Links.legible(reason));
     }

@@ -111,7 +111,7 @@ class GateTest {
     dial(null);
 
     assertThat(refusal())
-        .isEqualTo("this listener needs a login, for its protocol is SASL_PLAINTEXT");
+        .isEqualTo("this listener requires authentication; its protocol is SASL_PLAINTEXT");
   }
 
   @Test
@@ -128,7 +128,7 @@ class GateTest {
     listen(two::accept);
 
     assertThat(dial(NODE).isOpen()).isFalse();
-    assertThat(refusal()).contains("expects no login");
+    assertThat(refusal()).contains("does not use authentication");
   }
 
   @Test

@@ -55,7 +55,7 @@ class LinksTest {
     world.node("one").resetConnections();
 
     assertThat(world.runUntil(() -> dialer.link().wasRefused(), 30_000)).isFalse();
-    assertThat(heard).contains("no answer in time");
+    assertThat(heard).contains("the handshake timed out");
   }
 
   @Test
