@@ -90,7 +90,7 @@ class UsageTest {
         "produce t --fields key -K :|give one of them",
         "produce t -H name|'name' is not a header",
         "produce t -p -2|-2 is not a partition",
-        "produce t -z zip|'zip' is none of",
+        "produce t -z zip|'zip' is not one of",
         "produce t --timestamp soon|'soon' is not a time",
         "produce t -X ack=1|no setting ack",
         "produce t -X acks=7|acks: '7' is not all, 0 or 1",

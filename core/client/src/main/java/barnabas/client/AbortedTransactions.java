@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Which batches of a fetched piece of a partition belong to transactions that were aborted
-/// (KIP-98). Owned by whoever reads the piece.
+/// Tracks which batches in one partition's fetched data belong to aborted transactions (KIP-98).
+/// Owned by the reader of that data.
 final class AbortedTransactions {
 
   private static final int MARKER_BYTES_MAX = 1024;
@@ -23,7 +23,7 @@ final class AbortedTransactions {
     coming.sort(Comparator.comparingLong(FetchResponse.AbortedTransaction::firstOffset));
   }
 
-  /// Whether the next batch is for the reader; batches are asked about in order.
+  /// Whether the consumer may see a batch. Call it for each batch, in order.
   boolean visible(RecordBatch batch) {
     while (!coming.isEmpty() && coming.getFirst().firstOffset() <= batch.lastOffset()) {
       producers.add(coming.removeFirst().producerId());

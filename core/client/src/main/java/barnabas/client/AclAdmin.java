@@ -14,11 +14,10 @@ import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lists, creates and deletes ACLs (KIP-140), each given by the protocol's fields. Owned by the
-/// admin's loop.
+/// Lists, creates and deletes ACLs (KIP-140), given as the protocol's fields. Owned by the admin's
+/// loop.
 ///
-/// A change fails with its first refusal; its other parts may have been made. Repeating it does no
-/// harm.
+/// A change fails with its first error; its other parts may have been applied. Retrying it is safe.
 public final class AclAdmin {
 
   private static final byte ANY = 1;

@@ -23,17 +23,18 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at a cluster and changes it. Owned by its loop, where every method is called.
+/// The admin client: inspects and changes a cluster. Owned by its loop, where every method is
+/// called.
 ///
-/// Each deed is tried again while it fails in a way that passes, until `default.api.timeout.ms` is
-/// up; a refusal is told with the broker's own words. A deed whose answer was lost and that is
-/// tried again may hear that it is done already, such as TOPIC_ALREADY_EXISTS.
+/// Each operation is retried on retriable errors until `default.api.timeout.ms` expires; a failure
+/// carries the broker's error message. If a response is lost, the retry may fail because the
+/// operation has already been done, for example with TOPIC_ALREADY_EXISTS.
 public final class Admin {
 
-  /// The offset behind the last record.
+  /// Selects the offset after the last record.
   public static final long LATEST = OffsetLookup.LATEST;
 
-  /// The first offset that is still there.
+  /// Selects the log start offset.
   public static final long EARLIEST = OffsetLookup.EARLIEST;
 
   private final Loop loop;
@@ -41,7 +42,7 @@ public final class Admin {
   private final ClientSettings settings;
   private final Cluster cluster;
 
-  /// Without TLS and without a login.
+  /// For plaintext connections without authentication.
   public Admin(Loop loop, Network network, ClientSettings settings) {
     this(loop, Connector.plain(network), settings);
   }
@@ -53,42 +54,42 @@ public final class Admin {
     this.cluster = new Cluster(loop, connector, settings);
   }
 
-  /// What is known of the cluster.
+  /// The cluster metadata and broker connections.
   public Cluster cluster() {
     return cluster;
   }
 
-  /// What concerns groups.
+  /// The operations on groups.
   public GroupAdmin groups() {
     return new GroupAdmin(this);
   }
 
-  /// What concerns configurations.
+  /// The operations on configurations.
   public ConfigAdmin configs() {
     return new ConfigAdmin(this);
   }
 
-  /// What concerns transactions.
+  /// The operations on transactions.
   public TransactionAdmin transactions() {
     return new TransactionAdmin(this);
   }
 
-  /// What concerns quotas.
+  /// The operations on quotas.
   public QuotaAdmin quotas() {
     return new QuotaAdmin(this);
   }
 
-  /// What concerns brokers and their disks.
+  /// The operations on brokers and their log directories.
   public BrokerAdmin brokers() {
     return new BrokerAdmin(this);
   }
 
-  /// Ends the connections.
+  /// Closes the connections.
   public void close() {
     cluster.close();
   }
 
-  /// The cluster as it is now.
+  /// Fetches the current cluster metadata.
   ///
   /// @param topics their names, or null for all
   public void describe(@Nullable List<String> topics, Reply<Topology> outcome) {
@@ -100,7 +101,7 @@ public final class Admin {
         outcome.after(response -> outcome.answered(learn(response))));
   }
 
-  /// Makes a topic.
+  /// Creates a topic.
   ///
   /// @param partitions -1 for the cluster's default
   /// @param replicationFactor -1 for the cluster's default
@@ -134,7 +135,7 @@ public final class Admin {
         outcome);
   }
 
-  /// Removes a topic with all its records.
+  /// Deletes a topic with all its records.
   public void deleteTopic(String name, Reply<DeleteTopicsResponse.DeletableTopicResult> outcome) {
     DeleteTopicsRequest request =
         DeleteTopicsRequest.DEFAULT
@@ -150,9 +151,9 @@ public final class Admin {
         outcome);
   }
 
-  /// Grows a topic.
+  /// Adds partitions to a topic.
   ///
-  /// @param count how many partitions it has then
+  /// @param count the new total
   public void createPartitions(
       String name, int count, Reply<CreatePartitionsResponse.CreatePartitionsTopicResult> outcome) {
     CreatePartitionsRequest request =
@@ -173,7 +174,7 @@ public final class Admin {
         outcome);
   }
 
-  /// Finds offsets.
+  /// Looks up offsets by timestamp.
   ///
   /// @param times milliseconds since the epoch, or [#LATEST], [#EARLIEST]
   public void listOffsets(
@@ -181,7 +182,8 @@ public final class Admin {
     new OffsetLookup(cluster, false).offsets(times, outcome);
   }
 
-  /// The same for a consumer with `read_committed`: a partition ends at its first open transaction.
+  /// Looks up offsets as a `read_committed` consumer sees them: a partition ends at its last stable
+  /// offset.
   public void listStableOffsets(
       Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
     new OffsetLookup(cluster, true).offsets(times, outcome);
@@ -196,7 +198,7 @@ public final class Admin {
     new RecordTrim(cluster).before(before, outcome);
   }
 
-  /// The producers that partitions remember.
+  /// Describes the active producers of partitions.
   public void describeProducers(
       Collection<TopicPartition> partitions,
       Reply<SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>>> outcome) {
@@ -215,15 +217,15 @@ public final class Admin {
     return settings;
   }
 
-  /// What an answer says; its brokers can be asked from now on.
+  /// Parses a Metadata response, and registers its brokers for later requests.
   Topology learn(MetadataResponse response) {
     Topology topology = Topology.NOTHING.updated(response);
     topology.brokers().forEach((id, one) -> cluster.meet(id, one.address()));
     return topology;
   }
 
-  /// How long a broker may wait for the controller: less than the request, so that its reason
-  /// arrives.
+  /// How long a broker may wait for the controller: less than the request timeout, so that its
+  /// error still arrives.
   int controllerTimeoutMs() {
     return (int) (settings.requestTimeoutMs() * 3 / 4);
   }
@@ -232,12 +234,12 @@ public final class Admin {
     return Call.of(request, answer, settings.requestTimeoutMs());
   }
 
-  /// Asks whichever broker answers: each passes on what is the controller's to do.
+  /// Sends a request to any broker, which forwards it to the controller if needed.
   <R extends ResponseMessage, P> void anywhere(Call<R> call, Part<R, P> part, Reply<P> outcome) {
     until(cluster.attempts(call), part, outcome);
   }
 
-  /// Asks one broker, if there is such a one.
+  /// Sends a request to one broker; fails if there is no such broker.
   <R extends ResponseMessage, P> void at(
       int brokerId, Call<R> call, Part<R, P> part, Reply<P> outcome) {
     describe(
@@ -248,14 +250,14 @@ public final class Admin {
                 until(reply -> cluster.send(brokerId, call, reply), part, outcome);
               } else {
                 String words =
-                    "there is no broker %d, but %s"
+                    "there is no broker %d; the brokers are %s"
                         .formatted(brokerId, topology.brokers().keySet());
                 outcome.failed(ErrorCode.BROKER_NOT_AVAILABLE, words);
               }
             }));
   }
 
-  /// Asks until the answer's part is no refusal that passes.
+  /// Sends a request until it succeeds or fails with a non-retriable error.
   private <R, P> void until(Consumer<Reply<R>> question, Part<R, P> part, Reply<P> outcome) {
     Retrying.<P>until(
         loop,
@@ -270,17 +272,18 @@ public final class Admin {
     return (int) settings.requestTimeoutMs();
   }
 
-  /// The one part of an answer that was asked for, with its refusal in the broker's words.
+  /// Extracts the result, error code and error message from a response.
   ///
-  /// @param all the answer's parts; of several, the first that is refused counts
+  /// @param all the results in the response; if there are several, the first with an error counts
   record Part<R, P>(
       Function<R, List<P>> all, ToIntFunction<P> code, Function<P, @Nullable String> words) {
 
-    /// Passes it on; a refusal that doesn't pass goes to `refused`, past all further attempts.
+    /// Passes the result to `reply`. A non-retriable error goes to `refused` instead, which skips
+    /// further attempts.
     void judge(R response, Reply<P> reply, RefusalListener refused) {
       List<P> parts = all.apply(response);
       if (parts.isEmpty()) {
-        reply.failed(ErrorCode.NETWORK_EXCEPTION, "the answer forgets what was asked");
+        reply.failed(ErrorCode.NETWORK_EXCEPTION, "the response contains no result");
         return;
       }
       P one =
@@ -305,7 +308,7 @@ public final class Admin {
     }
   }
 
-  /// Hears why not.
+  /// Receives a non-retriable error.
   interface RefusalListener {
     void told(ErrorCode code, String words);
   }

@@ -7,14 +7,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A way in which the leader of a group deals partitions out to members. All members of a group
-/// must know the one that is used; names are Kafka's.
+/// A client-side partition assignment strategy, run by the group leader. All members must support
+/// the one in use. The names are Kafka's.
 public enum Assignor {
-  /// Each topic by itself: neighbouring partitions to each member, the first members one more.
+  /// Gives each member a contiguous range of each topic; the first members get one partition more.
   RANGE,
-  /// All partitions of all topics in turn.
+  /// Distributes all partitions of all topics in turn.
   ROUNDROBIN,
-  /// As evenly as may be, and as many partitions as may be where they were.
+  /// Balances as evenly as possible while moving as few partitions as possible.
   STICKY;
 
   /// The protocol's name for it.
@@ -22,7 +22,7 @@ public enum Assignor {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// The one of that name, which may be that of the Java client's class.
+  /// The assignor with that name, or with that class name in Kafka's Java client.
   ///
   /// @throws IllegalArgumentException if there is none
   static Assignor named(String name) {
@@ -34,14 +34,14 @@ public enum Assignor {
       }
     }
     throw new IllegalArgumentException(
-        "partition.assignment.strategy: '" + name + "' is none of range, roundrobin, sticky");
+        "partition.assignment.strategy: '" + name + "' is not one of range, roundrobin, sticky");
   }
 
-  /// Deals out.
+  /// Computes an assignment.
   ///
-  /// @param members what each member wants, by its id
-  /// @param partitions how many partitions each topic has; topics that don't exist are left out
-  /// @return for every member its partitions, sorted
+  /// @param members each member's subscription, by member id
+  /// @param partitions the partition count of each existing topic
+  /// @return each member's partitions, sorted
   public SortedMap<String, SortedSet<TopicPartition>> assign(
       SortedMap<String, Wish> members, SortedMap<String, Integer> partitions) {
     SortedMap<String, SortedSet<TopicPartition>> dealt = new TreeMap<>();
@@ -161,9 +161,9 @@ public enum Assignor {
     return all;
   }
 
-  /// What a member wants.
+  /// A member's subscription.
   ///
-  /// @param topics the topics that it reads
-  /// @param owned the partitions that it had
+  /// @param topics the subscribed topics
+  /// @param owned its previous partitions
   public record Wish(SortedSet<String> topics, List<TopicPartition> owned) {}
 }

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where a consumer begins: where the group has committed, else where `auto.offset.reset`
-/// says. Owned by its consumer.
+/// Initializes a consumer's fetch positions from the group's committed offsets, or else by
+/// `auto.offset.reset`. Owned by its consumer.
 final class Beginnings {
 
   private final ConsumerSettings settings;
@@ -20,8 +20,8 @@ final class Beginnings {
   private final Listener listener;
   private boolean closed;
 
-  /// @param positions what is read, kept by the consumer
-  /// @param offsets what the group has committed, or null without a group
+  /// @param positions the assigned partitions, maintained by the consumer
+  /// @param offsets the group's committed offsets, or null without a group
   Beginnings(
       ConsumerSettings settings,
       Cluster cluster,
@@ -51,8 +51,8 @@ final class Beginnings {
     }
   }
 
-  /// Goes back to what the group has committed. Without that a partition goes back to where it
-  /// began: `auto.offset.reset=latest` would skip records.
+  /// Seeks to the group's committed offsets. A partition without one returns to its starting
+  /// offset, since `auto.offset.reset=latest` would skip records.
   void rewind() {
     List<FetchPosition> read = positions.values().stream().filter(one -> !one.searching()).toList();
     read.forEach(FetchPosition::search);
@@ -63,16 +63,16 @@ final class Beginnings {
   void reset(List<FetchPosition> lost) {
     boolean earliest = settings.reset() == ConsumerSettings.Reset.EARLIEST;
     moveTo(
-        earliest ? OffsetLookup.EARLIEST : OffsetLookup.LATEST, "no offset to begin at for ", lost);
+        earliest ? OffsetLookup.EARLIEST : OffsetLookup.LATEST, "auto.offset.reset is none, and there is no valid offset for ", lost);
   }
 
-  /// Goes to the first record of topics that came under the consumer's eyes: all that is in them is
-  /// younger than what it has read.
+  /// Seeks to the first record of recreated topics, all of whose records are newer than what the
+  /// consumer has read.
   void first(List<FetchPosition> lost) {
-    moveTo(OffsetLookup.EARLIEST, "deleted and made again: ", lost);
+    moveTo(OffsetLookup.EARLIEST, "auto.offset.reset is none, and the topic was deleted and recreated: ", lost);
   }
 
-  /// Looks for nothing any more.
+  /// Abandons pending lookups.
   void close() {
     closed = true;
   }
@@ -93,7 +93,7 @@ final class Beginnings {
     listener.found();
   }
 
-  /// @param refusal what is told in its place to whom no reset is wanted
+  /// @param refusal the error message if `auto.offset.reset` is `none`
   private void moveTo(long time, String refusal, List<FetchPosition> lost) {
     List<FetchPosition> open = lost.stream().filter(this::wanted).toList();
     if (open.isEmpty()) {
@@ -129,7 +129,7 @@ final class Beginnings {
     cluster.loop().after(settings.client().retryBackoffMaxMs(), deed);
   }
 
-  /// Whether it is still read, and nobody has sought in the meantime.
+  /// Whether the partition is still assigned and has had no seek meanwhile.
   private boolean wanted(FetchPosition position) {
     return !closed && position.searching() && positions.get(position.partition) == position;
   }
@@ -138,7 +138,7 @@ final class Beginnings {
     return positions.stream().map(each -> each.partition).toList();
   }
 
-  /// The consumer, as it sees it.
+  /// Callbacks to the consumer.
   interface Listener {
     /// There are positions to read from.
     void found();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Looks at brokers and their disks. Owned by the admin's loop.
+/// Admin operations on brokers, features and log directories. Owned by the admin's loop.
 public final class BrokerAdmin {
 
   private static final byte UPGRADE = 1;
@@ -28,7 +28,7 @@ public final class BrokerAdmin {
     this.admin = admin;
   }
 
-  /// All brokers, and who is the controller.
+  /// Lists all brokers and the controller.
   public void list(Reply<Topology> outcome) {
     admin.describe(List.of(), outcome);
   }
@@ -41,7 +41,7 @@ public final class BrokerAdmin {
     admin.at(brokerId, call, whole, outcome);
   }
 
-  /// Who keeps the cluster's metadata, and how far each is.
+  /// Describes the metadata quorum: its replicas and their progress.
   public void quorum(Reply<DescribeQuorumResponse.PartitionData> outcome) {
     Admin.Part<DescribeQuorumResponse, DescribeQuorumResponse.PartitionData> only =
         new Admin.Part<>(
@@ -52,9 +52,9 @@ public final class BrokerAdmin {
         .quorum(outcome.after(response -> only.judge(response, outcome, outcome::failed)));
   }
 
-  /// Brings a feature of the cluster to another level (KIP-584).
+  /// Changes the level of a cluster feature (KIP-584).
   ///
-  /// @param lower whether the level may be lower than it is
+  /// @param lower whether a downgrade is allowed
   public void updateFeature(
       String name, short level, boolean lower, Reply<UpdateFeaturesResponse> outcome) {
     UpdateFeaturesRequest request =
@@ -82,10 +82,10 @@ public final class BrokerAdmin {
         brokerId, call, whole, outcome.after(response -> outcome.answered(response.results())));
   }
 
-  /// Has a broker move replicas to its log directories with these paths (KIP-113). The directory
-  /// that a replica is in cancels its move.
+  /// Moves a broker's replicas to the log directories with these paths (KIP-113). Naming a
+  /// replica's current directory cancels its move.
   ///
-  /// @param outcome gets those that were refused
+  /// @param outcome gets the partitions that failed, with their errors
   public void moveToDirs(
       int brokerId,
       SortedMap<TopicPartition, String> paths,

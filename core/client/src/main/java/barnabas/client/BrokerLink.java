@@ -22,11 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The way to one broker: at most one connection, made when something is to be sent, and made again
-/// after a pause when it is lost. Owned by the client's loop.
+/// The connection to one broker. It connects on demand, and reconnects after a backoff. Owned by
+/// the client's loop.
 ///
-/// Requests leave in the order in which they were sent and are answered in it. A request that is
-/// not answered in time takes the connection with it, since nobody knows what comes next on it.
+/// Requests are sent and answered in order. A request timeout closes the connection, since later
+/// responses can no longer be matched.
 final class BrokerLink {
 
   private final Loop loop;
@@ -44,7 +44,7 @@ final class BrokerLink {
   private int lastCorrelationId;
   private boolean muted;
 
-  /// @param brokerId who gives this address to clients, or [Reach#UNKNOWN]
+  /// @param brokerId the broker that advertises this address, or [Reach#UNKNOWN]
   BrokerLink(
       Loop loop,
       Connector connector,
@@ -63,12 +63,12 @@ final class BrokerLink {
     return address;
   }
 
-  /// What the broker said of versions and features when it was last connected to.
+  /// The broker's ApiVersions response from the last connection.
   ApiVersionsResponse told() {
     return versions.told();
   }
 
-  /// Whether requests leave at once.
+  /// Whether requests can be sent immediately.
   boolean ready() {
     return state == State.READY && !muted;
   }
@@ -78,7 +78,7 @@ final class BrokerLink {
     return reach.failures() > 0;
   }
 
-  /// Whether the broker was never reached, and not for want of trying.
+  /// Whether all attempts to reach the broker have failed.
   boolean neverReached() {
     return reach.never();
   }
@@ -103,14 +103,14 @@ final class BrokerLink {
     enqueue(call, reply, sent);
   }
 
-  /// Connects without a request, unless it has a connection or rests.
+  /// Connects without a request, unless it is connected or backing off.
   void open() {
     if (state == State.IDLE) {
       connect();
     }
   }
 
-  /// Gives up: everything that waits fails, and so does all that is sent later.
+  /// Closes for good: all pending and future requests fail.
   void close(String reason) {
     state = State.CLOSED;
     drop(ErrorCode.NETWORK_EXCEPTION, reason);
@@ -138,7 +138,7 @@ final class BrokerLink {
     Line made = new Line();
     line = made;
     made.timer =
-        loop.after(settings.connectTimeoutMs(), () -> made.abandon("no connection in time"));
+        loop.after(settings.connectTimeoutMs(), () -> made.abandon("timed out while connecting"));
     made.silence = loop.after(settings.silenceMs(), this::silent);
     connector.network().connect(loop, address, made);
   }
@@ -162,7 +162,7 @@ final class BrokerLink {
     Call<R> call = pending.call;
     int version = versions.of(call);
     if (version == ServedVersions.NONE) {
-      String words = "%s does not serve %s as it is needed".formatted(address, call.api());
+      String words = "%s does not support the required version of %s".formatted(address, call.api());
       pending.fail(ErrorCode.UNSUPPORTED_VERSION, words);
       return;
     }
@@ -202,8 +202,8 @@ final class BrokerLink {
     }
   }
 
-  /// Takes a request out of the queue with all of its kind behind it: they may count on it, as a
-  /// producer's next batch does, and must not come to the broker without it.
+  /// Removes a request from the queue together with all later ones of its API. They may depend on
+  /// it, as a producer's next batch does, and must not reach the broker without it.
   private List<Pending<?>> withThoseBehind(Pending<?> first) {
     List<Pending<?>> late = new ArrayList<>();
     for (Pending<?> each : queued) {
@@ -216,7 +216,7 @@ final class BrokerLink {
     return late;
   }
 
-  /// The connection is gone: what was on its way fails, and the next attempt comes after a pause.
+  /// Handles a disconnect: pending requests fail, and the next attempt follows a backoff.
   private void lost(ErrorCode code, String reason) {
     if (state == State.CLOSED) {
       return;
@@ -264,7 +264,7 @@ final class BrokerLink {
     transmit(current, ServedVersions.REQUEST, version);
   }
 
-  /// The broker has been asked for too much: nothing more is sent for a while (KIP-219).
+  /// Stops sending for the throttle time that a quota imposes (KIP-219).
   private void throttle(Line current, int throttleMs) {
     if (throttleMs > 0 && current == line && !muted) {
       muted = true;
@@ -280,7 +280,7 @@ final class BrokerLink {
 
   private void negotiated(Line current, ByteBuffer frame) {
     if (frame.remaining() < 6 || frame.getInt(0) != lastCorrelationId) {
-      current.abandon("does not answer as a broker does");
+      current.abandon("did not send a valid ApiVersions response");
       return;
     }
     ServedVersions served = ServedVersions.read(frame, current.negotiatedVersion);
@@ -290,7 +290,7 @@ final class BrokerLink {
       return;
     }
     if (code != ErrorCode.NONE) {
-      current.abandon("refuses to tell its versions: " + code);
+      current.abandon("rejected the ApiVersions request: " + code);
       return;
     }
     versions = served;
@@ -309,7 +309,7 @@ final class BrokerLink {
   private void logIn(Line current) {
     state = State.LOGGING_IN;
     long timeoutMs = settings.requestTimeoutMs();
-    current.timer = loop.after(timeoutMs, () -> current.abandon("no login in time"));
+    current.timer = loop.after(timeoutMs, () -> current.abandon("timed out during authentication"));
     Reply<Long> outcome =
         Reply.of(
             lifetimeMs -> loggedIn(current, lifetimeMs),
@@ -326,7 +326,7 @@ final class BrokerLink {
     }
   }
 
-  /// More than its versions has come from the broker. Some tell these and then no more.
+  /// Notes a response other than ApiVersions. Some listeners answer only that request.
   private void answers(Line current) {
     current.answers = true;
     reach.answers();
@@ -335,7 +335,7 @@ final class BrokerLink {
   private void answered(Line current, ByteBuffer frame) {
     Pending<?> pending = inFlight.peek();
     if (pending == null || frame.remaining() < 4 || frame.getInt(0) != pending.correlationId) {
-      current.abandon("an answer that nobody waits for");
+      current.abandon("received a response with an unexpected correlation id");
       return;
     }
     inFlight.remove();
@@ -350,7 +350,7 @@ final class BrokerLink {
       throttle(current, Throttle.ms(response));
       outcome = () -> pending.tell(response);
     } catch (MalformedMessageException e) {
-      String words = "%s answers what can't be read: %s".formatted(address, e.getMessage());
+      String words = "%s sent a malformed response: %s".formatted(address, e.getMessage());
       current.abandon(words);
       outcome = () -> pending.reply.failed(ErrorCode.NETWORK_EXCEPTION, words);
     }
@@ -367,7 +367,7 @@ final class BrokerLink {
     CLOSED
   }
 
-  /// One connection from its making to its end.
+  /// One connection, from its opening to its close.
   private final class Line implements ConnectionHandler, Login.Channel {
     private final FrameReader frames = new FrameReader();
     private @Nullable Connection connection;
@@ -389,7 +389,7 @@ final class BrokerLink {
     @Override
     public <R extends ResponseMessage> void send(Call<R> call, Reply<R> reply) {
       if (ended) {
-        reply.failed(ErrorCode.NETWORK_EXCEPTION, "the connection has ended");
+        reply.failed(ErrorCode.NETWORK_EXCEPTION, "the connection is closed");
       } else {
         transmit(this, new Pending<>(call, reply, null));
       }
@@ -399,7 +399,7 @@ final class BrokerLink {
     public void opened(Connection opened) {
       connection = opened;
       if (ended) {
-        opened.close("given up");
+        opened.close("the connection attempt was cancelled");
       } else {
         negotiate(this, ApiKey.API_VERSIONS.highestVersion());
       }
@@ -436,9 +436,9 @@ final class BrokerLink {
               Disconnect.Kind.TLS_FAILED,
               "speaks TLS, but security.protocol is " + connector.protocol());
         } else if (state == State.NEGOTIATING && frames.isHttp()) {
-          abandon("is an HTTP server, no broker");
+          abandon("is an HTTP server, not a broker");
         } else {
-          abandon("sends what can't be read: " + e.getMessage());
+          abandon("sent malformed data: " + e.getMessage());
         }
       }
     }
@@ -459,9 +459,9 @@ final class BrokerLink {
         abandon(Denial.MISMATCH, reason);
       } else if (silent && state == State.READY && !connector.protocol().hasSasl()) {
         logins.cut();
-        doubt(reason, " at the first request; a listener that wants a login (SASL) does so");
+        doubt(reason, " at the first request; the listener may require SASL authentication");
       } else if (silent && state == State.NEGOTIATING && !connector.protocol().hasTls()) {
-        doubt(reason, " before any answer; a listener with TLS does so");
+        doubt(reason, " before any response; the listener may require TLS");
       } else {
         abandon(ErrorCode.NETWORK_EXCEPTION, reason);
       }

@@ -5,14 +5,14 @@ import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
 import java.util.function.IntPredicate;
 
-/// A question to a broker, in whatever version both sides know.
+/// A request to a broker, to be sent in the highest version that both sides support.
 ///
-/// @param lowest the lowest version in which it means what the caller wants
+/// @param lowest the lowest version with the semantics that the caller needs
 /// @param highest the highest such version
-/// @param timeoutMs how long to wait for the answer, the way there included
-/// @param body the request in a version
-/// @param answer the answer's type
-/// @param admits whether a response of so many bytes may be buffered; if not, the request fails
+/// @param timeoutMs the time limit for the response, including the time to connect
+/// @param body builds the request for a version
+/// @param answer the response type
+/// @param admits whether a response of that many bytes may be buffered; if not, the request fails
 record Call<R extends ResponseMessage>(
     ApiKey api,
     int lowest,
@@ -36,12 +36,12 @@ record Call<R extends ResponseMessage>(
         _ -> true);
   }
 
-  /// The same question in none of the versions above `version`.
+  /// The same request, limited to `version` and lower.
   Call<R> upTo(int version) {
     return new Call<>(api, lowest, Math.min(highest, version), timeoutMs, body, answer, admits);
   }
 
-  /// The same question in none of the versions below `version`.
+  /// The same request, limited to `version` and higher.
   Call<R> from(int version) {
     return new Call<>(api, Math.max(lowest, version), highest, timeoutMs, body, answer, admits);
   }
@@ -50,7 +50,7 @@ record Call<R extends ResponseMessage>(
     return new Call<>(api, lowest, highest, timeoutMs, body, answer, responseBytes);
   }
 
-  /// Makes the request.
+  /// Builds the request for the negotiated version.
   interface Body {
     /// In a version between lowest and highest.
     RequestMessage at(short version);

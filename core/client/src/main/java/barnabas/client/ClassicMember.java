@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Membership in a group of the classic protocol, eager: before every rebalance all partitions are
-/// given up. Owned by its consumer.
+/// Group membership by the classic protocol, with eager rebalancing: all partitions are revoked
+/// before every rebalance. Owned by its consumer.
 ///
 /// ```text
 /// OUT → JOINING → SYNCING → STABLE → JOINING …
@@ -36,7 +36,7 @@ final class ClassicMember implements Membership {
 
   private static final String PROTOCOL_TYPE = "consumer";
 
-  /// How much longer than the rebalance may take its answer is waited for.
+  /// How much longer than the rebalance timeout to wait for a response.
   private static final int JOIN_GRACE_MS = 5_000;
 
   private final Loop loop;
@@ -80,7 +80,7 @@ final class ClassicMember implements Membership {
   @Override
   public void subscribeMatching(String regex) {
     throw new IllegalStateException(
-        "group.protocol: brokers match expressions in groups of the consumer protocol only");
+        "group.protocol: subscribing by regular expression requires group.protocol=consumer");
   }
 
   /// A static member only stops.
@@ -112,8 +112,7 @@ final class ClassicMember implements Membership {
         Reply.of(response -> done.run(), (code, words) -> done.run()));
   }
 
-  /// Gives up what is owned, then joins. Whoever takes long over giving it up is heard of
-  /// meanwhile.
+  /// Revokes the owned partitions, then joins. Heartbeats continue while the application revokes.
   private void rejoin() {
     if (state == State.GIVING_UP) {
       return;
@@ -200,8 +199,8 @@ final class ClassicMember implements Membership {
     }
   }
 
-  /// A static leader that comes back deals nothing out (KIP-814). It learns what its former process
-  /// did, to notice topics that have grown since.
+  /// A rejoining static leader skips the assignment (KIP-814). It fetches the existing one, to
+  /// detect topics that have grown since.
   private void adoptPlan(JoinGroupResponse joined, GroupPlan made) {
     int started = round;
     var request = DescribeGroupsRequest.DEFAULT.withGroups(List.of(coordinator.key()));
@@ -219,7 +218,7 @@ final class ClassicMember implements Membership {
             (code, words) -> ifCurrent(started, () -> refused(code, words))));
   }
 
-  /// Waits until the members' topics are known, then deals out.
+  /// Waits for the metadata of the members' topics, then computes the assignment.
   private void finishPlan(JoinGroupResponse joined, GroupPlan made) {
     int started = round;
     if (!made.ready(cluster.topology())) {
@@ -265,7 +264,7 @@ final class ClassicMember implements Membership {
       }
     }
     log.info(
-        "group {}: generation {} gives {} {}",
+        "group {}: generation {}, member {} is assigned {}",
         coordinator.key(),
         self.generation(),
         self.id(),
@@ -311,7 +310,8 @@ final class ClassicMember implements Membership {
           rejoin();
         }
       }
-      // A former life of this static member spoke the other protocol: its session has to end.
+      // This static member's previous process used the other protocol, and its session must expire
+      // first.
       case UNRELEASED_INSTANCE_ID -> retry();
       case UNKNOWN_MEMBER_ID -> startOver("");
       case ILLEGAL_GENERATION -> startOver(self.id());
@@ -332,8 +332,7 @@ final class ClassicMember implements Membership {
     }
   }
 
-  /// The coordinator is out of reach: a member that was stable goes on as one, the others join
-  /// anew.
+  /// The coordinator is unreachable: a stable member keeps heartbeating, any other rejoins.
   private void retry() {
     failures++;
     cancelTimer();
@@ -366,7 +365,7 @@ final class ClassicMember implements Membership {
     return state == State.STABLE || state == State.GIVING_UP;
   }
 
-  /// A leader watches the topics that it has dealt out, from the moment on at which it did.
+  /// The leader watches the assigned topics, and triggers a rebalance when they change.
   private void topologyChanged() {
     GroupPlan made = plan;
     if (made != null && state == State.STABLE && made.outdated(cluster.topology())) {

@@ -6,21 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What every client needs to know. Keys and defaults are Kafka's, but for `connection.silence.ms`.
+/// The settings common to all clients. Keys and defaults are Kafka's, except for
+/// `connection.silence.ms`.
 ///
 /// @param bootstrap `bootstrap.servers`
 /// @param protocol `security.protocol`; its further keys go into the [Connector]
 /// @param clientId `client.id`
 /// @param requestTimeoutMs `request.timeout.ms`
 /// @param connectTimeoutMs `socket.connection.setup.timeout.ms`
-/// @param silenceMs `connection.silence.ms`: how long a new connection may stay without an answer
-///   before that is logged as trouble; as long as it may take to be made where nothing is said
+/// @param silenceMs `connection.silence.ms`: how long a new connection may stay without a response
+///     before a warning is logged; defaults to the connection setup timeout
 /// @param reconnectBackoffMs `reconnect.backoff.ms`, doubled with each failure
 /// @param reconnectBackoffMaxMs `reconnect.backoff.max.ms`
 /// @param retryBackoffMs `retry.backoff.ms`, doubled with each failure
 /// @param retryBackoffMaxMs `retry.backoff.max.ms`
 /// @param metadataMaxAgeMs `metadata.max.age.ms`
-/// @param apiTimeoutMs `default.api.timeout.ms`: how long a deed with all its retries may take
+/// @param apiTimeoutMs `default.api.timeout.ms`: the time limit for an operation, including retries
 public record ClientSettings(
     List<Network.Address> bootstrap,
     SecurityProtocol protocol,
@@ -67,21 +68,21 @@ public record ClientSettings(
         apiTimeoutMs);
   }
 
-  /// Settings by their keys; those that don't concern every client are left alone.
+  /// Parses settings by their keys, ignoring keys that are not common to all clients.
   ///
-  /// @throws IllegalArgumentException that names the key and what is wrong
+  /// @throws IllegalArgumentException naming the invalid key and the problem
   public static ClientSettings of(Map<String, String> values) {
     return of(new SettingMap(values));
   }
 
-  /// The keys among these that no client has, sorted.
+  /// The given keys that are not common client settings, sorted.
   public static List<String> unknownKeys(Map<String, String> values) {
     SettingMap map = new SettingMap(values);
     of(map);
     return map.unread();
   }
 
-  /// Whether a key has a say in how connections are secured.
+  /// Whether a key is a security setting.
   public static boolean concernsConnector(String key) {
     return OF_CONNECTOR.stream().anyMatch(key::startsWith);
   }
@@ -111,7 +112,7 @@ public record ClientSettings(
         map.number("default.api.timeout.ms", 60_000, 1));
   }
 
-  /// Who has settings for TLS or a login, but names no protocol, has most likely forgotten it.
+  /// TLS or SASL settings without `security.protocol` are most likely a mistake.
   private static SecurityProtocol protocol(SettingMap map) {
     for (String key : map.takeAll(ClientSettings::concernsConnector)) {
       if (map.text(PROTOCOL) == null && (key.startsWith("sasl.") || key.startsWith("ssl."))) {
@@ -124,19 +125,19 @@ public record ClientSettings(
     return map.choice(PROTOCOL, SecurityProtocol.PLAINTEXT, List.of(SecurityProtocol.values()));
   }
 
-  /// The pause before the next attempt after so many failures in a row.
+  /// The backoff after that many consecutive failures.
   static long backoffMs(long firstMs, long maxMs, int failures) {
     int doublings = Math.clamp(failures - 1, 0, 20);
     return Math.min(maxMs, firstMs << doublings);
   }
 
-  /// The pause before asking again after so many failures in a row.
+  /// The retry backoff after that many consecutive failures.
   long retryBackoffMs(int failures) {
     return backoffMs(retryBackoffMs, retryBackoffMaxMs, failures);
   }
 
-  /// Reads `host:port`. A protocol in front, as brokers' listeners have it, is passed over, as
-  /// Kafka's clients do.
+  /// Parses `host:port`. A protocol prefix, as in a broker's listeners, is ignored, as in Kafka's
+  /// clients.
   private static Network.Address address(String given) {
     String server = given.replaceFirst("^\\w+://", "");
     int colon = server.lastIndexOf(':');
@@ -155,6 +156,6 @@ public record ClientSettings(
       throw new IllegalArgumentException("bootstrap.servers: '" + server + "' has no port", e);
     }
     throw new IllegalArgumentException(
-        "bootstrap.servers: '" + server + "' has an impossible port");
+        "bootstrap.servers: '" + server + "' has a port outside 1 to 65535");
   }
 }

@@ -19,14 +19,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What one client knows of its cluster, and its links to the brokers. Owned by the client's loop.
+/// One client's cluster metadata and its connections to the brokers. Owned by the client's loop.
 ///
-/// The topology is asked for anew when it gets old, when a topic is wanted that is not known, and
-/// whenever somebody finds it wrong; never more than one question at a time, with a pause between
-/// questions that brought nothing.
+/// The metadata is refreshed when it gets old, when an unknown topic is needed, and when it turns
+/// out to be stale. At most one Metadata request is in flight, with a backoff after unsuccessful
+/// ones.
 public final class Cluster {
 
-  /// With so many brokers to ask in turn, one of them is in touch with the controller.
+  /// Among this many brokers, at least one should be in contact with the controller.
   private static final int ASKED_BROKERS_MAX = 4;
 
   private final Loop loop;
@@ -73,17 +73,17 @@ public final class Cluster {
     return settings;
   }
 
-  /// Lets a topic that is asked for come to be, if the brokers allow that.
+  /// Allows metadata requests to auto-create topics, if the brokers permit it.
   public void createTopics() {
     createTopics = true;
   }
 
-  /// What is known by now.
+  /// The current metadata.
   public Topology topology() {
     return topology;
   }
 
-  /// Why a broker that is needed does not answer at the moment, or null if all do.
+  /// The reason why a required broker is not responding, or null if all are.
   public @Nullable String trouble() {
     if (trouble != null) {
       return trouble;
@@ -97,8 +97,8 @@ public final class Cluster {
     return null;
   }
 
-  /// Whether none of the brokers was ever reached at the address that it gives to clients, though
-  /// one answered at another. Waiting seldom helps then.
+  /// Whether a broker responded at a bootstrap address, but none was ever reached at its advertised
+  /// address. Waiting rarely helps then.
   public boolean misled() {
     return !links.isEmpty() && links.values().stream().allMatch(BrokerLink::neverReached);
   }
@@ -108,29 +108,29 @@ public final class Cluster {
     return bootstrap.getFirst().lastFailure();
   }
 
-  /// Calls `listener` after each answer about the topology.
+  /// Calls `listener` after each metadata update.
   public void onUpdate(Runnable listener) {
     listeners.add(listener);
   }
 
-  /// Calls `listener` whenever the topology can't be asked for because of a [Denial].
+  /// Calls `listener` whenever a metadata request fails with a [Denial].
   void onDenial(BiConsumer<ErrorCode, String> listener) {
     denialListener = listener;
   }
 
-  /// Why the last question about the topology was not let in, if that is so.
+  /// The [Denial] of the last metadata request, or null.
   @Nullable Denial denial() {
     return denial;
   }
 
-  /// Keeps a topic known from now on.
+  /// Includes a topic in metadata requests from now on.
   public void want(String topic) {
     if (wanted.add(topic)) {
       refresh();
     }
   }
 
-  /// Keeps all topics known from now on.
+  /// Includes all topics in metadata requests from now on.
   public void wantAll() {
     if (!allTopics) {
       allTopics = true;
@@ -138,7 +138,7 @@ public final class Cluster {
     }
   }
 
-  /// Asks for the topology as soon as it is decent to.
+  /// Requests a metadata update, subject to the backoff.
   public void refresh() {
     if (asking) {
       askAgain = true;
@@ -147,7 +147,8 @@ public final class Cluster {
     }
   }
 
-  /// The level of a feature by the newest word of a broker, 0 if none has named it (KIP-584).
+  /// The finalized level of a feature, from the broker with the latest features epoch; 0 if unknown
+  /// (KIP-584).
   int finalizedLevel(String feature) {
     ApiVersionsResponse newest = ApiVersionsResponse.DEFAULT;
     for (BrokerLink link : links.values()) {
@@ -204,8 +205,8 @@ public final class Cluster {
     };
   }
 
-  /// Connects to one more broker, which then gets its share of [#sendAny]. A broker that is cut off
-  /// from its cluster gives the same old answers for ever.
+  /// Connects to one more broker, which then gets its share of [#sendAny]. A broker that is
+  /// partitioned from its cluster would return stale metadata forever.
   void widen() {
     List<BrokerLink> known =
         topology.brokers().isEmpty()
@@ -228,7 +229,7 @@ public final class Cluster {
     }
   }
 
-  /// Ends all connections; what waits fails.
+  /// Closes all connections; pending requests fail.
   public void close() {
     closed = true;
     cancelTimer();
@@ -248,7 +249,7 @@ public final class Cluster {
         Reply.of(this::learn, this::learnedNothing));
   }
 
-  /// Asks what a broker knows of some topics, or with null of all.
+  /// A Metadata request for some topics, or for all if null.
   Call<MetadataResponse> question(@Nullable Collection<String> names, boolean create) {
     List<MetadataRequest.MetadataRequestTopic> topics = new ArrayList<>();
     for (String name : names == null ? List.<String>of() : names) {

@@ -27,7 +27,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Looks at the members of a cluster, and changes voters and leaders. Owned by the admin's loop.
+/// Admin operations on a cluster's nodes, quorum voters and partition leaders. Owned by the admin's
+/// loop.
 public final class ClusterAdmin {
   private static final String METADATA_TOPIC = "__cluster_metadata";
   private static final String IN_SYNC_MIN = "min.insync.replicas";
@@ -50,7 +51,7 @@ public final class ClusterAdmin {
         outcome);
   }
 
-  /// Those of these brokers that don't answer. Each is asked once, and all at the same time.
+  /// Finds which of these brokers do not respond. All are asked once, in parallel.
   public void silent(
       Collection<Integer> brokerIds, long timeoutMs, Reply<SortedSet<Integer>> outcome) {
     var call = Call.of(ServedVersions.REQUEST, ApiVersionsResponse.class, timeoutMs);
@@ -97,7 +98,7 @@ public final class ClusterAdmin {
     settle.run();
   }
 
-  /// Who keeps the cluster's metadata, how far each is, and where it listens.
+  /// Describes the metadata quorum: its replicas, their progress and their listeners.
   public void quorum(Reply<DescribeQuorumResponse> outcome) {
     var topic =
         DescribeQuorumRequest.TopicData.DEFAULT
@@ -125,9 +126,10 @@ public final class ClusterAdmin {
     return numbers;
   }
 
-  /// Has leaders elected (KIP-460).
+  /// Triggers leader elections (KIP-460).
   ///
-  /// @param unclean any running replica where there is no leader; else each first replica
+  /// @param unclean if true, elects any running replica for leaderless partitions; otherwise the
+  ///     preferred replica
   public void elect(
       boolean unclean, Collection<TopicPartition> partitions, Reply<ElectLeadersResponse> outcome) {
     SortedMap<String, List<Integer>> byTopic = new TreeMap<>();
@@ -148,7 +150,7 @@ public final class ClusterAdmin {
         outcome);
   }
 
-  /// Gives a controller that follows the metadata log a vote (KIP-853).
+  /// Promotes a controller that follows the metadata log to a voter (KIP-853).
   public void addVoter(
       int nodeId,
       Uuid directoryId,
@@ -171,7 +173,7 @@ public final class ClusterAdmin {
         outcome);
   }
 
-  /// Takes a vote away (KIP-853).
+  /// Removes a voter (KIP-853).
   public void removeVoter(int nodeId, Uuid directoryId, Reply<RemoveRaftVoterResponse> outcome) {
     var request =
         RemoveRaftVoterRequest.DEFAULT
@@ -185,7 +187,7 @@ public final class ClusterAdmin {
         outcome);
   }
 
-  /// Makes the cluster forget a broker.
+  /// Unregisters a broker.
   public void unregister(int brokerId, Reply<UnregisterBrokerResponse> outcome) {
     admin.anywhere(
         admin.call(

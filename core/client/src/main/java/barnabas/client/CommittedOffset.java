@@ -1,13 +1,13 @@
 package barnabas.client;
 
-/// How far a group has read a partition.
+/// A group's committed offset for a partition.
 ///
-/// @param offset the next one to read
+/// @param offset the next offset to read
 /// @param leaderEpoch the epoch of the last record read, or -1
-/// @param metadata whatever the group wrote beside it
+/// @param metadata the application's own metadata
 public record CommittedOffset(long offset, int leaderEpoch, String metadata) {
 
-  /// An offset with nothing beside it.
+  /// An offset without leader epoch or metadata.
   public static CommittedOffset of(long offset) {
     return new CommittedOffset(offset, -1, "");
   }

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at configurations and changes them. Owned by the admin's loop.
+/// Describes and alters configurations. Owned by the admin's loop.
 public final class ConfigAdmin {
 
   private static final byte SET = 0;
@@ -28,7 +28,7 @@ public final class ConfigAdmin {
     this.admin = admin;
   }
 
-  /// All of a resource's configuration with where each value comes from.
+  /// Describes a resource's configuration, with the source of each value.
   public void describe(
       Resource resource, Reply<DescribeConfigsResponse.DescribeConfigsResult> outcome) {
     DescribeConfigsRequest request =
@@ -68,7 +68,7 @@ public final class ConfigAdmin {
         outcome.after(response -> outcome.answered(values(response, key))));
   }
 
-  /// A topic whose configuration is withheld must not pass for one that is gone.
+  /// A topic whose configuration may not be read must not be mistaken for a deleted one.
   private static int missingRight(DescribeConfigsResponse response) {
     short code = ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
     return response.results().stream().anyMatch(one -> one.errorCode() == code)
@@ -91,7 +91,7 @@ public final class ConfigAdmin {
 
   /// Changes some of a resource's configuration.
   ///
-  /// @param changes new values by their keys; null takes a value back
+  /// @param changes new values by their keys; null deletes a value
   public void alter(
       Resource resource,
       SortedMap<String, @Nullable String> changes,
@@ -99,8 +99,9 @@ public final class ConfigAdmin {
     ask(resource, alteration(resource, changes), altered(), outcome);
   }
 
-  /// The same through any broker, so also for one that is down. The values can't be checked against
-  /// that broker's static configuration, and Apache Kafka refuses this.
+  /// Alters a configuration through any broker, so it also works for a broker that is down. The
+  /// values cannot be checked against that broker's static configuration, and Apache Kafka rejects
+  /// this.
   public void alterAnywhere(
       Resource resource,
       SortedMap<String, @Nullable String> changes,
@@ -108,8 +109,8 @@ public final class ConfigAdmin {
     admin.anywhere(alteration(resource, changes), altered(), outcome);
   }
 
-  /// Adds an element to the end of a list unless it is there, or takes it out. The controller does
-  /// it, so what others add meanwhile is not lost.
+  /// Appends an element to a list if it is absent, or removes it. The controller applies the
+  /// change, so concurrent additions are not lost.
   public void alterList(
       Resource resource,
       String key,
@@ -168,11 +169,11 @@ public final class ConfigAdmin {
     }
   }
 
-  /// What has a configuration.
+  /// The type of a config resource.
   public enum Kind {
     TOPIC(2),
     BROKER(4),
-    /// The levels of what a broker's process logs, forgotten when it ends.
+    /// A broker's log levels, which are lost when its process ends.
     LOGGERS(8),
     GROUP(32);
 
@@ -183,7 +184,7 @@ public final class ConfigAdmin {
     }
   }
 
-  /// One thing that has a configuration.
+  /// A config resource: its type and name.
   public record Resource(Kind kind, String name) {
 
     public static Resource topic(String name) {
@@ -202,7 +203,7 @@ public final class ConfigAdmin {
       return new Resource(Kind.GROUP, id);
     }
 
-    /// What applies to all brokers that have no value of their own.
+    /// The cluster-wide defaults for brokers.
     public static Resource allBrokers() {
       return new Resource(Kind.BROKER, "");
     }

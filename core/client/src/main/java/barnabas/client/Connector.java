@@ -9,25 +9,25 @@ import barnabas.world.Randomness;
 import barnabas.world.Work;
 import org.jspecify.annotations.Nullable;
 
-/// How a client's connections are made.
+/// The network and credentials with which a client connects.
 ///
-/// @param network encrypts them if the protocol has TLS
-/// @param credentials null exactly if the protocol has no SASL
+/// @param network encrypts connections if the protocol has TLS
+/// @param credentials null if and only if the protocol has no SASL
 public record Connector(
     SecurityProtocol protocol, Network network, @Nullable Credentials credentials) {
 
   public Connector {
     if (protocol.hasSasl() != (credentials != null)) {
-      throw new IllegalArgumentException("credentials don't fit " + protocol);
+      throw new IllegalArgumentException("SASL credentials must be given exactly if the protocol has SASL, but it is " + protocol);
     }
   }
 
-  /// Without TLS and without a login.
+  /// For plaintext connections without authentication.
   public static Connector plain(Network network) {
     return new Connector(SecurityProtocol.PLAINTEXT, network, null);
   }
 
-  /// Who asks for TLS or a login must not go on without.
+  /// A client that is configured for TLS or SASL must not run without it.
   void require(SecurityProtocol wanted) {
     if (wanted != protocol) {
       throw new IllegalArgumentException(
@@ -35,9 +35,9 @@ public record Connector(
     }
   }
 
-  /// What a client logs in with.
+  /// A client's SASL credentials.
   ///
-  /// @param randomness fit for nonces
+  /// @param randomness secure enough for nonces
   public record Credentials(ClientMechanism mechanism, Work work, Randomness randomness) {
 
     ClientExchange begin(Loop loop, String host) {

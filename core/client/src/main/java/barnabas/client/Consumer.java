@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads records of partitions that it is given ([#assign]) or that its group gives it
+/// The consumer: reads partitions that are assigned manually ([#assign]) or by its group
 /// ([#subscribe]). Owned by its loop, where every method is called.
 ///
-/// Records come to the listener as they arrive. Where to begin is what [#seek] says, else what the
-/// group has committed, else what `auto.offset.reset` says.
+/// Records are passed to the listener as they arrive. The starting offset comes from [#seek], else
+/// from the group's committed offset, else from `auto.offset.reset`.
 ///
-/// Every fetch names all partitions that it is for; fetch sessions (KIP-227), which would spare
-/// that for readers of very many partitions, are not used.
+/// Every fetch lists all its partitions; fetch sessions (KIP-227), which would avoid that for
+/// consumers of very many partitions, are not used.
 public final class Consumer {
 
   private static final Logger log = LoggerFactory.getLogger(Consumer.class);
@@ -46,7 +46,7 @@ public final class Consumer {
   private boolean grouped;
   private boolean closed;
 
-  /// Without TLS and without a login.
+  /// For plaintext connections without authentication.
   public Consumer(
       Loop loop,
       Network network,
@@ -56,7 +56,7 @@ public final class Consumer {
     this(loop, Connector.plain(network), randomness, settings, listener);
   }
 
-  /// @param randomness where a member of the consumer protocol has its id from
+  /// @param randomness generates the member id for the consumer protocol
   public Consumer(
       Loop loop,
       Connector connector,
@@ -95,12 +95,12 @@ public final class Consumer {
         new Beginnings(settings, cluster, positions, lookup, offsets, new BeginningsListener());
   }
 
-  /// What is known of the cluster.
+  /// The cluster metadata and broker connections.
   public Cluster cluster() {
     return cluster;
   }
 
-  /// Reads these partitions and no others, without joining the group.
+  /// Assigns exactly these partitions, without joining the group.
   public void assign(Collection<TopicPartition> partitions) {
     SortedSet<TopicPartition> wanted = new TreeSet<>(partitions);
     grouped = false;
@@ -108,7 +108,7 @@ public final class Consumer {
     begin(wanted);
   }
 
-  /// Reads its part of these topics as a member of its group.
+  /// Subscribes to these topics as a member of its group.
   ///
   /// @throws IllegalStateException if the settings name no group
   public void subscribe(Collection<String> topics) {
@@ -117,19 +117,18 @@ public final class Consumer {
     joining.subscribe(new TreeSet<>(topics));
   }
 
-  /// Reads as a member of its group its part of the topics whose whole names match an expression,
-  /// those that are yet to come too. The brokers do the matching, which takes
-  /// `group.protocol=consumer`.
+  /// Subscribes to all current and future topics whose whole names match a regular expression. The
+  /// brokers do the matching, which requires `group.protocol=consumer`.
   ///
   /// @param regex in RE2's syntax
-  /// @throws IllegalStateException if the settings name no group, or have the classic protocol
+  /// @throws IllegalStateException if there is no `group.id`, or the protocol is classic
   public void subscribeMatching(String regex) {
     joining().subscribeMatching(regex);
   }
 
   private Membership joining() {
     if (member == null) {
-      throw new IllegalStateException("group.id: a consumer that subscribes needs one");
+      throw new IllegalStateException("group.id: required to subscribe");
     }
     if (!grouped) {
       grouped = true;
@@ -139,7 +138,7 @@ public final class Consumer {
     return member;
   }
 
-  /// Leaves the group, or reads none of the assigned partitions any more.
+  /// Leaves the group, or drops the manual assignment.
   public void unsubscribe(Runnable done) {
     autoCommit(
         () -> {
@@ -153,29 +152,30 @@ public final class Consumer {
         });
   }
 
-  /// The partitions that it reads at the moment.
+  /// The currently assigned partitions.
   public SortedSet<TopicPartition> assignment() {
     return new TreeSet<>(positions.keySet());
   }
 
-  /// The topics that it wants and that do not exist. They are read as soon as they do.
+  /// The subscribed or assigned topics that do not exist. They are read as soon as they are
+  /// created.
   public SortedSet<String> missingTopics() {
     return topics.missing();
   }
 
-  /// The next offset that it reads, or -1 while that is being found out or if it has no part in it.
+  /// The next offset to read; -1 while it is being looked up or if the partition is not assigned.
   public long position(TopicPartition partition) {
     FetchPosition position = positions.get(partition);
     return position == null ? FetchPosition.UNKNOWN : position.offset();
   }
 
-  /// The end of the partition when it was fetched last, or -1.
+  /// The partition's end offset as of the last fetch, or -1.
   public long endOffset(TopicPartition partition) {
     FetchPosition position = positions.get(partition);
     return position == null ? FetchPosition.UNKNOWN : position.endOffset();
   }
 
-  /// Goes on at an offset. Does nothing for a partition that it does not read.
+  /// Seeks to an offset. Does nothing if the partition is not assigned.
   public void seek(TopicPartition partition, long offset) {
     FetchPosition position = positions.get(partition);
     if (position != null) {
@@ -184,39 +184,39 @@ public final class Consumer {
     }
   }
 
-  /// Goes back to the group's committed offsets, as after an aborted transaction. A partition
-  /// without one goes back to where it began.
+  /// Seeks to the group's committed offsets, as needed after an aborted transaction. A partition
+  /// without one returns to its starting offset.
   public void rewind() {
     beginnings.rewind();
   }
 
-  /// Who it is in its group now, for [Transactions#sendOffsets].
+  /// Its current group metadata, for [Transactions#sendOffsets].
   ///
   /// @throws IllegalStateException if the settings name no group
   public GroupMember groupMember() {
     String groupId = settings.groupId();
     if (member == null || groupId == null) {
-      throw new IllegalStateException("group.id: offsets in a transaction need one");
+      throw new IllegalStateException("group.id: required to commit offsets in a transaction");
     }
     GroupOffsets.Member self = grouped ? member.self() : GroupOffsets.Member.NOBODY;
     int generation = grouped && self.generation() < 0 ? GroupMember.NOT_JOINED : self.generation();
     return new GroupMember(groupId, generation, self.id(), self.instanceId());
   }
 
-  /// The first offsets of a time or later.
+  /// Looks up the first offset at or after each timestamp.
   ///
   /// @param times milliseconds since the epoch, or [Admin#LATEST], [Admin#EARLIEST]
-  /// @param outcome -1 where no record is that young
+  /// @param outcome -1 where there is no such record
   public void offsetsFor(
       Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
     lookup.offsets(times, outcome);
   }
 
-  /// Goes on at the first record of a time or later, or at the end if there is none, in all
-  /// partitions that it reads.
+  /// Seeks all assigned partitions to the first record at or after a timestamp, or to the end if
+  /// there is none.
   ///
   /// @param timeMs milliseconds since the epoch, or [Admin#LATEST], [Admin#EARLIEST]
-  /// @param outcome where each goes on
+  /// @param outcome the new positions
   public void seekToTime(long timeMs, Reply<SortedMap<TopicPartition, Long>> outcome) {
     SortedMap<TopicPartition, Long> times = new TreeMap<>();
     positions.keySet().forEach(partition -> times.put(partition, timeMs));
@@ -233,12 +233,12 @@ public final class Consumer {
                         }))));
   }
 
-  /// What the group has committed of these partitions; those without are left out.
+  /// Fetches the group's committed offsets; partitions without one are omitted.
   public void committed(
       Collection<TopicPartition> partitions,
       Reply<SortedMap<TopicPartition, CommittedOffset>> outcome) {
     if (offsets == null) {
-      outcome.failed(ErrorCode.INVALID_GROUP_ID, "a consumer without a group commits nothing");
+      outcome.failed(ErrorCode.INVALID_GROUP_ID, "committed offsets require a group.id");
     } else {
       offsets.fetch(partitions, outcome);
     }
@@ -249,7 +249,7 @@ public final class Consumer {
     setPaused(partition, true);
   }
 
-  /// Takes a paused partition up again.
+  /// Resumes a paused partition.
   public void resume(TopicPartition partition) {
     setPaused(partition, false);
   }
@@ -271,7 +271,7 @@ public final class Consumer {
       Reply<SortedMap<TopicPartition, CommittedOffset>> outcome) {
     SortedMap<TopicPartition, CommittedOffset> all = new TreeMap<>(committed);
     if (offsets == null || member == null) {
-      outcome.failed(ErrorCode.INVALID_GROUP_ID, "a consumer without a group commits nothing");
+      outcome.failed(ErrorCode.INVALID_GROUP_ID, "committed offsets require a group.id");
     } else if (all.isEmpty()) {
       outcome.answered(all);
     } else {
@@ -283,7 +283,7 @@ public final class Consumer {
     }
   }
 
-  /// Commits if that is left to it, leaves the group and ends the connections.
+  /// Commits if auto-commit is enabled, leaves the group and closes the connections.
   public void close(Runnable done) {
     if (closed) {
       done.run();
@@ -309,7 +309,7 @@ public final class Consumer {
         });
   }
 
-  /// Ends the connections at once, as if the process had died.
+  /// Closes the connections immediately, as if the process had died.
   public void abandon() {
     closed = true;
     fetcher.close();
@@ -364,17 +364,17 @@ public final class Consumer {
     }
   }
 
-  /// All that is in a topic that was made again is younger than what was read of the old one.
+  /// All records of a recreated topic are newer than those read from the old one.
   private void restart(List<FetchPosition> lost) {
     SortedSet<TopicPartition> names = new TreeSet<>();
     lost.forEach(each -> names.add(each.partition));
-    log.info("{}: deleted and made again; the new ones are read from their start", names);
+    log.info("{}: the topic was deleted and recreated; reading from the beginning", names);
     lost.forEach(FetchPosition::search);
     listener.restarted(names);
     beginnings.first(lost);
   }
 
-  /// The id of the topic that an offset of this consumer is of, or zero if that is not known.
+  /// The id of the topic that this consumer's offset belongs to, or zero if unknown.
   private Uuid topicId(TopicPartition partition) {
     FetchPosition position = positions.get(partition);
     return position == null ? cluster.topology().idOf(partition.topic()) : position.topicId();
@@ -389,7 +389,7 @@ public final class Consumer {
         Reply.of(
             committed -> done.run(),
             (code, words) -> {
-              log.warn("group {}: offsets not committed: {} {}", settings.groupId(), code, words);
+              log.warn("group {}: failed to commit offsets: {} {}", settings.groupId(), code, words);
               done.run();
             }));
   }
@@ -406,7 +406,7 @@ public final class Consumer {
     }
   }
 
-  /// What the fetcher finds.
+  /// Handles the fetcher's events.
   private final class FetchListener implements Fetcher.Listener {
     @Override
     public void records(TopicPartition partition, List<Record> records) {
@@ -430,7 +430,7 @@ public final class Consumer {
 
     @Override
     public void outOfRange(FetchPosition position) {
-      log.info("{}: offset {} is gone", position.partition, position.offset());
+      log.info("{}: offset {} is out of range", position.partition, position.offset());
       position.search();
       beginnings.reset(List.of(position));
     }
@@ -441,7 +441,7 @@ public final class Consumer {
     }
   }
 
-  /// What is found out about where to begin.
+  /// Handles the results of position lookups.
   private final class BeginningsListener implements Beginnings.Listener {
     @Override
     public void found() {
@@ -454,7 +454,7 @@ public final class Consumer {
     }
   }
 
-  /// What the group does.
+  /// Handles assignment changes from the group.
   private final class MemberListener implements Membership.Listener {
     @Override
     public void assigned(SortedSet<TopicPartition> partitions) {

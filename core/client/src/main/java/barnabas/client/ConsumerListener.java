@@ -5,13 +5,13 @@ import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.SortedSet;
 
-/// What a consumer tells. Every method is called on the consumer's loop; each may call the
-/// consumer.
+/// Receives a consumer's records and events. Every method is called on the consumer's loop, and may
+/// call the consumer.
 public interface ConsumerListener {
 
-  /// The next records of a partition, in order: those of one batch, so that memory has to have room
-  /// for no more. The consumer's position is already behind them, so that a commit made here covers
-  /// them. To hold the flow, pause the partition.
+  /// The next records of a partition, in order: at most one batch at a time, which bounds memory.
+  /// The consumer's position is already past them, so a commit made here includes them. Pause the
+  /// partition to apply backpressure.
   void records(TopicPartition partition, List<Record> records);
 
   /// Above 0, large batches come in parts, and a larger record comes as a placeholder: see
@@ -20,39 +20,40 @@ public interface ConsumerListener {
     return 0;
   }
 
-  /// Whether no partition may hand over records now. [Consumer#resume] asks again.
+  /// Whether the listener cannot accept records from any partition now. [Consumer#resume] checks
+  /// again.
   default boolean isFull() {
     return false;
   }
 
-  /// Asked once. Decompressed records count only with [#recordBytesMax].
+  /// Called once. Decompressed records are counted only with [#recordBytesMax].
   default MemoryLimit memoryLimit() {
     return MemoryLimit.NONE;
   }
 
-  /// These partitions come to those that the consumer has. With the classic protocol it has none at
-  /// that time.
+  /// These partitions were added to the assignment. With the classic protocol it was empty before.
   default void assigned(SortedSet<TopicPartition> partitions) {}
 
-  /// These partitions are about to go to others. What is committed here still counts.
+  /// These partitions are about to be revoked. Commits made here are still valid.
   default void revoked(SortedSet<TopicPartition> partitions) {}
 
-  /// The same for one who may take a while over what was read already: they go once `done` has run,
-  /// or when the group gives this member up, which is told by [#lost]. Nothing more of them comes.
+  /// The asynchronous form, for a listener that needs time to finish processing. The partitions are
+  /// released when `done` runs, or when the group removes this member, which [#lost] reports. No
+  /// more of their records are delivered.
   ///
-  /// @param done has no effect when it comes too late
+  /// @param done has no effect if it runs too late
   default void revoked(SortedSet<TopicPartition> partitions, Runnable done) {
     revoked(partitions);
     done.run();
   }
 
-  /// These partitions went to others already: the group had given this member up.
+  /// These partitions were lost without revocation, because the group removed this member.
   default void lost(SortedSet<TopicPartition> partitions) {}
 
-  /// The topics of these partitions were deleted and made again: what comes next is of the new
-  /// ones, from their start, and offsets of the old ones say nothing of them.
+  /// The topics of these partitions were deleted and recreated. The next records are from the start
+  /// of the new topics, and the old offsets are meaningless.
   default void restarted(SortedSet<TopicPartition> partitions) {}
 
-  /// Something is wrong that doesn't pass by itself. A partition that it concerns is paused.
+  /// A non-retriable error occurred. If it concerns a partition, that partition is paused.
   void failed(ErrorCode code, String words);
 }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Membership in a group of the consumer protocol (KIP-848): all by heartbeats, one at a time. The
-/// coordinator says what to read; [Holdings] goes there. Owned by its consumer.
+/// Group membership by the consumer protocol (KIP-848), with one heartbeat in flight at a time. The
+/// coordinator sends the assignment, and [Holdings] reconciles with it. Owned by its consumer.
 ///
-/// A heartbeat says what has changed since the last one, and everything when it can't be known what
-/// was heard. One that has nothing to say leaves when its interval is over.
+/// A heartbeat carries only what has changed, or all fields if the last one may have been lost. If
+/// nothing has changed, it is sent when the heartbeat interval has passed.
 final class ConsumerMember implements Membership {
 
   private static final Logger log = LoggerFactory.getLogger(ConsumerMember.class);
@@ -47,10 +47,10 @@ final class ConsumerMember implements Membership {
   private boolean mayBeKnown;
   private boolean asking;
 
-  /// The next heartbeat is to say everything.
+  /// Whether the next heartbeat must carry all fields.
   private boolean unsure;
 
-  /// The next heartbeat is to say what is read.
+  /// Whether the next heartbeat must carry the owned partitions.
   private boolean unsaid;
 
   private boolean waitsForRelease;
@@ -58,7 +58,7 @@ final class ConsumerMember implements Membership {
   private int failures;
   private Loop.@Nullable Timer timer;
 
-  /// @param id no other member's: members name themselves (KIP-1082)
+  /// @param id a unique member id; members generate their own (KIP-1082)
   ConsumerMember(
       ConsumerSettings settings,
       Cluster cluster,
@@ -198,7 +198,7 @@ final class ConsumerMember implements Membership {
     if (assignment != null) {
       holdings.aim(assignment);
     }
-    // Still asking, so that whatever changes now is said together.
+    // `asking` is still set, so that all changes made now go into one heartbeat.
     holdings.goOn();
     ifCurrent(
         started,
@@ -246,11 +246,11 @@ final class ConsumerMember implements Membership {
     }
   }
 
-  /// A former life of this static member did not say that it goes: its session has to end first.
+  /// This static member's previous process did not leave, so its session must expire first.
   private void waitForRelease(String words) {
     if (!waitsForRelease) {
       waitsForRelease = true;
-      log.warn("group {}: waits until its instance id is free: {}", coordinator.key(), words);
+      log.warn("group {}: waiting for the group.instance.id to be released: {}", coordinator.key(), words);
     }
     beatIn(settings.client().retryBackoffMs(failures));
   }
@@ -282,7 +282,7 @@ final class ConsumerMember implements Membership {
     }
   }
 
-  /// Nothing is asked any more, and what was asked does not count.
+  /// Stops heartbeating, and ignores pending responses.
   private void end() {
     round++;
     cancelTimer();

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a consumer needs to know. Keys and defaults are Kafka's.
+/// The settings of a consumer. Keys and defaults are Kafka's.
 ///
 /// @param groupId `group.id`; null for a consumer that belongs to no group
 /// @param groupInstanceId `group.instance.id` of a static member, or null
 /// @param protocol `group.protocol`
 /// @param autoCommitMs `auto.commit.interval.ms`; 0 with `enable.auto.commit` off, or without a
-///   group
+///     group
 /// @param reset `auto.offset.reset`
 /// @param fetchMinBytes `fetch.min.bytes`
 /// @param fetchMaxWaitMs `fetch.max.wait.ms`
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param readCommitted `isolation.level` is `read_committed`
 /// @param checkCrcs `check.crcs`
 /// @param createTopics `allow.auto.create.topics`
-/// @param assignors `partition.assignment.strategy`, the liked best first
+/// @param assignors `partition.assignment.strategy`, in order of preference
 /// @param remoteAssignor `group.remote.assignor`, or null to leave it to the broker
 /// @param rack `client.rack`; empty for none
 public record ConsumerSettings(
@@ -48,40 +48,41 @@ public record ConsumerSettings(
     @Nullable String remoteAssignor,
     String rack) {
 
-  /// What members and coordinator speak.
+  /// The group protocol.
   public enum Protocol {
-    /// One of the members assigns.
+    /// The group leader computes the assignment.
     CLASSIC,
-    /// The broker does (KIP-848), and it says how long sessions and intervals are.
+    /// The broker computes the assignment (KIP-848), and sets the session timeout and heartbeat
+    /// interval.
     CONSUMER
   }
 
-  /// What is the broker's to say in the consumer protocol.
+  /// The settings that the broker controls in the consumer protocol.
   private static final List<String> CLASSIC_KEYS =
       List.of("session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy");
 
-  /// Where to begin where no offset is committed, or where the committed one is gone.
+  /// The starting position if there is no committed offset, or if it is out of range.
   public enum Reset {
     EARLIEST,
     LATEST,
-    /// Nowhere: the consumer fails.
+    /// No reset: the consumer reports an error.
     NONE
   }
 
-  /// What is read of transactions.
+  /// The isolation level.
   private enum Isolation {
     READ_UNCOMMITTED,
     READ_COMMITTED
   }
 
-  /// Settings by their keys.
+  /// Parses settings by their keys.
   ///
-  /// @throws IllegalArgumentException that names the key and what is wrong
+  /// @throws IllegalArgumentException naming the invalid key and the problem
   public static ConsumerSettings of(Map<String, String> values) {
     return of(new SettingMap(values));
   }
 
-  /// The keys among these that this client does not have, sorted.
+  /// The given keys that are not consumer settings, sorted.
   public static List<String> unknownKeys(Map<String, String> values) {
     SettingMap map = new SettingMap(values);
     of(map);
@@ -123,7 +124,7 @@ public record ConsumerSettings(
     for (String key : senseless) {
       if (map.text(key) != null) {
         throw new IllegalArgumentException(
-            "%s: has no meaning with group.protocol=%s"
+            "%s: cannot be used with group.protocol=%s"
                 .formatted(key, protocol.name().toLowerCase(Locale.ROOT)));
       }
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The way to the broker that coordinates a group or a transactional id, which is looked up when it
-/// is needed and forgotten when it says that it is another. Owned by the client's loop.
+/// Sends requests to the coordinator of a group or transactional id. It finds the coordinator on
+/// demand, and again after an error shows that it has moved. Owned by the client's loop.
 final class CoordinatorLink {
 
   private static final byte GROUP = 0;
@@ -45,9 +45,9 @@ final class CoordinatorLink {
     return key;
   }
 
-  /// Asks the coordinator.
+  /// Sends a request to the coordinator.
   ///
-  /// @param refusal what an answer says as a whole; all but NONE are passed on as failures
+  /// @param refusal extracts the top-level error code; anything but NONE is a failure
   <R extends ResponseMessage> void send(
       Call<R> call, Function<R, ErrorCode> refusal, Reply<R> reply) {
     Reply<R> judged =
@@ -80,7 +80,7 @@ final class CoordinatorLink {
     }
   }
 
-  /// Looks it up anew next time if this answer shows that it moved or died.
+  /// Forgets the coordinator if this error shows that it has moved or died.
   void forgetIfWrong(ErrorCode code) {
     switch (code) {
       case NOT_COORDINATOR,

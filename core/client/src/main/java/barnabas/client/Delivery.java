@@ -4,20 +4,20 @@ import barnabas.wire.ErrorCode;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 
-/// What becomes of a record that a producer took. Exactly one of the two is called, once, on the
-/// producer's loop; the records of a partition that are delivered hear of it in their order.
+/// The callback for a produced record. Exactly one method is called, once, on the producer's loop.
+/// Successful callbacks for one partition are called in the order of their records.
 public interface Delivery {
 
   /// No offset is known: it was not asked for (`acks=0`), or the broker no longer knows it.
   long UNKNOWN_OFFSET = -1;
 
-  /// The cluster has it.
+  /// The record was acknowledged.
   ///
   /// @param offset its offset or [#UNKNOWN_OFFSET]
   void delivered(TopicPartition partition, long offset);
 
-  /// It was given up. After [ErrorCode#REQUEST_TIMED_OUT] and [ErrorCode#NETWORK_EXCEPTION] the
-  /// cluster may have it nevertheless.
+  /// Delivery failed. After [ErrorCode#REQUEST_TIMED_OUT] and [ErrorCode#NETWORK_EXCEPTION] the
+  /// record may still have been written.
   void failed(ErrorCode code, String words);
 
   /// A delivery made of two functions.

@@ -2,7 +2,8 @@ package barnabas.client;
 
 import barnabas.wire.ErrorCode;
 
-/// Why a client is not let in with the settings that it has. Trying again does not help.
+/// A connection failure caused by the client's security settings or credentials. Retrying does not
+/// help.
 public record Denial(ErrorCode code, String words) {
 
   /// For a wrong protocol or certificate, which have no error codes of their own.

@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Positions of several partitions in one Fetch request, which names all of them: no fetch session
-/// (KIP-227) is asked for. They go by the ids of topics where all are known (KIP-516), so that one
-/// that was deleted and made again is not read as if it were the old one.
+/// Builds a Fetch request that lists all its partitions, without a fetch session (KIP-227). It uses
+/// topic ids if all are known (KIP-516), so that a recreated topic is not mistaken for the old one.
 final class FetchCall {
 
   private static final int HIGHEST = 13;
@@ -62,7 +61,7 @@ final class FetchCall {
         .upTo(byIds ? HIGHEST : HIGHEST_WITH_NAMES);
   }
 
-  /// What an answer may call the topics of these partitions, by their ids.
+  /// The topic names by id, for reading the response.
   static SortedMap<Uuid, String> names(SortedMap<TopicPartition, Long> offsets, Topology topology) {
     SortedMap<Uuid, String> names = new TreeMap<>();
     offsets.keySet().forEach(one -> names.put(topology.idOf(one.topic()), one.topic()));

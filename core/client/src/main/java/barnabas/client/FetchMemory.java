@@ -3,8 +3,8 @@ package barnabas.client;
 import java.util.Collection;
 import java.util.TreeMap;
 
-/// Counts the responses that a consumer receives and holds, and asks its [MemoryLimit] before they
-/// grow. Owned by the consumer's fetcher.
+/// Accounts for the fetch responses that a consumer receives and holds, and checks its
+/// [MemoryLimit] before they grow. Owned by the consumer's fetcher.
 final class FetchMemory {
   private final Collection<FetchPosition> positions;
   private final MemoryLimit limit;

@@ -3,7 +3,8 @@ package barnabas.client;
 import barnabas.wire.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Where a consumer is in one partition. Owned by its consumer.
+/// A consumer's fetch state for one partition: its offset, buffered data and backoff. Owned by its
+/// consumer.
 final class FetchPosition {
 
   static final long UNKNOWN = -1;
@@ -29,10 +30,10 @@ final class FetchPosition {
     return topicId;
   }
 
-  /// Hears which id a topic of its name has.
+  /// Updates the topic id.
   ///
-  /// @param id zero if that is not known
-  /// @return whether it is another topic than before, of which the offset says nothing
+  /// @param id zero if unknown
+  /// @return whether the topic was recreated, which invalidates the offset
   boolean belongsTo(Uuid id) {
     boolean another = !topicId.isZero() && !id.isZero() && !topicId.equals(id);
     topicId = id.isZero() ? topicId : id;
@@ -58,12 +59,12 @@ final class FetchPosition {
     return paused;
   }
 
-  /// Whether somebody is looking for where to begin.
+  /// Whether its starting offset is being looked up.
   boolean searching() {
     return searching;
   }
 
-  /// Whether a fetch may ask for it, but for its rest after a failure.
+  /// Whether it can be fetched, ignoring the backoff after a failure.
   boolean fetchable() {
     return offset != UNKNOWN && !paused;
   }
@@ -106,12 +107,12 @@ final class FetchPosition {
     searching = true;
   }
 
-  /// Goes on behind what was handed over.
+  /// Advances past the delivered records.
   void advance(long nextOffset) {
     offset = nextOffset;
   }
 
-  /// Goes on elsewhere.
+  /// Seeks to another offset.
   void moveTo(long nextOffset) {
     origin = nextOffset;
     offset = nextOffset;
@@ -119,9 +120,9 @@ final class FetchPosition {
     searching = false;
   }
 
-  /// It was fetched.
+  /// Records a successful fetch.
   ///
-  /// @param end the high watermark, or the last stable offset for who reads committed records only
+  /// @param end the high watermark, or the last stable offset with `read_committed`
   void fetched(long end) {
     endOffset = end;
     failures = 0;

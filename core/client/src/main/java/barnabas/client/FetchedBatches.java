@@ -13,14 +13,15 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What was fetched of a partition and not handed over yet. Each batch is decompressed when its
-/// turn comes: a small answer may hold a hundred times its size. Owned by the partition's position.
+/// The fetched batches of a partition that have not been delivered yet. Each batch is decompressed
+/// only when it is needed, since a small response may expand a hundredfold. Owned by the
+/// partition's position.
 final class FetchedBatches {
 
   /// How far a batch may be decompressed.
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
 
-  /// With a limit for records, so much is handed over at a time, and one record more.
+  /// With a record size limit, the bytes delivered at a time, plus at most one record.
   private static final int PORTION_BYTES = 1 << 20;
 
   /// Uncompressed batches up to this size are not worth reading in portions.
@@ -78,7 +79,7 @@ final class FetchedBatches {
     }
     RecordBatch batch = batches.next();
     if (settings.checkCrcs() && !batch.crcIsValid()) {
-      throw new MalformedBatchException("the batch at " + batch.baseOffset() + " fails its CRC");
+      throw new MalformedBatchException("the batch at " + batch.baseOffset() + " has an invalid CRC");
     }
     boolean visible = settings.readCommitted() ? aborted.visible(batch) : !batch.isControl();
     List<Record> records = new ArrayList<>();
@@ -119,8 +120,8 @@ final class FetchedBatches {
 
   private record Open(BoundedRecords records, long nextOffset) {}
 
-  /// The records that are for the reader, and the offset at which it goes on.
+  /// The records to deliver, and the next offset after them.
   ///
-  /// @param copiedBytes heap that a batch in parts has taken besides the fetched bytes
+  /// @param copiedBytes the heap that a partly read batch uses in addition to the fetched bytes
   record Portion(List<Record> records, long nextOffset, long copiedBytes) {}
 }

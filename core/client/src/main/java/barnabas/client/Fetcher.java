@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches what lies behind a consumer's positions: at most one request to each broker at a time,
-/// for all partitions that it leads or is the [ReadReplica] of. Owned by its consumer.
+/// Fetches records for a consumer. Each broker has at most one request in flight, for all
+/// partitions of which it is the leader or the [ReadReplica]. Owned by its consumer.
 final class Fetcher {
 
   /// However small `metadata.max.age.ms` is, a read replica gets its turn.
@@ -35,8 +35,8 @@ final class Fetcher {
   /// Partitions that wait for a [LeaderCheck].
   private final TreeSet<TopicPartition> doubted = new TreeSet<>();
 
-  /// Followers that did not answer, each with the time until which leaders serve in their place. A
-  /// leader knows only that it reaches them itself, and would send the consumer there for ever.
+  /// Unreachable followers, each with the time until which the leader is used instead. The leader
+  /// knows only that it can reach them itself, and would keep redirecting the consumer.
   private final TreeMap<Integer, Long> shunnedUntilNanos = new TreeMap<>();
 
   /// Fetches with an open decompressor, which is closed once its position has dropped it.
@@ -222,9 +222,9 @@ final class Fetcher {
       cluster.refresh();
       if (!code.retriable() && code != ErrorCode.UNKNOWN_SERVER_ERROR) {
         position.pause(true);
-        listener.failed(code, "fetching " + position.partition);
+        listener.failed(code, "failed to fetch " + position.partition);
       } else if (code == ErrorCode.CORRUPT_MESSAGE) {
-        listener.failed(code, position.partition + " is damaged at " + position.offset());
+        listener.failed(code, position.partition + " has corrupt records at offset " + position.offset());
       }
     }
   }
@@ -278,7 +278,8 @@ final class Fetcher {
     }
   }
 
-  /// By itself, so that nothing refers to the records of one batch while the next is decompressed.
+  /// A separate method, so that nothing references one batch's records while the next is
+  /// decompressed.
   private void handOverNext(FetchPosition position, FetchedBatches fetched) {
     FetchedBatches.Portion portion;
     boolean wasOpen = fetched.isOpen();
@@ -333,7 +334,7 @@ final class Fetcher {
 
   private record Unfinished(FetchPosition position, FetchedBatches fetched) {}
 
-  /// The consumer, as its fetcher sees it.
+  /// Callbacks to the consumer.
   interface Listener {
     void records(TopicPartition partition, List<Record> records);
 

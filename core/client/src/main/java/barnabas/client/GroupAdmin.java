@@ -26,10 +26,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at groups and moves their offsets. Owned by the admin's loop.
+/// Admin operations on groups and their offsets. Owned by the admin's loop.
 public final class GroupAdmin {
 
-  /// From version 6 on a group that there is not is an error.
+  /// From version 6 on, an unknown group is an error.
   private static final int DESCRIBE_HIGHEST = 5;
 
   /// The first version that takes several members, and static ones by their instance.
@@ -49,7 +49,7 @@ public final class GroupAdmin {
             topology -> new Listing(List.copyOf(topology.brokers().keySet()), outcome).next()));
   }
 
-  /// A group's state and members. A group that there is not is `Dead`.
+  /// Describes a group's state and members. An unknown group is `Dead`.
   public void describe(String group, Reply<DescribeGroupsResponse.DescribedGroup> outcome) {
     DescribeGroupsRequest request =
         RebalanceTag.asking(DescribeGroupsRequest.DEFAULT.withGroups(List.of(group)));
@@ -78,9 +78,9 @@ public final class GroupAdmin {
         outcome);
   }
 
-  /// The partitions that a member was given, as the consumers' own protocol writes them.
+  /// Parses a classic member's assignment.
   ///
-  /// @throws barnabas.wire.MalformedMessageException if it is another protocol's
+  /// @throws barnabas.wire.MalformedMessageException if it is not a consumer's assignment
   public static SortedSet<TopicPartition> assignment(
       DescribeGroupsResponse.DescribedGroupMember member) {
     return member.memberAssignment().hasRemaining()
@@ -88,12 +88,12 @@ public final class GroupAdmin {
         : new TreeSet<>();
   }
 
-  /// How far a group has read.
+  /// Fetches a group's committed offsets.
   public void committed(String group, Reply<SortedMap<TopicPartition, CommittedOffset>> outcome) {
     new GroupOffsets(admin.cluster(), coordinator(group)).fetchAll(outcome);
   }
 
-  /// Moves a group that has no members.
+  /// Sets the offsets of a group that has no members.
   public void commit(
       String group, Map<TopicPartition, CommittedOffset> offsets, Reply<String> outcome) {
     new GroupOffsets(admin.cluster(), coordinator(group))
@@ -104,7 +104,7 @@ public final class GroupAdmin {
             outcome.<GroupOffsets.Member>after(_ -> outcome.answered(group)));
   }
 
-  /// Forgets offsets of topics that no member of the group subscribes.
+  /// Deletes a group's offsets for topics that none of its members subscribes to.
   public void deleteOffsets(
       String group, Collection<TopicPartition> partitions, Reply<String> outcome) {
     OffsetDeleteRequest request =
@@ -150,9 +150,9 @@ public final class GroupAdmin {
     return code;
   }
 
-  /// Takes members out of a group; one that lives on joins again.
+  /// Removes members from a group; a member that is still running rejoins.
   ///
-  /// @param members who, each by its id, or by its `group.instance.id` if it is static
+  /// @param members each by its member id, or by its `group.instance.id` if it is static
   /// @param reason for the broker's log
   public void removeMembers(
       String group, List<Leaver> members, String reason, Reply<List<Leaver>> outcome) {
@@ -183,9 +183,9 @@ public final class GroupAdmin {
     return code;
   }
 
-  /// A member that is to leave.
+  /// A member to remove.
   ///
-  /// @param memberId empty for a static member that is named by its instance alone
+  /// @param memberId empty for a static member that is identified by its instance id alone
   public record Leaver(String memberId, @Nullable String instanceId) {}
 
   /// Removes a group without members, with its offsets.
@@ -201,7 +201,8 @@ public final class GroupAdmin {
         outcome.after(_ -> outcome.answered(group)));
   }
 
-  /// Asks the group's coordinator until the answer's part is no refusal that passes.
+  /// Sends a request to the group's coordinator until it succeeds or fails with a non-retriable
+  /// error.
   private <R extends ResponseMessage, P> void at(
       String group, Call<R> call, Admin.Part<R, P> part, Reply<P> outcome) {
     CoordinatorLink coordinator = coordinator(group);
@@ -228,7 +229,7 @@ public final class GroupAdmin {
     return new CoordinatorLink(admin.cluster(), group);
   }
 
-  /// One broker after the other.
+  /// Lists the groups of one broker after another.
   private final class Listing {
     private final List<Integer> brokers;
     private final Reply<List<ListGroupsResponse.ListedGroup>> outcome;

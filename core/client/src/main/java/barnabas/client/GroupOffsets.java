@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Commits a group's offsets and asks for them. Owned by the client's loop.
+/// Commits and fetches a group's offsets. Owned by the client's loop.
 final class GroupOffsets {
 
   /// The last versions that name topics.
@@ -32,12 +32,12 @@ final class GroupOffsets {
     this.coordinator = coordinator;
   }
 
-  /// Commits all of them or fails; some may be committed then. A topic that is not there is no
-  /// reason to try again.
+  /// Commits all offsets or fails, in which case some may be committed. An unknown topic is not
+  /// retried.
   ///
-  /// @param member who commits
-  /// @param topicIds the id of a topic of which an offset is, or zero to name it by its name; with
-  ///   ids, nothing is committed of a topic that was made again since
+  /// @param member the committing member
+  /// @param topicIds the topic id of each offset, or zero to use the name; with ids, nothing is
+  ///     committed for a topic that was recreated since
   void commit(
       Member member,
       Map<TopicPartition, CommittedOffset> offsets,
@@ -223,10 +223,10 @@ final class GroupOffsets {
     }
   }
 
-  /// Who speaks for the group.
+  /// The member on whose behalf offsets are committed.
   ///
-  /// @param generation -1 for somebody who is no member
-  /// @param id empty for somebody who is no member
+  /// @param generation -1 for a non-member
+  /// @param id empty for a non-member
   record Member(int generation, String id, @Nullable String instanceId) {
 
     /// Commits without being a member.

@@ -16,8 +16,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What the leader of a group knows of the members' wishes, and what it makes of them. Owned by its
-/// member.
+/// The group leader's view of a rebalance: the members' subscriptions and the assignment computed
+/// from them. Owned by its member.
 final class GroupPlan {
 
   private final Assignor assignor;
@@ -25,7 +25,7 @@ final class GroupPlan {
   private final SortedSet<String> topics = new TreeSet<>();
   private SortedMap<String, Integer> dealt = new TreeMap<>();
 
-  /// Reads the members' subscriptions; a member whose subscription can't be read wishes nothing.
+  /// Parses the members' subscriptions; a malformed one counts as empty.
   GroupPlan(JoinGroupResponse joined) {
     String name = joined.protocolName();
     assignor = Assignor.named(name == null ? "" : name);
@@ -36,17 +36,17 @@ final class GroupPlan {
     }
   }
 
-  /// All topics that somebody wishes.
+  /// All subscribed topics.
   SortedSet<String> topics() {
     return topics;
   }
 
-  /// Whether every topic is known, be it known not to exist.
+  /// Whether every topic's metadata is known, even if only that it does not exist.
   boolean ready(Topology topology) {
     return topics.stream().allMatch(topic -> settled(topology.topic(topic)));
   }
 
-  /// Every member's part, as SyncGroup carries it.
+  /// Computes every member's assignment, in SyncGroup's format.
   List<SyncGroupRequest.SyncGroupRequestAssignment> assignments(Topology topology) {
     dealt = counts(topology);
     List<SyncGroupRequest.SyncGroupRequestAssignment> all = new ArrayList<>();
@@ -61,8 +61,8 @@ final class GroupPlan {
     return all;
   }
 
-  /// Takes the parts that the members have for what was dealt out. If they are not told or can't be
-  /// read, the plan is outdated.
+  /// Adopts the members' existing assignments. If these are missing or malformed, the plan is
+  /// outdated.
   void adopt(DescribeGroupsResponse described) {
     try {
       described.groups().stream()

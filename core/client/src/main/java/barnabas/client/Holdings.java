@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions that a member of the consumer protocol reads, on their way to those that it is to
-/// read: it gives up before it takes. Owned by its member.
+/// Reconciles the partitions that a consumer-protocol member owns with its target assignment: it
+/// revokes first, then adds. Owned by its member.
 ///
-/// The protocol names topics by their ids: one that is deleted and made anew is another, though its
-/// name is the same.
+/// The protocol identifies topics by id, so a recreated topic is a different topic despite its
+/// name.
 final class Holdings {
   private final Cluster cluster;
   private final Membership.Listener listener;
@@ -26,7 +26,7 @@ final class Holdings {
   private boolean givingUp;
   private int life;
 
-  /// @param changed hears that there is something to say: more or less is read than before
+  /// @param changed runs when the owned partitions have changed and must be reported
   Holdings(Cluster cluster, Membership.Listener listener, Runnable changed) {
     this.cluster = cluster;
     this.listener = listener;
@@ -34,7 +34,7 @@ final class Holdings {
     cluster.onUpdate(this::goOn);
   }
 
-  /// Is to read these from now on.
+  /// Sets the target assignment.
   void aim(ConsumerGroupHeartbeatResponse.Assignment assignment) {
     SortedSet<Place> places = new TreeSet<>();
     for (ConsumerGroupHeartbeatResponse.TopicPartitions topic : assignment.topicPartitions()) {
@@ -43,7 +43,7 @@ final class Holdings {
     target = places;
   }
 
-  /// Goes the next step, if there is one.
+  /// Takes the next reconciliation step, if there is one.
   void goOn() {
     SortedSet<Place> wanted = target;
     if (wanted == null || givingUp) {
@@ -98,9 +98,9 @@ final class Holdings {
                     !held.containsKey(place) && cluster.topology().nameOf(place.topicId) == null);
   }
 
-  /// Holds nothing any more, and is to read nothing.
+  /// Drops the owned partitions and the target.
   ///
-  /// @return what it held
+  /// @return the partitions that it owned
   SortedSet<TopicPartition> drop() {
     life++;
     givingUp = false;
@@ -126,7 +126,7 @@ final class Holdings {
     return listed;
   }
 
-  /// A partition as the protocol names it.
+  /// A partition identified by topic id.
   private record Place(Uuid topicId, int index) implements Comparable<Place> {
     private static final Comparator<Place> ORDER =
         Comparator.comparing(Place::topicId).thenComparingInt(Place::index);

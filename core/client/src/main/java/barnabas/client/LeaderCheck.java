@@ -3,11 +3,11 @@ package barnabas.client;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Asks a partition's other in-sync replicas whether its leader has a successor. Used once, on the
-/// client's loop.
+/// Asks a partition's other in-sync replicas whether its leader has been replaced. Used once, on
+/// the client's loop.
 ///
-/// A leader that was replaced without knowing it calls its successor's offsets out of range. A
-/// consumer that believed it would skip records, or read all of them again.
+/// A deposed leader that does not know it yet reports its successor's offsets as out of range. A
+/// consumer that trusted it would skip records, or read all of them again.
 final class LeaderCheck {
   private final Cluster cluster;
   private final TopicPartition name;

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// A question about partitions that only their leaders can answer: one request to each leader, and
-/// again to whoever leads by then, until all is answered, something is refused for good or the time
-/// is up. Owned by the client's loop.
+/// A request that only partition leaders can answer. It is split by leader and retried at the
+/// current leaders until all partitions are answered, a non-retriable error occurs, or the time is
+/// up. Owned by the client's loop.
 ///
 /// @param <R> a leader's response
-/// @param <A> the answer for one partition
+/// @param <A> the result for one partition
 final class LeaderQuestion<R extends ResponseMessage, A> {
 
   private final Cluster cluster;
@@ -46,7 +46,7 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
         outcome);
   }
 
-  /// What a response says of one partition.
+  /// The result for one partition in a response.
   record Part<A>(TopicPartition partition, ErrorCode code, A answer) {}
 
   /// One request to each leader.
@@ -86,7 +86,7 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
       settle();
     }
 
-    /// A topic that can't be had is no reason to wait for its leaders.
+    /// Fails immediately if the topic has a non-retriable error, instead of waiting for a leader.
     private void withoutLeader(TopicPartition partition) {
       Topology.Topic topic = cluster.topology().topic(partition.topic());
       boolean hopeless =
@@ -94,9 +94,9 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
       if (cluster.denial() instanceof Denial denial) {
         fail(denial.code(), denial.words());
       } else if (topic != null && hopeless) {
-        fail(topic.error(), "topic " + partition.topic() + " is not to be had");
+        fail(topic.error(), "topic " + partition.topic() + " is not available");
       } else {
-        fail(ErrorCode.LEADER_NOT_AVAILABLE, "no leader known of " + partition);
+        fail(ErrorCode.LEADER_NOT_AVAILABLE, "no leader is known for " + partition);
       }
     }
 
@@ -119,7 +119,7 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
       settle();
     }
 
-    /// What fails for good is what the caller hears of.
+    /// A non-retriable error takes precedence.
     private void fail(ErrorCode code, String reason) {
       if (failure == ErrorCode.NONE || failure.retriable() && !code.retriable()) {
         failure = code;
@@ -135,7 +135,7 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
       if (failure != ErrorCode.NONE) {
         reply.failed(failure, words);
       } else if (!missing.isEmpty()) {
-        reply.failed(ErrorCode.NETWORK_EXCEPTION, "an answer forgets " + missing);
+        reply.failed(ErrorCode.NETWORK_EXCEPTION, "the response has no result for " + missing);
       } else {
         reply.answered(found);
       }

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One SASL login on a connection, its first or a later one (KIP-152, KIP-368). Owned by the
+/// One SASL authentication or re-authentication on a connection (KIP-152, KIP-368). Owned by the
 /// client's loop.
 final class Login {
 
@@ -28,7 +28,7 @@ final class Login {
   private int tokens;
   private long lifetimeMs;
 
-  /// @param outcome for how many milliseconds the login counts, 0 if for ever
+  /// @param outcome the session lifetime in milliseconds, 0 if unlimited
   Login(Channel channel, long timeoutMs, Reply<Long> outcome) {
     this.channel = channel;
     this.timeoutMs = timeoutMs;
@@ -61,7 +61,7 @@ final class Login {
               } else {
                 outcome.failed(
                     Denial.MISMATCH,
-                    "wants a login by "
+                    "requires SASL authentication by "
                         + String.join(" or ", response.mechanisms())
                         + ", but security.protocol has no SASL");
               }
@@ -76,7 +76,7 @@ final class Login {
 
   private void notOffered(String mechanism, List<String> offered) {
     if (offered.isEmpty()) {
-      outcome.failed(Denial.MISMATCH, "takes no logins, but security.protocol has SASL");
+      outcome.failed(Denial.MISMATCH, "does not use SASL, but security.protocol has SASL");
     } else {
       outcome.failed(
           ErrorCode.UNSUPPORTED_SASL_MECHANISM,
@@ -98,7 +98,7 @@ final class Login {
 
   private void send(ClientExchange exchange, byte[] token) {
     if (++tokens > TOKENS_MAX) {
-      fail("the broker's challenges don't end", false);
+      fail("the broker sent too many SASL challenges", false);
       return;
     }
     var request = SaslAuthenticateRequest.DEFAULT.withAuthBytes(ByteBuffer.wrap(token));
@@ -126,7 +126,7 @@ final class Login {
         "the login failed: " + reason);
   }
 
-  /// The connection, on which nothing else is sent meanwhile.
+  /// The connection, which carries no other requests during authentication.
   interface Channel {
     <R extends ResponseMessage> void send(Call<R> call, Reply<R> reply);
   }

@@ -3,7 +3,7 @@ package barnabas.client;
 import barnabas.world.Loop;
 import org.jspecify.annotations.Nullable;
 
-/// When a link logs in. Owned by its link.
+/// Decides when a [BrokerLink] authenticates or re-authenticates. Owned by its link.
 final class LoginSchedule {
 
   /// A login is renewed once 80% of its lifetime have passed.

@@ -3,7 +3,7 @@ package barnabas.client;
 import barnabas.wire.ErrorCode;
 import java.util.SortedSet;
 
-/// A consumer's part in its group, by one protocol or the other. Owned by its consumer.
+/// A consumer's membership in its group, by either protocol. Owned by its consumer.
 sealed interface Membership permits ClassicMember, ConsumerMember {
 
   /// Who this member is at the moment, for commits.
@@ -18,15 +18,16 @@ sealed interface Membership permits ClassicMember, ConsumerMember {
   /// @throws IllegalStateException if the protocol has no such thing
   void subscribeMatching(String regex);
 
-  /// Leaves the group; a static member says at most that it will be back.
+  /// Leaves the group; a static member leaves only temporarily, if at all.
   void leave(Runnable done);
 
-  /// The consumer, as its membership sees it.
+  /// Callbacks to the consumer.
   interface Listener {
-    /// These partitions come to those that it has.
+    /// These partitions were added to the assignment.
     void assigned(SortedSet<TopicPartition> partitions);
 
-    /// These partitions go; `done` runs when what was read of them is committed or can't be.
+    /// These partitions are being revoked; `done` runs when their offsets are committed, or the
+    /// commit has failed.
     void revoked(SortedSet<TopicPartition> partitions, Runnable done);
 
     /// These partitions are gone.

@@ -1,7 +1,6 @@
 package barnabas.client;
 
-/// A limit for the heap that several consumers take together. Called on the consumer's loop, and
-/// must not block.
+/// A heap limit shared by several consumers. Called on the consumer's loop, and must not block.
 @FunctionalInterface
 public interface MemoryLimit {
   MemoryLimit NONE = (_, _) -> true;

@@ -3,8 +3,8 @@ package barnabas.client;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// The hash by which the Java client and those that follow it choose a key's partition: MurmurHash2
-/// of 32 bits (Austin Appleby) with a seed of its own.
+/// The hash with which Kafka's Java client, and clients compatible with it, map a key to a
+/// partition: 32-bit MurmurHash2 (Austin Appleby) with Kafka's seed.
 public final class Murmur2 {
 
   private static final int SEED = 0x9747b28c;

@@ -10,11 +10,11 @@ import barnabas.world.Disconnect;
 import barnabas.world.Network;
 import java.util.List;
 
-/// Looks at the process of one node, and restarts it. Owned by the admin's loop.
+/// Describes and restarts the process of one node. Owned by the admin's loop.
 ///
-/// The node is named by its address, since a controller is not among the brokers. Each question is
-/// asked once, on a new connection: the release at that address may have changed. Brokers that lack
-/// Barnabas's own APIs fail them with UNSUPPORTED_VERSION.
+/// The node is identified by its address, since a controller is not among the brokers. Each request
+/// is sent once, on a new connection, because the release at that address may have changed. Brokers
+/// without Barnabas's own APIs fail with UNSUPPORTED_VERSION.
 public final class NodeAdmin {
   private static final long ANSWER_MS_MAX = 3_000;
 
@@ -55,7 +55,7 @@ public final class NodeAdmin {
     describe(DescribeNodeRequest.DEFAULT.withNodeId(nodeId).withOnlySqlServer(true), outcome);
   }
 
-  /// The same as [#describe], with the brokers to which it can't connect.
+  /// Like [#describe], but also lists the brokers that it cannot connect to.
   public void checkPeers(Reply<DescribeNodeResponse> outcome) {
     describe(DescribeNodeRequest.DEFAULT.withNodeId(nodeId).withCheckPeers(true), outcome);
   }
@@ -68,9 +68,9 @@ public final class NodeAdmin {
         outcome);
   }
 
-  /// Has it stop and start the release that is installed, if that would start.
+  /// Restarts the node with the installed release, if that release would start.
   ///
-  /// @param startedMs as [#describe] told it
+  /// @param startedMs as returned by [#describe]
   public void restart(long startedMs, boolean validateOnly, Reply<RestartNodeResponse> outcome) {
     var request = new RestartNodeRequest(nodeId, startedMs, validateOnly, List.of());
     once(

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Finds offsets by time, or by Kafka's special times, at the leaders of partitions. Owned by the
+/// Looks up offsets by timestamp, or the earliest or latest offsets, with ListOffsets. Owned by the
 /// client's loop.
 final class OffsetLookup {
 
-  /// The offset behind the last record.
+  /// Selects the offset after the last record.
   static final long LATEST = -1;
 
-  /// The first offset that is still there.
+  /// Selects the log start offset.
   static final long EARLIEST = -2;
 
   private static final int CONSUMER = -1;
@@ -38,7 +38,7 @@ final class OffsetLookup {
         .ask(asked.keySet(), outcome);
   }
 
-  /// The same, for who needs only the offsets.
+  /// Like [#find], but returns only the offsets.
   void offsets(Map<TopicPartition, Long> times, Reply<SortedMap<TopicPartition, Long>> outcome) {
     find(
         times,
@@ -115,8 +115,10 @@ final class OffsetLookup {
     return parts;
   }
 
-  /// @param offset -1 if no record is that young
-  /// @param timestampMs the record's, or -1
+  /// The result of an offset lookup.
+  ///
+  /// @param offset -1 if there is no such record
+  /// @param timestampMs the record's timestamp, or -1
   /// @param leaderEpoch the epoch in which it was written, or -1
   public record FoundOffset(long offset, long timestampMs, int leaderEpoch) {}
 }

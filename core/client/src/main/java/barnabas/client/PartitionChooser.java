@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/// Which partition a record goes to (KIP-794): the one it names, the one that its key's hash names,
-/// or else one that stays the same until `batch.size` bytes have gone there. Owned by its producer.
+/// The producer's partitioner (KIP-794). It uses the record's explicit partition, else the hash of
+/// its key, else a sticky partition that changes after `batch.size` bytes. Owned by its producer.
 ///
-/// Those bytes end within a batch as a rule. So that it leaves full, the partition stays while a
-/// batch there lacks records, up to twice as many bytes. How much brokers have to do is not looked
-/// at (`partitioner.adaptive.partitioning.enable`).
+/// That limit usually falls inside a batch. To send full batches, the sticky partition is kept
+/// while its open batch has space, up to twice the limit. Broker load is not considered
+/// (`partitioner.adaptive.partitioning.enable`).
 final class PartitionChooser {
 
   private final Randomness randomness;
@@ -42,7 +42,7 @@ final class PartitionChooser {
     return sticky.partition;
   }
 
-  /// Hears that the record went to the partition chosen for it, where batches grew by `bytes`.
+  /// Records that a record was added to its partition, whose batches grew by `bytes`.
   void taken(ProducerRecord record, Topology.Topic topic, int bytes, IntPredicate lacking) {
     Sticky sticky = stickies.get(topic.name());
     if (record.partition() == ProducerRecord.ANY && record.key() == null && sticky != null) {
@@ -66,7 +66,7 @@ final class PartitionChooser {
     return choices.get(randomness.nextInt(choices.size())).index();
   }
 
-  /// Where the records without a key go at the moment.
+  /// The current partition for records without a key.
   private static final class Sticky {
     int partition;
     long bytes;

@@ -8,7 +8,7 @@ import barnabas.world.Loop;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A request on its way. Owned by its link.
+/// A queued or in-flight request. Owned by its link.
 final class Pending<R extends ResponseMessage> {
   final Call<R> call;
   final Reply<R> reply;

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Batches of several partitions in one Produce request, and what the answer says of each.
+/// Builds a Produce request for batches of several partitions, and extracts each batch's result
+/// from the response.
 final class ProduceCall {
 
   /// The last version that names topics.
@@ -62,7 +63,7 @@ final class ProduceCall {
     return joins ? call.from(JOINING_LOWEST) : call.upTo(JOINING_LOWEST - 1);
   }
 
-  /// What the answer says of a batch; an answer that forgets one is a lost answer for it.
+  /// The result for a batch; one that is missing counts as a lost response.
   static Fate fate(ProduceResponse response, TopicPartition partition) {
     for (ProduceResponse.TopicProduceResponse topic : response.responses()) {
       if (!topic.name().equals(partition.topic())) {
@@ -74,7 +75,7 @@ final class ProduceCall {
         }
       }
     }
-    return new Fate(ErrorCode.NETWORK_EXCEPTION, "the answer forgets " + partition, -1);
+    return new Fate(ErrorCode.NETWORK_EXCEPTION, "the response has no result for " + partition, -1);
   }
 
   private static String words(ProduceResponse.PartitionProduceResponse answer) {
@@ -88,6 +89,6 @@ final class ProduceCall {
     return words.isEmpty() ? ErrorCode.of(answer.errorCode()).name() : words.toString();
   }
 
-  /// What became of a batch.
+  /// The result of producing a batch.
   record Fate(ErrorCode code, String words, long baseOffset) {}
 }

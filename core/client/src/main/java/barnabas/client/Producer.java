@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes records to topics. Owned by its loop, where every method is called.
+/// The producer: writes records to topics. Owned by its loop, where every method is called.
 ///
-/// Records gather in a batch for each partition, which leaves when it is full or has lingered. A
-/// batch that fails in a way that may pass is sent again until `delivery.timeout.ms` is up; with
-/// idempotence on, as it is by default, that neither doubles records nor changes their order.
+/// Records accumulate in a batch per partition, which is sent when it is full or `linger.ms` has
+/// passed. A batch is retried on retriable errors until `delivery.timeout.ms` expires. With
+/// idempotence, the default, retries neither duplicate nor reorder records.
 public final class Producer {
 
   private static final Logger log = LoggerFactory.getLogger(Producer.class);
@@ -47,7 +47,7 @@ public final class Producer {
   private Loop.@Nullable Timer timer;
   private @Nullable String trouble;
 
-  /// Without TLS and without a login.
+  /// For plaintext connections without authentication.
   public Producer(Loop loop, Network network, Randomness randomness, ProducerSettings settings) {
     this(loop, Connector.plain(network), randomness, settings);
   }
@@ -72,28 +72,29 @@ public final class Producer {
     cluster.onDenial(this::denied);
   }
 
-  /// What is known of the cluster.
+  /// The cluster metadata and broker connections.
   public Cluster cluster() {
     return cluster;
   }
 
-  /// Its transactions, outside of which it takes no records.
+  /// Its transactions. A transactional producer accepts records only inside one.
   ///
   /// @throws IllegalStateException if it has no `transactional.id`
   public Transactions transactions() {
     if (transactions == null) {
-      throw new IllegalStateException("transactional.id: a producer needs one for transactions");
+      throw new IllegalStateException("transactional.id: required for transactions");
     }
     return transactions;
   }
 
-  /// Why a broker refused records that are sent again, or null if it has taken some since.
+  /// The error that caused the latest retry, or null if a batch has succeeded since.
   public @Nullable String trouble() {
     return trouble;
   }
 
-  /// Takes a record, whose buffers must not change until it is delivered or failed. False if
-  /// `buffer.memory` is used up: nothing was taken then, and [#onRoom] tells when to come again.
+  /// Sends a record, whose buffers must not change until it is delivered or has failed. Returns
+  /// false, without accepting it, if `buffer.memory` is exhausted; [#onRoom] signals when to try
+  /// again.
   public boolean send(ProducerRecord record, Delivery delivery) {
     if (transactions == null) {
       return take(record, delivery);
@@ -113,7 +114,7 @@ public final class Producer {
       return true;
     }
     if (bytes > settings.requestBytesMax() || bytes > settings.bufferBytes()) {
-      delivery.failed(ErrorCode.MESSAGE_TOO_LARGE, "a record of " + bytes + " bytes");
+      delivery.failed(ErrorCode.MESSAGE_TOO_LARGE, "the record exceeds max.request.size or buffer.memory: it has " + bytes + " bytes");
       return true;
     }
     if (heldBytes + bytes > settings.bufferBytes()) {
@@ -135,21 +136,21 @@ public final class Producer {
     return true;
   }
 
-  /// Calls `waiter` once, when there is room again.
+  /// Calls `waiter` once, when buffer memory is available again.
   public void onRoom(Runnable waiter) {
     roomWaiters.add(waiter);
     drainSoon();
   }
 
-  /// Sends what was taken by now without lingering; `done` runs when the fate of all of it is
-  /// known, whatever is taken meanwhile.
+  /// Sends all accepted records without lingering. `done` runs when all of them have succeeded or
+  /// failed, regardless of records sent later.
   public void flush(Runnable done) {
     flushes.add(new Flush(round, done));
     round++;
     drainSoon();
   }
 
-  /// Flushes, or aborts an open transaction, then ends the connections.
+  /// Flushes, or aborts an open transaction, then closes the connections.
   public void close(Runnable done) {
     closing = true;
     Runnable end =
@@ -165,12 +166,12 @@ public final class Producer {
         Reply.of(
             _ -> flush(end),
             (code, words) -> {
-              log.debug("closing without an abort: {} ({})", code, words);
+              log.debug("failed to abort the transaction while closing: {} ({})", code, words);
               flush(end);
             }));
   }
 
-  /// Ends the connections at once; what was taken and not delivered fails.
+  /// Closes the connections immediately; undelivered records fail.
   public void abandon() {
     closing = true;
     cancelTimer();
@@ -240,7 +241,7 @@ public final class Producer {
   private void refused(UnroutedRecords.Entry entry, ErrorCode code) {
     heldBytes -= entry.bytes();
     String why = code == ErrorCode.REQUEST_TIMED_OUT ? cluster.trouble() : null;
-    String words = "topic " + entry.record().topic() + " is not to be had";
+    String words = "topic " + entry.record().topic() + " is not available";
     entry.delivery().failed(code, why == null ? words : words + ": " + why);
   }
 
@@ -288,8 +289,8 @@ public final class Producer {
     return transactions == null ? usual : transactions.inFlightMax(partition, usual);
   }
 
-  /// Sends at most one request to each broker; whether any was sent. Begins behind the partition
-  /// that was served last, so that none waits for ever behind busier ones.
+  /// Sends at most one request to each broker, and returns whether it sent any. It starts after the
+  /// partition that was served last, so that busy partitions cannot starve others.
   private boolean sendRound(long now) {
     TreeMap<Integer, List<ProducerBatch>> rounds = new TreeMap<>();
     TreeMap<Integer, Long> bytes = new TreeMap<>();
@@ -367,7 +368,7 @@ public final class Producer {
     boolean gap =
         fate.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
             || fate.code() == ErrorCode.UNKNOWN_PRODUCER_ID;
-    // Within a transaction the numbers can't begin again: only its coordinator raises the epoch.
+    // Sequence numbers cannot restart within a transaction: only the coordinator bumps the epoch.
     boolean mendable = settings.idempotent() && (transactions == null || !partition.first(batch));
     if (batch.givenUp()) {
       partition.settle(batch);
@@ -464,8 +465,8 @@ public final class Producer {
     }
   }
 
-  /// Somebody who waits for the fate of what was taken.
+  /// A pending flush.
   ///
-  /// @param round that of the last records that it waits for
+  /// @param round the round of the last records that it waits for
   private record Flush(long round, Runnable done) {}
 }

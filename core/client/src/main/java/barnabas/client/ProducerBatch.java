@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Records of one partition that travel together. Owned by its producer.
+/// A batch of records for one partition, with their callbacks and retry state. Owned by its
+/// producer.
 final class ProducerBatch {
 
   /// Decompressing what this producer compressed needs no limit.
@@ -66,7 +67,7 @@ final class ProducerBatch {
     return built != null;
   }
 
-  /// An attempt has failed in a way that may pass.
+  /// Records a retriable failure.
   void troubledBy(ErrorCode code, String words) {
     trouble = words.contains(code.name()) ? words : code + ", " + words;
   }
@@ -103,7 +104,7 @@ final class ProducerBatch {
     return attempts;
   }
 
-  /// Whether nobody waits for its outcome any more.
+  /// Whether its callbacks have already been called.
   boolean givenUp() {
     return givenUp;
   }

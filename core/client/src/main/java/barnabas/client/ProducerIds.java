@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gets producer ids and gives them to partitions. Owned by its producer.
+/// Obtains producer ids for an idempotent producer, and assigns them to its partitions. Owned by
+/// its producer.
 final class ProducerIds {
 
   private static final int NO_TRANSACTIONS_MS = 60_000;
@@ -19,8 +20,8 @@ final class ProducerIds {
   private @Nullable InitProducerIdResponse last;
   private boolean asking;
 
-  /// @param changed runs when an id has come
-  /// @param refused hears why there is none; the next [#given] asks again
+  /// @param changed runs when an id has arrived
+  /// @param refused gets the error otherwise; the next [#given] retries
   ProducerIds(Cluster cluster, Runnable changed, BiConsumer<ErrorCode, String> refused) {
     this.cluster = cluster;
     this.changed = changed;
@@ -66,7 +67,7 @@ final class ProducerIds {
     if (response.errorCode() == ErrorCode.NONE.code()) {
       reply.answered(response);
     } else {
-      reply.failed(ErrorCode.of(response.errorCode()), "the cluster gives no producer id");
+      reply.failed(ErrorCode.of(response.errorCode()), "failed to obtain a producer id");
     }
   }
 

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Finds which producers partitions remember, at their leaders (KIP-664). Owned by the client's
-/// loop.
+/// Sends DescribeProducers to the leaders of partitions (KIP-664). Owned by the client's loop.
 final class ProducerLookup {
 
   private final Cluster cluster;

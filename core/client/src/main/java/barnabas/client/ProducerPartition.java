@@ -6,13 +6,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The batches of one partition, in order, and the sequence numbers under which they go (KIP-98).
-/// Owned by its producer.
+/// The queued and in-flight batches of one partition, with their sequence numbers (KIP-98). Owned
+/// by its producer.
 ///
-/// A batch keeps its number until it is known to be appended or known not to be. One that comes
-/// back is sent again only when no other is in flight, so that the broker sees the numbers in
-/// order. When the broker misses a number that will never come, the epoch is raised for this
-/// partition and numbers begin again at 0 (KIP-360).
+/// A batch keeps its sequence number until it is known whether it was appended. A failed batch is
+/// resent only when no other is in flight, so that the broker sees the numbers in order. If a gap
+/// can never be filled, the epoch is bumped for this partition and the numbers restart at 0
+/// (KIP-360).
 final class ProducerPartition {
 
   private static final long NO_PRODUCER = -1;
@@ -155,22 +155,22 @@ final class ProducerPartition {
     return returnedFirst && !inFlight.isEmpty() && inFlight.getFirst() == batch;
   }
 
-  /// A number is missing for good: once nothing is in flight all that waits is numbered anew.
+  /// A sequence gap is permanent: once nothing is in flight, all queued batches are renumbered.
   void renew() {
     renewalDue = true;
     renewIfDue();
   }
 
-  /// The broker knows a later epoch under this id: once nothing is in flight all that waits goes
-  /// under another id.
+  /// The broker knows a later epoch for this id: once nothing is in flight, the queued batches get
+  /// a new producer id.
   void identifyAnew() {
     idSpent = true;
     renew();
   }
 
-  /// Gives up what was created before a time.
+  /// Expires the batches created before a time.
   ///
-  /// @param givenUp is told of each, once
+  /// @param givenUp called once for each
   void expire(long createdBeforeNanos, Consumer<ProducerBatch> givenUp) {
     for (ProducerBatch batch : List.copyOf(inFlight)) {
       if (batch.createdNanos - createdBeforeNanos < 0 && !batch.givenUp()) {

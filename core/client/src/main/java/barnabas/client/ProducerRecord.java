@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A record on its way to a topic.
+/// A record to produce.
 ///
 /// @param partition the partition, or [#ANY]
-/// @param timestampMs when it was made, milliseconds since the epoch, or [#NOW]
+/// @param timestampMs its create time in milliseconds since the epoch, or [#NOW]
 public record ProducerRecord(
     String topic,
     int partition,
@@ -17,13 +17,13 @@ public record ProducerRecord(
     @Nullable ByteBuffer value,
     List<Header> headers) {
 
-  /// The key decides on the partition, or the producer if there is none.
+  /// The partition is chosen by the key, or by the producer if there is no key.
   public static final int ANY = -1;
 
-  /// The time at which the producer takes it.
+  /// The timestamp is the time of the send.
   public static final long NOW = -1;
 
-  /// A record of now, wherever its key leads.
+  /// A record with the current time and no explicit partition.
   public static ProducerRecord of(
       String topic, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
     return new ProducerRecord(topic, ANY, NOW, key, value, List.of());

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a producer needs to know. Keys and defaults are Kafka's.
+/// The settings of a producer. Keys and defaults are Kafka's.
 ///
 /// @param acks `acks`: 0, 1, or -1 for all
 /// @param batchBytes `batch.size`
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inFlightMax `max.in.flight.requests.per.connection`
 /// @param compression `compression.type` and that codec's level
 /// @param deliveryTimeoutMs `delivery.timeout.ms`
-/// @param maxBlockMs `max.block.ms`: how long a record waits for its topic to be known
+/// @param maxBlockMs `max.block.ms`: how long a record waits for its topic's metadata
 /// @param idempotent `enable.idempotence`
 /// @param createsTopics `allow.auto.create.topics`, which Kafka has only for consumers
 /// @param transactional null without a `transactional.id`
@@ -37,25 +37,25 @@ public record ProducerSettings(
     boolean createsTopics,
     @Nullable Transactional transactional) {
 
-  /// What a producer with transactions needs to know besides.
+  /// The additional settings of a transactional producer.
   ///
   /// @param id `transactional.id`
   /// @param timeoutMs `transaction.timeout.ms`
-  /// @param versionMax `transaction.version.max`, which Kafka does not have: below 2 the older
-  ///   protocol is used whatever the cluster has
+  /// @param versionMax `transaction.version.max`, which Kafka does not have: below 2, the older
+  ///     protocol is used regardless of the cluster's level
   public record Transactional(String id, int timeoutMs, int versionMax) {}
 
-  /// More batches in flight than this the brokers don't remember.
+  /// Brokers remember only this many batches per producer and partition.
   private static final int IDEMPOTENT_IN_FLIGHT_MAX = 5;
 
-  /// Settings by their keys.
+  /// Parses settings by their keys.
   ///
-  /// @throws IllegalArgumentException that names the key and what is wrong
+  /// @throws IllegalArgumentException naming the invalid key and the problem
   public static ProducerSettings of(Map<String, String> values) {
     return of(new SettingMap(values));
   }
 
-  /// The keys among these that this client does not have, sorted.
+  /// The given keys that are not producer settings, sorted.
   public static List<String> unknownKeys(Map<String, String> values) {
     SettingMap map = new SettingMap(values);
     of(map);

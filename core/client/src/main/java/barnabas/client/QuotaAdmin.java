@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at the quotas of clients and changes them (KIP-546). Owned by the admin's loop.
+/// Describes and alters client quotas (KIP-546). Owned by the admin's loop.
 public final class QuotaAdmin {
 
   private static final byte EXACT = 0;
@@ -22,10 +22,10 @@ public final class QuotaAdmin {
     this.admin = admin;
   }
 
-  /// The quotas of all entities that have such parts, others besides or not.
+  /// Describes the quotas of all entities that have these components, and possibly others.
   ///
-  /// @param like the parts by their type, `user`, `client-id` or `ip`; null names the default; none
-  ///   for all entities
+  /// @param like the components by type: `user`, `client-id` or `ip`; a null value means the
+  ///     default; empty for all entities
   public void describe(SortedMap<String, @Nullable String> like, Reply<List<Quotas>> outcome) {
     List<DescribeClientQuotasRequest.ComponentData> components = new ArrayList<>();
     like.forEach(
@@ -66,8 +66,8 @@ public final class QuotaAdmin {
 
   /// Changes the quotas of one entity.
   ///
-  /// @param entity its parts by their type; null names the default
-  /// @param changes new values by their keys, such as `producer_byte_rate`; null takes one away
+  /// @param entity its components by their type; null names the default
+  /// @param changes new values by their keys, such as `producer_byte_rate`; null removes a quota
   public void alter(
       SortedMap<String, @Nullable String> entity,
       SortedMap<String, @Nullable Double> changes,
@@ -99,9 +99,9 @@ public final class QuotaAdmin {
         outcome);
   }
 
-  /// What one entity is limited to.
+  /// The quotas of one entity.
   ///
-  /// @param entity its parts by their type, `user`, `client-id` or `ip`; null names the default
+  /// @param entity its components by type: `user`, `client-id` or `ip`; null means the default
   /// @param values by their keys
   public record Quotas(
       SortedMap<String, @Nullable String> entity, SortedMap<String, Double> values) {}

@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a broker can be reached at an address, and in which words to say that it can't. Owned by
-/// its link.
+/// Tracks whether a broker is reachable at an address, and builds the error message if it is not.
+/// Owned by its link.
 final class Reach {
 
-  /// The id for an address that a user gave: nobody knows yet which broker is there.
+  /// The id for a bootstrap address, whose broker is not known yet.
   static final int UNKNOWN = -1;
 
   private static final Logger log = LoggerFactory.getLogger(BrokerLink.class);
 
-  /// A broker that nobody has asked for anything in so long is not missed.
+  /// An unreachable broker is not reported if it has had no request for this long.
   private static final long MISSED_NANOS = 3_000_000_000L;
 
   private final int brokerId;
@@ -24,7 +24,7 @@ final class Reach {
   private int failures;
   private long askedNanos;
 
-  /// @param brokerId who gives this address to clients, or [#UNKNOWN]
+  /// @param brokerId the broker that advertises this address, or [#UNKNOWN]
   Reach(int brokerId, Network.Address address) {
     this.brokerId = brokerId;
     this.address = address;
@@ -44,7 +44,7 @@ final class Reach {
     askedNanos = nowNanos;
   }
 
-  /// A connection stands, and a broker is at its other end.
+  /// Records that a connection reached a broker.
   void reached() {
     reached = true;
   }
@@ -68,7 +68,7 @@ final class Reach {
     }
   }
 
-  /// Whether no broker was ever found there, and not for want of trying.
+  /// Whether all attempts to reach a broker there have failed.
   boolean never() {
     return !reached && trouble != null;
   }

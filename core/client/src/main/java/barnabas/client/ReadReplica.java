@@ -1,9 +1,10 @@
 package barnabas.client;
 
-/// The follower from which a leader has told a consumer to fetch a partition (KIP-392).
+/// The preferred read replica: the follower from which the leader told a consumer to fetch
+/// (KIP-392).
 ///
-/// @param leaderEpoch of the leader that said so
-/// @param untilNanos when the leader is asked again, which may know a nearer one by then
+/// @param leaderEpoch the epoch of that leader
+/// @param untilNanos when to ask the leader again, which may know a closer replica by then
 record ReadReplica(int brokerId, int leaderEpoch, long untilNanos) {
 
   boolean holds(int currentLeaderEpoch, long nowNanos) {

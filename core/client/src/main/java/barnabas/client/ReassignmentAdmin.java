@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Moves partitions to other brokers (KIP-455). Owned by the admin's loop.
+/// Starts, cancels and lists partition reassignments (KIP-455). Owned by the admin's loop.
 public final class ReassignmentAdmin {
   private final Admin admin;
 
@@ -26,26 +26,28 @@ public final class ReassignmentAdmin {
     this.admin = admin;
   }
 
-  /// Begins moves, or gives those under way a new target.
+  /// Starts reassignments, or changes the target of ongoing ones.
   ///
   /// @param targets each partition's replicas, the preferred leader first
   /// @param reason for the controller's log
-  /// @param outcome those that were refused; the others have begun
+  /// @param outcome the rejected partitions; the others have started
   public void reassign(
       Map<TopicPartition, List<Integer>> targets, String reason, Reply<List<Refusal>> outcome) {
     alter(targets.keySet(), targets::get, reason, outcome);
   }
 
-  /// Gives partitions that are moving their former replicas back.
+  /// Cancels reassignments, restoring the original replicas.
   public void cancel(
       Collection<TopicPartition> partitions, String reason, Reply<List<Refusal>> outcome) {
     alter(partitions, _ -> null, reason, outcome);
   }
 
-  /// All partitions and their moves. One broker is asked for both, the moves first: else the old
-  /// and new replicas of a move that has just ended could pass for a settled assignment.
+  /// Lists all partitions and their reassignments. Both come from one broker, reassignments first;
+  /// otherwise the combined replicas of a reassignment that has just ended could look like a final
+  /// assignment.
   ///
-  /// @param current whether the broker has to catch up with the controller, which needs a quorum
+  /// @param current whether the broker must first catch up with the controller, which needs a
+  ///     quorum
   public void assignments(boolean current, Reply<Assignments> outcome) {
     var request =
         ListPartitionReassignmentsRequest.DEFAULT.withTimeoutMs(
@@ -126,26 +128,26 @@ public final class ReassignmentAdmin {
     return refusals;
   }
 
-  /// A move under way.
+  /// An ongoing reassignment.
   ///
-  /// @param replicas the old and the new ones
+  /// @param replicas both the old and the new replicas
   public record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
 
-    /// The replicas before it, though not in their order.
+    /// The original replicas, though not in their original order.
     public List<Integer> origin() {
       return replicas.stream().filter(id -> !adding.contains(id)).toList();
     }
 
-    /// The replicas after it.
+    /// The target replicas.
     public List<Integer> target() {
       return replicas.stream().filter(id -> !removing.contains(id)).toList();
     }
   }
 
-  /// Where partitions are, and where they are going.
+  /// The current replicas of all partitions, and their ongoing reassignments.
   public record Assignments(Topology topology, SortedMap<TopicPartition, Reassignment> moves) {
 
-    /// A partition's replicas once it does not move any more; none if it does not exist.
+    /// A partition's replicas once any reassignment has finished; empty if it does not exist.
     public List<Integer> target(TopicPartition partition) {
       Reassignment move = moves.get(partition);
       if (move != null) {
@@ -156,6 +158,6 @@ public final class ReassignmentAdmin {
     }
   }
 
-  /// Why a partition stays as it is.
+  /// The error for a partition whose reassignment was rejected.
   public record Refusal(TopicPartition partition, ErrorCode code, String words) {}
 }

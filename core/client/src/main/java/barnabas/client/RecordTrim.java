@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Deletes the oldest records of partitions, at their leaders. Owned by the client's loop.
+/// Sends DeleteRecords to the leaders of partitions. Owned by the client's loop.
 final class RecordTrim {
 
   private final Cluster cluster;

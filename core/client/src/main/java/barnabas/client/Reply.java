@@ -4,14 +4,14 @@ import barnabas.wire.ErrorCode;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// What becomes of a question. Exactly one of the two is called, once, on the client's loop.
+/// The callback for a request. Exactly one method is called, once, on the client's loop.
 public interface Reply<R> {
 
-  /// The answer came.
+  /// The request succeeded.
   void answered(R response);
 
-  /// No answer came, or one that says no. [ErrorCode#NETWORK_EXCEPTION] and
-  /// [ErrorCode#REQUEST_TIMED_OUT] leave open whether the broker did what was asked.
+  /// The request failed or got no response. After [ErrorCode#NETWORK_EXCEPTION] and
+  /// [ErrorCode#REQUEST_TIMED_OUT] the broker may still have executed it.
   void failed(ErrorCode code, String words);
 
   /// A reply made of two functions.
@@ -30,7 +30,7 @@ public interface Reply<R> {
     };
   }
 
-  /// A reply that passes refusals on and does something else with the answer.
+  /// A reply that forwards failures to this one, and passes a response to `answered`.
   default <S> Reply<S> after(Consumer<? super S> answered) {
     return of(answered, this::failed);
   }

@@ -4,8 +4,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
 
-/// A deed that is tried again, with growing pauses, until it succeeds, fails for good or its time
-/// is up. Owned by the client's loop.
+/// Retries an operation with exponential backoff until it succeeds, fails with a non-retriable
+/// error, or times out. Owned by the client's loop.
 final class Retrying<R> {
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -33,15 +33,15 @@ final class Retrying<R> {
     this.deadlineNanos = loop.nanos() + Math.min(timeoutMs, TIMEOUT_MS_MAX) * NANOS_PER_MS;
   }
 
-  /// Tries until `default.api.timeout.ms` is up.
+  /// Retries until `default.api.timeout.ms` expires.
   ///
-  /// @param attempt does it once; refusals within an answer are its to pass on as such
+  /// @param attempt makes one attempt, and must report errors inside a response as failures
   static <R> void until(
       Loop loop, ClientSettings settings, Consumer<Reply<R>> attempt, Reply<R> outcome) {
     within(loop, settings, settings.apiTimeoutMs(), attempt, outcome);
   }
 
-  /// The same with a time of its own.
+  /// Like [#until], with an explicit timeout.
   static <R> void within(
       Loop loop,
       ClientSettings settings,
@@ -51,8 +51,7 @@ final class Retrying<R> {
     new Retrying<>(loop, settings, timeoutMs, attempt, outcome).attempt();
   }
 
-  /// Whether another attempt may succeed. A broker that is not known may be after the next look at
-  /// the cluster.
+  /// Whether an error is retriable. An unknown broker may appear with the next metadata update.
   static boolean mayPass(ErrorCode code) {
     return code.retriable() || code == ErrorCode.BROKER_NOT_AVAILABLE;
   }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// What a broker has said of its APIs and features. Immutable.
+/// The API versions and features that a broker supports. Immutable.
 final class ServedVersions {
 
   static final int NONE = -1;
@@ -37,7 +37,8 @@ final class ServedVersions {
     }
   }
 
-  /// Reads an answer. A broker to which the question is too new answers in version 0 (KIP-511).
+  /// Parses a response. A broker that does not support the request's version responds in version 0
+  /// (KIP-511).
   static ServedVersions read(ByteBuffer frame, short asked) {
     Reader in = new Reader(frame);
     ResponseHeader.read(in, (short) 0);

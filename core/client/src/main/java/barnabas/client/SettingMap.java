@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Settings by Kafka's keys, as they come from a file or a command line, on their way into the
-/// records that hold them. Wrong values end in an IllegalArgumentException that names the key.
+/// Parses typed values from a map of settings with Kafka's keys, and tracks which keys were read.
+/// An invalid value causes an IllegalArgumentException that names the key.
 final class SettingMap {
 
   private final Map<String, String> values;
@@ -48,10 +48,10 @@ final class SettingMap {
         return number;
       }
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("%s: '%s' is no number".formatted(key, value), e);
+      throw new IllegalArgumentException("%s: '%s' is not a number".formatted(key, value), e);
     }
     throw new IllegalArgumentException(
-        "%s: %s is outside of %d to %d".formatted(key, value, lowest, highest));
+        "%s: %s is outside the range %d to %d".formatted(key, value, lowest, highest));
   }
 
   boolean flag(String key, boolean without) {
@@ -77,7 +77,7 @@ final class SettingMap {
         return choice;
       }
     }
-    throw new IllegalArgumentException("%s: '%s' is none of %s".formatted(key, value, choices));
+    throw new IllegalArgumentException("%s: '%s' is not one of %s".formatted(key, value, choices));
   }
 
   /// The keys of a kind, sorted.
@@ -87,7 +87,7 @@ final class SettingMap {
     return keys;
   }
 
-  /// The keys that nobody asked for, sorted.
+  /// The keys that were never read, sorted.
   List<String> unread() {
     return List.copyOf(unread);
   }

@@ -21,8 +21,9 @@ import barnabas.wire.ResponseMessage;
 import barnabas.wire.SyncGroupResponse;
 import barnabas.wire.TxnOffsetCommitResponse;
 
-/// How long a client that is over its quota is to send nothing (KIP-219). A broker answers at once
-/// and then doesn't read from the connection for that time.
+/// Extracts a response's throttle time, during which a client that is over its quota must not send
+/// (KIP-219). The broker responds immediately, and then stops reading from the connection for that
+/// time.
 final class Throttle {
 
   private Throttle() {}

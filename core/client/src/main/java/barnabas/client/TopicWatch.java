@@ -9,15 +9,15 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Topics and partitions that are wanted and can't be had, each told once for each time that it
-/// begins. Owned by its consumer.
+/// Reports requested topics and partitions that are unavailable, once each time they become so.
+/// Owned by its consumer.
 final class TopicWatch {
   private static final Logger log = LoggerFactory.getLogger(TopicWatch.class);
 
   private final TreeMap<String, ErrorCode> absent = new TreeMap<>();
   private final SortedSet<TopicPartition> lacking = new TreeSet<>();
 
-  /// @param tell hears of those that can't be had for good; of those that may come yet the log does
+  /// @param tell gets the non-retriable errors; missing topics are only logged
   void look(SortedSet<String> wanted, Topology topology, BiConsumer<ErrorCode, String> tell) {
     absent.keySet().retainAll(wanted);
     for (String name : wanted) {
@@ -29,24 +29,24 @@ final class TopicWatch {
       }
       if (code == ErrorCode.NONE) {
         if (absent.remove(name) != null) {
-          log.info("topic {} is there now", name);
+          log.info("topic {} now exists", name);
         }
       } else if (absent.put(name, code) != code) {
         if (code.retriable()) {
-          log.warn("topic {} does not exist ({}); it is read as soon as it does", name, code);
+          log.warn("topic {} does not exist ({}); it will be read once it is created", name, code);
         } else {
-          tell.accept(code, "topic " + name + " is not to be had");
+          tell.accept(code, "topic " + name + " is not available");
         }
       }
     }
   }
 
-  /// Tells the log of partitions that their topics do not have.
+  /// Logs partitions that their topics do not have.
   void look(Collection<TopicPartition> wanted, Topology topology) {
     lacking.removeIf(one -> !wanted.contains(one) || !topology.lacks(one));
     for (TopicPartition one : wanted) {
       if (topology.lacks(one) && lacking.add(one)) {
-        log.warn("{} does not exist, though its topic does; it is read as soon as it does", one);
+        log.warn("partition {} does not exist; it will be read once it is created", one);
       }
     }
   }

@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a client knows of the cluster: its brokers, and the topics that it asked for.
+/// A client's cluster metadata: the brokers, and the topics that it asked for.
 ///
-/// @param clusterId null until a broker has told
-/// @param controllerId -1 if nobody knows
+/// @param clusterId null until the first response
+/// @param controllerId -1 if unknown
 public record Topology(
     @Nullable String clusterId,
     int controllerId,
@@ -85,7 +85,7 @@ public record Topology(
                     || topic.partitions().stream().anyMatch(p -> p.leaderId() == NO_LEADER));
   }
 
-  /// What an answer says, except where it knows less of a partition's leader than this.
+  /// This metadata updated by a response, keeping any partition whose known leader epoch is newer.
   Topology updated(MetadataResponse response) {
     SortedMap<Integer, Broker> nowBrokers = new TreeMap<>();
     for (MetadataResponse.MetadataResponseBroker b : response.brokers()) {
@@ -124,7 +124,7 @@ public record Topology(
       partitions.set(p.partitionIndex(), older && known != null ? known : now);
     }
     if (before != null && same && !told.topicId().isZero()) {
-      // A topic never loses partitions: this broker has not heard of the newer ones yet.
+      // A topic never loses partitions, so this broker's metadata is stale.
       before.partitions().stream().skip(partitions.size()).forEach(partitions::add);
     }
     return new Topic(
@@ -135,16 +135,20 @@ public record Topology(
         List.copyOf(partitions));
   }
 
-  /// A broker with the address that it gave for this listener.
+  /// A broker with its advertised address for this listener.
   public record Broker(int id, Network.Address address, @Nullable String rack) {}
 
-  /// @param error why the partitions are not known
+  /// A topic's metadata.
+  ///
+  /// @param error the reason if its partitions are unknown
   /// @param partitions by their index
   public record Topic(
       String name, Uuid id, ErrorCode error, boolean internal, List<Partition> partitions) {}
 
+  /// A partition's metadata.
+  ///
   /// @param leaderId [#NO_LEADER] if there is none
-  /// @param leaderEpoch -1 if the broker does not tell
+  /// @param leaderEpoch -1 if the broker does not report it
   public record Partition(
       int index,
       int leaderId,

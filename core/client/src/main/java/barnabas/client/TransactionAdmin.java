@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/// Looks at transactions and aborts them (KIP-664). Owned by the admin's loop.
+/// Lists, describes and aborts transactions (KIP-664). Owned by the admin's loop.
 public final class TransactionAdmin {
 
   /// No transaction follows a fencing, and every broker allows this timeout.
@@ -63,10 +63,10 @@ public final class TransactionAdmin {
         .init(Transactions.Identity.NONE, outcome);
   }
 
-  /// Writes an abort marker into one partition, past the coordinator. Only for a transaction that
-  /// no coordinator has: any other could still commit in its other partitions.
+  /// Writes an abort marker to one partition, bypassing the coordinator. Only for a hanging
+  /// transaction that no coordinator knows: any other could still commit in its other partitions.
   ///
-  /// @param producer as [Admin#describeProducers] gave it
+  /// @param producer as returned by [Admin#describeProducers]
   public void abortAt(
       TopicPartition partition, ProducerState producer, Reply<TopicPartition> outcome) {
     var topic =

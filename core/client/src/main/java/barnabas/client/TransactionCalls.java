@@ -26,8 +26,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of a transactional producer to coordinators, each repeated until `max.block.ms` is
-/// up. Their versions tell the broker which protocol is meant. Owned by its producer.
+/// Sends a transactional producer's requests to coordinators, retrying each until `max.block.ms`
+/// expires. The request versions tell the broker which transaction protocol is in use. Owned by its
+/// producer.
 final class TransactionCalls {
 
   /// The version of EndTxn and TxnOffsetCommit that belongs to `transaction.version` 2.
@@ -71,14 +72,15 @@ final class TransactionCalls {
     return raisesEpochs != clusterRaisesEpochs() || (unanswered && !raisesEpochs);
   }
 
-  /// Repeats nothing and answers nothing any more.
+  /// Stops all retries and callbacks.
   void close() {
     closed = true;
   }
 
   /// Gets a new epoch.
   ///
-  /// @param had refused if another producer has come since; [Identity#NONE] fences all others
+  /// @param had the current identity, which is rejected if the producer has been fenced;
+  ///     [Identity#NONE] fences all others
   void init(Identity had, Reply<Identity> outcome) {
     InitProducerIdRequest request =
         InitProducerIdRequest.DEFAULT
@@ -279,7 +281,7 @@ final class TransactionCalls {
             .map(one -> ErrorCode.of(one.errorCode())));
   }
 
-  /// The error that says most: one that stays before one that passes.
+  /// The most informative error: a non-retriable one before a retriable one.
   private static ErrorCode cause(Stream<ErrorCode> codes) {
     return codes
         .filter(code -> code != ErrorCode.NONE)

@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The transactions of a producer with a `transactional.id`, one after the other (KIP-98). Owned by
-/// the producer's loop, where every method is called, one call at a time.
+/// The transaction state machine of a producer with a `transactional.id` (KIP-98). Owned by the
+/// producer's loop, where every method is called, one call at a time.
 ///
-/// A request is repeated until `max.block.ms` is up. After a failure [#state] says what to do. A
-/// call that does not fit the state fails and changes nothing.
+/// A request is retried until `max.block.ms` expires. After a failure, [#state] shows what to do. A
+/// call that is invalid in the current state fails and changes nothing.
 ///
-/// With `transaction.version` 2 (KIP-890) partitions join by being written to, and each end raises
-/// the epoch. In the older protocol this class adds the partitions, and has the epoch raised
-/// (KIP-360) after an abort or a repeated request: a copy that is still on its way must not count
-/// for the next transaction.
+/// With `transaction.version` 2 (KIP-890), writing to a partition adds it, and each commit or abort
+/// bumps the epoch. With the older protocol this class adds the partitions, and requests an epoch
+/// bump (KIP-360) after an abort or a retry, so that a delayed duplicate cannot affect the next
+/// transaction.
 public final class Transactions {
 
   private final TransactionCalls calls;
@@ -50,7 +50,7 @@ public final class Transactions {
     this.producer = producer;
   }
 
-  /// What can be done next.
+  /// The current state, which determines the valid calls.
   public State state() {
     return caller == null ? state : State.BUSY;
   }
@@ -60,15 +60,15 @@ public final class Transactions {
     return inDoubt;
   }
 
-  /// Takes the transactional id over: fences earlier producers with it and ends their transaction.
-  /// The first [#begin] does that too.
+  /// Acquires the transactional id: fences earlier producers and ends their transaction. The first
+  /// [#begin] does that too.
   public void init(Reply<Identity> outcome) {
     if (accepts(outcome, State.READY)) {
       identify(State.READY);
     }
   }
 
-  /// Opens a transaction. Records can be sent once it has answered.
+  /// Begins a transaction. Records can be sent once the call has completed.
   public void begin(Reply<Identity> outcome) {
     if (accepts(outcome, State.READY)) {
       identify(State.OPEN);
@@ -115,7 +115,7 @@ public final class Transactions {
     }
   }
 
-  /// Keeps the open transaction from committing, unless [#commit] was called already.
+  /// Marks the open transaction as abort-only, unless [#commit] was already called.
   public void requireAbort(ErrorCode code, String words) {
     if (state == State.OPEN && !committing) {
       note(code, words);
@@ -233,7 +233,7 @@ public final class Transactions {
           case READY -> "no transaction is open: begin one first";
           case OPEN -> "a transaction is open: commit or abort it first";
           case IN_DOUBT -> "the transaction may have committed: commit again to find out";
-          case BUSY, ABORT_NEEDED, FAILED -> "the call before has not been answered yet";
+          case BUSY, ABORT_NEEDED, FAILED -> "the previous call has not completed yet";
         });
   }
 
@@ -273,7 +273,7 @@ public final class Transactions {
     }
   }
 
-  /// A refusal proves that there was no commit only if no attempt came before it.
+  /// An error proves that there was no commit only if this was the first attempt.
   private void notCommitted(ErrorCode code, String words) {
     if (leavesOpen(code)) {
       state = State.IN_DOUBT;
@@ -320,7 +320,7 @@ public final class Transactions {
     answer();
   }
 
-  /// A part of the transaction has failed. The first reason is the one that is told.
+  /// Records a failure in the transaction. Only the first one is reported.
   private void note(ErrorCode code, String words) {
     if (isFatal(code)) {
       fail(code, words);
@@ -372,27 +372,27 @@ public final class Transactions {
         || code == ErrorCode.UNSUPPORTED_VERSION;
   }
 
-  /// Where a producer's transactions stand.
+  /// The transaction state of a producer.
   public enum State {
     /// No transaction is open.
     READY,
     /// Records and offsets can be sent.
     OPEN,
-    /// A call has not been answered yet.
+    /// A call has not completed yet.
     BUSY,
     /// The transaction will never commit. Abort it, again if that fails.
     ABORT_NEEDED,
     /// A commit was not confirmed and may have happened. Commit again.
     IN_DOUBT,
-    /// The producer is fenced, closed or refused for good. Only a new one can go on.
+    /// The producer is fenced, closed or has had a fatal error. Only a new producer can continue.
     FAILED
   }
 
-  /// What the coordinator knows a producer by. The answer of a call has what holds after it.
+  /// A producer id and epoch. The result of a call is the identity that is valid after it.
   public record Identity(long producerId, short producerEpoch) {
     static final Identity NONE = new Identity(-1, (short) -1);
   }
 
-  /// A refusal that is kept.
+  /// A stored error.
   record Problem(ErrorCode code, String words) {}
 }

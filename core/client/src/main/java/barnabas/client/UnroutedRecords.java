@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Records whose topic is not known yet, each topic's in order. Owned by its producer.
+/// Records that wait for their topic's metadata, in order for each topic. Owned by its producer.
 final class UnroutedRecords {
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -40,7 +40,7 @@ final class UnroutedRecords {
     topics.computeIfAbsent(topic, t -> new ArrayDeque<>()).add(entry);
     cluster.want(topic);
     if (cluster.topology().topic(topic) != null) {
-      // What was said of it may not be true any more.
+      // The topic's cached metadata may be stale.
       cluster.refresh();
     }
   }
@@ -109,9 +109,9 @@ final class UnroutedRecords {
     return entry.takenNanos() + Math.min(settings.maxBlockMs(), 1L << 40) * NANOS_PER_MS;
   }
 
-  /// A record with what was found out when it was taken.
+  /// A waiting record with its timestamp, size and callback.
   ///
-  /// @param round the producer's round of flushes
+  /// @param round the producer's flush round
   record Entry(
       ProducerRecord record,
       long timestampMs,

@@ -84,6 +84,6 @@ public final class UserAdmin {
     return all;
   }
 
-  /// What is not secret of a user's password for one mechanism.
+  /// The non-secret part of a user's SCRAM credential for one mechanism.
   public record Credential(String user, Scram scram, int iterations) {}
 }

@@ -1,16 +1,16 @@
-/// Producer, consumer and admin as state machines over the protocol and the ports of
-/// `barnabas.world`: what the tools, the tests and the simulator drive.
+/// Producer, consumer and admin client as state machines over the protocol and the ports of
+/// `barnabas.world`. The tools, the tests and the simulator use them.
 ///
-/// Everything that belongs to one client lives on one loop, nothing blocks and nothing waits in a
-/// thread: whoever calls says what is to be called back. From the bottom up:
+/// All state of one client lives on one loop. Nothing blocks: every operation takes a callback.
+/// From the bottom up:
 ///
-/// - [barnabas.client.BrokerLink] keeps one connection to one broker: version negotiation, answers
-///   in order, timeouts, reconnecting with backoff.
-/// - [barnabas.client.Cluster] knows the brokers and who leads what, and keeps that fresh.
-/// - [barnabas.client.Producer], [barnabas.client.Consumer] and [barnabas.client.Admin] are what
-///   users see. Their settings have Kafka's names.
+/// - [barnabas.client.BrokerLink] manages the connection to one broker: version negotiation,
+///   response order, timeouts, reconnecting with backoff.
+/// - [barnabas.client.Cluster] keeps the metadata of brokers and partition leaders up to date.
+/// - Start with [barnabas.client.Producer], [barnabas.client.Consumer] and [barnabas.client.Admin],
+///   the public API. Their settings have Kafka's names.
 ///
-/// A refusal of the cluster arrives as an [barnabas.wire.ErrorCode] with words, never as an
-/// exception. What is worth retrying is retried here until its timeout.
+/// Errors from the cluster are delivered as an [barnabas.wire.ErrorCode] with a message, never as
+/// an exception. Retriable errors are retried until the operation's timeout.
 @org.jspecify.annotations.NullMarked
 package barnabas.client;

@@ -110,7 +110,7 @@ class AdminTest {
             asked(
                 (a, reply) ->
                     a.deleteRecords(Map.of(new TopicPartition("no", 0), 5L), wide(reply))))
-        .startsWith("LEADER_NOT_AVAILABLE: no leader known of no-0");
+        .startsWith("LEADER_NOT_AVAILABLE: no leader is known for no-0");
   }
 
   @Test
@@ -120,7 +120,7 @@ class AdminTest {
     assertThat(served.apiKeys())
         .anyMatch(one -> one.apiKey() == ApiKey.PRODUCE.id() && one.maxVersion() > 0);
     assertThat(asked((a, reply) -> a.brokers().apis(7, wide(reply))))
-        .isEqualTo("BROKER_NOT_AVAILABLE: there is no broker 7, but [1]");
+        .isEqualTo("BROKER_NOT_AVAILABLE: there is no broker 7; the brokers are [1]");
   }
 
   @Test
@@ -138,7 +138,7 @@ class AdminTest {
     assertThat(asked((a, reply) -> a.configs().describe(topic("nothing"), wide(reply))))
         .startsWith("UNKNOWN_TOPIC_OR_PARTITION");
     assertThat(asked((a, reply) -> a.brokers().logDirs(7, wide(reply))))
-        .isEqualTo("BROKER_NOT_AVAILABLE: there is no broker 7, but [1]");
+        .isEqualTo("BROKER_NOT_AVAILABLE: there is no broker 7; the brokers are [1]");
     assertThat(world.nanos() - before).isLessThan(2_000_000_000L);
   }
 
@@ -189,7 +189,7 @@ class AdminTest {
     meddler.always(ApiKey.CREATE_TOPICS, new Deed.Instead(r -> CreateTopicsResponse.DEFAULT));
     long before = world.nanos();
 
-    assertThat(asked(made("t"))).startsWith("NETWORK_EXCEPTION: the answer forgets");
+    assertThat(asked(made("t"))).startsWith("NETWORK_EXCEPTION: the response contains no result");
     assertThat(world.nanos() - before).isLessThan(16_000_000_000L);
   }
 

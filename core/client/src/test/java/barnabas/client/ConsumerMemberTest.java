@@ -346,7 +346,7 @@ class ConsumerMemberTest {
                         "bootstrap.servers", "b:9092",
                         "group.protocol", "consumer",
                         "session.timeout.ms", "1000")))
-        .hasMessage("session.timeout.ms: has no meaning with group.protocol=consumer");
+        .hasMessage("session.timeout.ms: cannot be used with group.protocol=consumer");
   }
 
   private List<ConsumerGroupHeartbeatRequest> beats() {

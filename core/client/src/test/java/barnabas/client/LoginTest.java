@@ -117,14 +117,14 @@ class LoginTest {
         .endsWith("offers PLAIN, but sasl.mechanism is SCRAM-SHA-256");
     assertThat(
             describe(Connector.plain(node.network()), Map.of("bootstrap.servers", "broker:9092")))
-        .endsWith("wants a login by PLAIN, but security.protocol has no SASL");
+        .endsWith("requires SASL authentication by PLAIN, but security.protocol has no SASL");
   }
 
   @Test
   void whoAsksForALoginDoesNotGoOnWithout() {
     new RealBroker(world);
 
-    assertThat(describe(connector(node), SASL)).contains("takes no logins");
+    assertThat(describe(connector(node), SASL)).contains("does not use SASL");
     assertThatThrownBy(() -> new Admin(loop, node.network(), ClientSettings.of(SASL)))
         .hasMessageContaining("but the connector is PLAINTEXT");
   }

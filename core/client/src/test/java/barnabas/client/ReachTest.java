@@ -100,7 +100,7 @@ class ReachTest {
   void aWebServerIsNoBroker() {
     listen("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII), true);
 
-    assertThat(troubleOf(admin(STRANGER))).isEqualTo("stranger:9093: is an HTTP server, no broker");
+    assertThat(troubleOf(admin(STRANGER))).isEqualTo("stranger:9093: is an HTTP server, not a broker");
   }
 
   @Test
@@ -108,7 +108,7 @@ class ReachTest {
     listen(new byte[0], true);
 
     assertThat(troubleOf(admin(STRANGER)))
-        .contains("before any answer; a listener with TLS does so");
+        .contains("before any response; the listener may require TLS");
   }
 
   @Test
@@ -118,7 +118,7 @@ class ReachTest {
     meddler.always(ApiKey.METADATA, new Meddler.Deed.CutBefore());
 
     assertThat(troubleOf(admin(meddler.address)))
-        .contains("at the first request; a listener that wants a login (SASL) does so");
+        .contains("at the first request; the listener may require SASL authentication");
   }
 
   @ParameterizedTest

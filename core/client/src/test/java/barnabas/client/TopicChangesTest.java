@@ -105,7 +105,9 @@ class TopicChangesTest {
     assertThat(world.runUntil(() -> !reading.failures.isEmpty(), 20_000)).isTrue();
     assertThat(reading.failures)
         .singleElement()
-        .isEqualTo("OFFSET_OUT_OF_RANGE deleted and made again: [t-0]");
+        .isEqualTo(
+            "OFFSET_OUT_OF_RANGE auto.offset.reset is none, and the topic was deleted and"
+                + " recreated: [t-0]");
   }
 
   @Test

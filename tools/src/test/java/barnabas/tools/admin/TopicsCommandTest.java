@@ -179,7 +179,7 @@ class TopicsCommandTest {
     assertThat(broker.run("configs", "describe", "--topic", "nothing").refused())
         .contains("there is no topic nothing");
     assertThat(broker.run("configs", "describe", "--broker", "7").refused())
-        .contains("there is no broker 7, but [1]");
+        .contains("there is no broker 7; the brokers are [1]");
     assertThat(broker.run("configs", "describe", "--topic", "plain", "--key", "no.key").refused())
         .contains("there is no configuration no.key");
     assertThat(broker.run("configs", "set", "--topic", "plain", "retention.ms=x").refused())

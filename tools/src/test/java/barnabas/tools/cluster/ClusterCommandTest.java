@@ -67,7 +67,7 @@ class ClusterCommandTest {
     assertThat(broker.run("cluster", "disks", "--topic", "seen", "--json").out())
         .contains("\"topic\":\"seen\",\"partition\":0,\"bytes\":0}");
     assertThat(broker.run("cluster", "disks", "--broker", "7").refused())
-        .contains("there is no broker 7, but [1]");
+        .contains("there is no broker 7; the brokers are [1]");
   }
 
   @Test
@@ -102,7 +102,7 @@ class ClusterCommandTest {
     assertThat(broker.run("cluster", "apis", "--broker", "1", "--json").out())
         .contains("{\"api\":\"Metadata\",\"key\":3,\"lowest\":");
     assertThat(broker.run("cluster", "apis", "--broker", "7").refused())
-        .contains("there is no broker 7, but [1]");
+        .contains("there is no broker 7; the brokers are [1]");
     assertThat(broker.run("cluster", "features").done())
         .anyMatch(line -> line.matches("metadata.version +\\d+ +\\d+ +\\d+"));
     assertThat(broker.run("cluster", "upgrade", "no.feature", "1").refused())

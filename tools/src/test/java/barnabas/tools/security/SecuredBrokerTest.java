@@ -245,7 +245,7 @@ class SecuredBrokerTest {
   void wrongSettingsAreNamed() {
     assertThat(broker.run("topics", "list").refused()).contains("speaks TLS", "--command-config");
     assertThat(administer("topics list -X security.protocol=SSL").refused())
-        .contains("wants a login");
+        .contains("requires SASL authentication");
     assertThat(broker.run("topics", "list", "-X", "security.protocol=SSL").refused())
         .contains("TLS failed");
     assertThat(as(folder.resolve("admin.librdkafka.conf"), "", "topics list").err())
