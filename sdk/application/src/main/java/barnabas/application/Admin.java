@@ -25,10 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at a cluster and changes it. Any thread may call it.
+/// The admin client: inspects and changes a cluster. Thread-safe.
 ///
-/// Each deed is tried again while it fails in a way that passes, until `default.api.timeout.ms` is
-/// up. [#ask] leads to everything that has no method of its own here.
+/// Each operation is retried on retriable errors until `default.api.timeout.ms` expires. [#ask]
+/// gives access to operations that have no method here.
 public final class Admin implements AutoCloseable {
 
   private final ClientThread thread;
@@ -39,12 +39,12 @@ public final class Admin implements AutoCloseable {
     this.admin = thread.make(() -> new barnabas.client.Admin(thread.loop(), connector, settings));
   }
 
-  /// Makes a topic with the cluster's default of copies.
+  /// Creates a topic with the cluster's default replication factor.
   public CompletableFuture<TopicFacts> createTopic(String name, int partitions) {
     return createTopic(name, partitions, Map.of());
   }
 
-  /// Makes a topic.
+  /// Creates a topic.
   ///
   /// @param configs by Kafka's keys, such as `retention.ms`
   public CompletableFuture<TopicFacts> createTopic(
@@ -54,7 +54,7 @@ public final class Admin implements AutoCloseable {
         .thenApply(made -> new TopicFacts(name, made.topicId().toString(), made.numPartitions()));
   }
 
-  /// The topics by their names, internal ones left out.
+  /// Lists the topics by name, without internal ones.
   public CompletableFuture<SortedMap<String, TopicFacts>> topics() {
     return this.<Topology>ask((one, reply) -> one.describe(null, reply))
         .thenApply(
@@ -74,17 +74,17 @@ public final class Admin implements AutoCloseable {
 
   /// Adds partitions to a topic.
   ///
-  /// @param partitions how many there are to be then
+  /// @param partitions the new total
   public CompletableFuture<Integer> growTopic(String name, int partitions) {
     return ask((one, reply) -> one.createPartitions(name, partitions, toReply(reply, partitions)));
   }
 
-  /// Removes a topic with all its records.
+  /// Deletes a topic with all its records.
   public CompletableFuture<String> deleteTopic(String name) {
     return ask((one, reply) -> one.deleteTopic(name, toReply(reply, name)));
   }
 
-  /// A topic's configuration, defaults too, by Kafka's keys.
+  /// A topic's configuration, including defaults, by Kafka's keys.
   public CompletableFuture<SortedMap<String, @Nullable String>> topicConfigs(String name) {
     return this.<DescribeConfigsResponse.DescribeConfigsResult>ask(
             (one, reply) -> one.configs().describe(ConfigAdmin.Resource.topic(name), reply))
@@ -98,7 +98,7 @@ public final class Admin implements AutoCloseable {
 
   /// Changes a topic's configuration.
   ///
-  /// @param changes new values by their keys; null takes a value back
+  /// @param changes new values by their keys; null deletes a value
   public CompletableFuture<String> alterTopic(String name, Map<String, @Nullable String> changes) {
     var sorted = new TreeMap<String, @Nullable String>(changes);
     return ask(
@@ -106,19 +106,19 @@ public final class Admin implements AutoCloseable {
             one.configs().alter(ConfigAdmin.Resource.topic(name), sorted, toReply(reply, name)));
   }
 
-  /// The first offsets that are still there.
+  /// The log start offsets.
   public CompletableFuture<SortedMap<TopicPartition, Long>> firstOffsets(
       Collection<TopicPartition> partitions) {
     return offsets(partitions, barnabas.client.Admin.EARLIEST);
   }
 
-  /// The offsets behind the last records.
+  /// The end offsets: those after the last records.
   public CompletableFuture<SortedMap<TopicPartition, Long>> endOffsets(
       Collection<TopicPartition> partitions) {
     return offsets(partitions, barnabas.client.Admin.LATEST);
   }
 
-  /// The first offsets of a time or later; -1 where no record is that young.
+  /// The first offsets at or after a time; -1 where there is no such record.
   public CompletableFuture<SortedMap<TopicPartition, Long>> offsetsAt(
       Collection<TopicPartition> partitions, Instant time) {
     return offsets(partitions, time.toEpochMilli());
@@ -133,8 +133,7 @@ public final class Admin implements AutoCloseable {
     return ask((one, reply) -> one.deleteRecords(before, reply));
   }
 
-  /// Begins to move partitions to other brokers. If it fails for some, the others move
-  /// nevertheless.
+  /// Starts reassigning partitions to other brokers. If it fails for some, the others still start.
   ///
   /// @param targets each partition's replicas, the preferred leader first
   public CompletableFuture<Set<TopicPartition>> reassign(
@@ -145,7 +144,7 @@ public final class Admin implements AutoCloseable {
             new ReassignmentAdmin(one).reassign(all, "", unlessRefused(reply, all.keySet())));
   }
 
-  /// Gives partitions that are moving their former replicas back.
+  /// Cancels reassignments, restoring the original replicas.
   public CompletableFuture<Set<TopicPartition>> cancelReassignments(
       Collection<TopicPartition> partitions) {
     var all = new TreeSet<>(partitions);
@@ -153,7 +152,7 @@ public final class Admin implements AutoCloseable {
         (one, reply) -> new ReassignmentAdmin(one).cancel(all, "", unlessRefused(reply, all)));
   }
 
-  /// The moves under way.
+  /// The ongoing reassignments.
   public CompletableFuture<SortedMap<TopicPartition, ReassignmentAdmin.Reassignment>>
       reassignments() {
     return this.<ReassignmentAdmin.Assignments>ask(
@@ -172,26 +171,26 @@ public final class Admin implements AutoCloseable {
                     .toList());
   }
 
-  /// How far a group has read: the next offset of each partition.
+  /// A group's committed offsets: the next offset to read in each partition.
   public CompletableFuture<SortedMap<TopicPartition, Long>> committed(String group) {
     return this.<SortedMap<TopicPartition, CommittedOffset>>ask(
             (one, reply) -> one.groups().committed(group, reply))
         .thenApply(Admin::offsets);
   }
 
-  /// Moves a group that has no members.
+  /// Sets the offsets of a group that has no members.
   public CompletableFuture<String> resetGroup(String group, Map<TopicPartition, Long> offsets) {
     var all = new TreeMap<TopicPartition, CommittedOffset>();
     offsets.forEach((partition, offset) -> all.put(partition, CommittedOffset.of(offset)));
     return ask((one, reply) -> one.groups().commit(group, all, reply));
   }
 
-  /// Removes a group without members, with its offsets.
+  /// Deletes a group that has no members, with its offsets.
   public CompletableFuture<String> deleteGroup(String group) {
     return ask((one, reply) -> one.groups().delete(group, reply));
   }
 
-  /// Asks anything of the state machine beneath, on its thread.
+  /// Calls the underlying [barnabas.client.Admin] on its thread.
   public <R> CompletableFuture<R> ask(BiConsumer<barnabas.client.Admin, Reply<R>> question) {
     return thread.ask(promise -> question.accept(admin, reply(promise)));
   }
@@ -243,14 +242,14 @@ public final class Admin implements AutoCloseable {
         });
   }
 
-  /// A topic.
+  /// A topic's name, id and partition count.
   ///
-  /// @param id in Kafka's 22 characters
+  /// @param id in Kafka's 22-character form
   public record TopicFacts(String name, String id, int partitions) {}
 
-  /// A group.
+  /// A group's id, state and type.
   ///
   /// @param state such as `Stable` or `Empty`
-  /// @param type `classic` or `consumer`; empty if the broker does not tell
+  /// @param type `classic` or `consumer`; empty if the broker does not report it
   public record GroupFacts(String id, String state, String type) {}
 }

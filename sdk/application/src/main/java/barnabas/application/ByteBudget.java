@@ -3,8 +3,8 @@ package barnabas.application;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Bytes that may be on their way at the same time. Whoever sends takes of them and waits for more
-/// if need be; whatever has arrived gives them back.
+/// Limits the bytes in flight. A sender acquires bytes, blocking if needed, and they are released
+/// when the send completes.
 final class ByteBudget {
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -16,10 +16,11 @@ final class ByteBudget {
     this.bytesMax = bytesMax;
   }
 
-  /// Takes bytes, waiting until they fit; more than there are at all fit when nothing else is out.
+  /// Acquires bytes, blocking until they fit. An amount above the limit fits when nothing else is
+  /// in flight.
   ///
-  /// @param hurry runs once if there is a wait, so that nothing lingers meanwhile
-  /// @throws InterruptedException if the thread is told to stop meanwhile; nothing is taken then
+  /// @param hurry runs once before blocking, so that no batch lingers meanwhile
+  /// @throws InterruptedException if the thread is interrupted; nothing is acquired then
   void take(long bytes, Runnable hurry) throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -35,7 +36,7 @@ final class ByteBudget {
     }
   }
 
-  /// Takes bytes that can't be waited for.
+  /// Acquires bytes without blocking, even above the limit.
   void takeAtOnce(long bytes) {
     lock.lock();
     try {

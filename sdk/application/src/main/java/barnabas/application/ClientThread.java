@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The thread that clients live on, with their connections, and the way for other threads to ask
-/// something of them.
+/// The event-loop thread that runs clients and their connections, and lets other threads submit
+/// work to them.
 public final class ClientThread implements AutoCloseable {
 
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
@@ -40,22 +40,23 @@ public final class ClientThread implements AutoCloseable {
           meter);
   private final HostRandomness randomness = new HostRandomness();
 
-  /// Derives keys for logins. It has a thread only while it does.
+  /// Derives keys for authentication. It has a thread only while it is busy.
   private final Work work = new HostWork(1);
 
-  /// Its loop, for state machines that live on it.
+  /// The loop, for state machines that run on it.
   public Loop loop() {
     return loop;
   }
 
-  /// Plain connections, without TLS or a login. [#connector] applies a client's settings.
+  /// Plaintext connections without authentication. [#connector] applies a client's security
+  /// settings.
   public Network network() {
     return network;
   }
 
-  /// How clients with these settings connect. Reads the files that they name.
+  /// Creates the connector for these settings, reading the files that they name.
   ///
-  /// @throws IllegalArgumentException that names the setting and what is wrong
+  /// @throws IllegalArgumentException naming the invalid setting and the problem
   public Connector connector(Map<String, String> settings) {
     if (ClientSettings.of(settings).protocol() == SecurityProtocol.PLAINTEXT) {
       return Connector.plain(network);
@@ -72,14 +73,15 @@ public final class ClientThread implements AutoCloseable {
     return randomness;
   }
 
-  /// Runs `task` on the thread and promises what `task` completes the promise with. Should the
-  /// thread end before, by [#close] or of a bug, the promise fails with that.
+  /// Runs `task` on the thread, and returns the future that `task` completes. If the thread ends
+  /// first, by [#close] or a bug, the future fails with that cause.
   public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> task) {
     var promise = new CompletableFuture<T>();
     open.add(promise);
     promise.whenComplete((_, _) -> open.remove(promise));
     loop.post(() -> task.accept(promise));
-    // Behind the entry in `open`, so that whoever ends the thread sees one or the other.
+    // Read after adding to `open`, so that either this check or the closing thread fails the
+    // future.
     Throwable cause = ended.get();
     if (cause != null) {
       promise.completeExceptionally(cause);
@@ -87,14 +89,14 @@ public final class ClientThread implements AutoCloseable {
     return promise;
   }
 
-  /// Makes something that is to live on the thread.
+  /// Creates an object on the thread that will own it.
   <T> T make(Supplier<T> maker) {
     return loop.current()
         ? maker.get()
         : waitFor(this.<T>ask(promise -> promise.complete(maker.get())));
   }
 
-  /// Waits for a promise; a refusal is thrown as it is.
+  /// Waits for a future, and throws a [Refused] unwrapped.
   static <T> T waitFor(CompletableFuture<T> promise) {
     try {
       return promise.join();
@@ -106,7 +108,7 @@ public final class ClientThread implements AutoCloseable {
     }
   }
 
-  /// Ends the thread. Clients that were not closed before are gone as if their process had died.
+  /// Stops the thread. Clients that are still open end as if their process had died.
   @Override
   public void close() {
     loop.stop();

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// The way to a cluster, Barnabas or any other that speaks the Kafka protocol: makes clients, all
-/// on one thread. Any thread may call it.
+/// The entry point to a cluster, Barnabas or any other that speaks the Kafka protocol. It creates
+/// clients, which all share one thread. Thread-safe.
 public final class Cluster implements AutoCloseable {
 
   private final Map<String, String> common;
@@ -28,17 +28,17 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /// A cluster by the address of one of its brokers, `host:port`, or several with commas between.
-  /// No connection is made before something is asked of it.
+  /// A cluster with these bootstrap servers: one or more `host:port`, separated by commas. It
+  /// connects on first use.
   ///
-  /// @throws IllegalArgumentException if that is no address
+  /// @throws IllegalArgumentException if an address is invalid
   public static Cluster at(String bootstrapServers) {
     return of(Map.of("bootstrap.servers", bootstrapServers));
   }
 
-  /// A cluster by settings that all its clients share, `bootstrap.servers` among them.
+  /// A cluster with settings that all its clients share, including `bootstrap.servers`.
   ///
-  /// @throws IllegalArgumentException that names the setting and what is wrong
+  /// @throws IllegalArgumentException naming the invalid setting and the problem
   public static Cluster of(Map<String, String> settings) {
     return new Cluster(Map.copyOf(settings));
   }
@@ -48,8 +48,10 @@ public final class Cluster implements AutoCloseable {
     return producer(Map.of());
   }
 
+  /// Creates a producer.
+  ///
   /// @param settings such as `compression.type` or `linger.ms`
-  /// @throws IllegalArgumentException that names the setting and what is wrong
+  /// @throws IllegalArgumentException naming the invalid setting and the problem
   public Producer producer(Map<String, String> settings) {
     return new Producer(
         thread,
@@ -57,8 +59,10 @@ public final class Cluster implements AutoCloseable {
         settings(settings, ProducerSettings::of, ProducerSettings::unknownKeys));
   }
 
+  /// Creates a consumer.
+  ///
   /// @param settings such as `group.id`, `auto.offset.reset` or `max.poll.records`
-  /// @throws IllegalArgumentException that names the setting and what is wrong
+  /// @throws IllegalArgumentException naming the invalid setting and the problem
   public Consumer consumer(Map<String, String> settings) {
     return consumer(settings, MemoryLimit.NONE);
   }
@@ -90,7 +94,7 @@ public final class Cluster implements AutoCloseable {
     Map<String, String> all = withCommon(own);
     List<String> strange = unknown.apply(all);
     if (!strange.isEmpty()) {
-      throw new IllegalArgumentException("there is no setting " + String.join(", ", strange));
+      throw new IllegalArgumentException("unknown setting: " + String.join(", ", strange));
     }
     return parse.apply(all);
   }
@@ -101,7 +105,7 @@ public final class Cluster implements AutoCloseable {
     return all;
   }
 
-  /// Ends the thread. Close the clients first: what they have not sent or committed is given up.
+  /// Stops the thread. Close the clients first: unsent records and uncommitted offsets are lost.
   @Override
   public void close() {
     thread.close();

@@ -17,13 +17,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Reads records of partitions that it is given ([#assign]) or that its group gives it
-/// ([#subscribe]). Any thread may call it; one poll at a time.
+/// The consumer: reads partitions that are assigned manually ([#assign]) or by its group
+/// ([#subscribe]). Thread-safe, but only one poll may run at a time.
 ///
-/// It fetches ahead, a bounded number of records for each partition. Heartbeats go on by
-/// themselves; a consumer with a group that does not poll for `max.poll.interval.ms` leaves the
-/// group until it polls again. Partitions go to other members when it polls: then it is done with
-/// the records of the poll before, which with `enable.auto.commit` are committed.
+/// It prefetches a bounded number of records per partition, and sends heartbeats in the background.
+/// A group member that does not poll for `max.poll.interval.ms` leaves the group until it polls
+/// again. Partitions are revoked during a poll, when the records of the previous poll count as
+/// processed; with `enable.auto.commit` these are committed.
 public final class Consumer implements AutoCloseable {
 
   private final ClientThread thread;
@@ -49,41 +49,40 @@ public final class Consumer implements AutoCloseable {
             });
   }
 
-  /// Reads its part of these topics as a member of its group. Needs `group.id`.
+  /// Subscribes to these topics as a member of its group. Requires `group.id`.
   public void subscribe(String... topics) {
     List<String> names = List.of(topics);
     thread.loop().post(() -> records.subscribe(machine -> machine.subscribe(names)));
   }
 
-  /// Reads as a member of its group its part of the topics whose whole names match an expression,
-  /// those that are yet to come too. Needs `group.id` and `group.protocol=consumer`: the brokers do
-  /// the matching.
+  /// Subscribes to all current and future topics whose whole names match a regular expression.
+  /// Requires `group.id` and `group.protocol=consumer`, since the brokers do the matching.
   ///
   /// @param regex in RE2's syntax
   public void subscribeMatching(String regex) {
     thread.loop().post(() -> records.subscribe(machine -> machine.subscribeMatching(regex)));
   }
 
-  /// Reads these partitions and no others, without joining a group.
+  /// Assigns exactly these partitions, without joining a group.
   public void assign(Collection<TopicPartition> partitions) {
     List<TopicPartition> names = List.copyOf(partitions);
     thread.loop().post(() -> records.assign(names));
   }
 
-  /// The next records, `max.poll.records` at most; waits for the first one.
+  /// Returns up to `max.poll.records` records, waiting for the first one.
   ///
-  /// @return none if none came in time
-  /// @throws Refused if something is wrong that does not pass by itself
+  /// @return empty if the timeout expires first
+  /// @throws Refused on a non-retriable error
   public List<Received> poll(Duration timeout) {
     return ClientThread.waitFor(pollLater(timeout));
   }
 
-  /// The same without waiting here.
+  /// The asynchronous form of [#poll].
   public CompletableFuture<List<Received>> pollLater(Duration timeout) {
     return thread.ask(promise -> records.poll(timeout.toMillis(), promise));
   }
 
-  /// Commits what was polled by now.
+  /// Commits the offsets of all records polled so far.
   public CompletableFuture<SortedMap<TopicPartition, Long>> commit() {
     return thread.ask(promise -> records.commit(plain(promise)));
   }
@@ -96,80 +95,81 @@ public final class Consumer implements AutoCloseable {
     return thread.ask(promise -> machine.commit(committed, plain(promise)));
   }
 
-  /// What the group has committed of these partitions; those without are left out.
+  /// The group's committed offsets; partitions without one are omitted.
   public CompletableFuture<SortedMap<TopicPartition, Long>> committed(
       Collection<TopicPartition> partitions) {
     return thread.ask(promise -> machine.committed(partitions, plain(promise)));
   }
 
-  /// The partitions that it reads at the moment.
+  /// The currently assigned partitions.
   public CompletableFuture<SortedSet<TopicPartition>> assignment() {
     return thread.ask(promise -> promise.complete(machine.assignment()));
   }
 
-  /// The topics that it wants and that do not exist at the moment; they are read as soon as they
-  /// do. The log has a line when one is found missing, and when it has come.
+  /// The subscribed or assigned topics that do not exist; they are read as soon as they are
+  /// created. A line is logged when a topic is found missing, and when it appears.
   public CompletableFuture<SortedSet<String>> missingTopics() {
     return thread.ask(promise -> promise.complete(machine.missingTopics()));
   }
 
-  /// The offset of the next record that a poll gives; -1 while that is being found out.
+  /// The offset of the next record that a poll returns; -1 while it is being looked up.
   public CompletableFuture<Long> position(TopicPartition partition) {
     return thread.ask(promise -> promise.complete(records.position(partition)));
   }
 
-  /// Goes on at an offset of a partition that it reads.
+  /// Seeks to an offset in an assigned partition.
   public void seek(TopicPartition partition, long offset) {
     thread.loop().post(() -> records.seek(partition, offset));
   }
 
-  /// Goes on at the first record of a time or later, or at the end, in all partitions that it
-  /// reads.
+  /// Seeks all assigned partitions to the first record at or after a time, or to the end if there
+  /// is none.
   ///
-  /// @return where each goes on
+  /// @return the new positions
   public CompletableFuture<SortedMap<TopicPartition, Long>> seek(Instant time) {
     return thread.ask(promise -> records.seekToTime(time.toEpochMilli(), Admin.reply(promise)));
   }
 
-  /// Goes on at the first records that are still there.
+  /// Seeks all assigned partitions to their log start offsets.
   public CompletableFuture<SortedMap<TopicPartition, Long>> seekToBeginning() {
     return thread.ask(
         promise -> records.seekToTime(barnabas.client.Admin.EARLIEST, Admin.reply(promise)));
   }
 
-  /// Goes on behind the last records.
+  /// Seeks all assigned partitions to their end offsets.
   public CompletableFuture<SortedMap<TopicPartition, Long>> seekToEnd() {
     return thread.ask(
         promise -> records.seekToTime(barnabas.client.Admin.LATEST, Admin.reply(promise)));
   }
 
-  /// Goes back to the group's committed offsets, to read the input of an aborted transaction again.
-  /// A partition without one goes back to where the consumer began it, or sought last.
+  /// Seeks to the group's committed offsets, to read the input of an aborted transaction again. A
+  /// partition without one returns to its starting offset or its last seek.
   public void rewind() {
     thread.loop().post(records::rewind);
   }
 
-  /// Gives no more records of these partitions until [#resume], or until they have gone to another
-  /// member and come back.
+  /// Stops returning records of these partitions until [#resume], or until they are revoked and
+  /// assigned again.
   public void pause(Collection<TopicPartition> partitions) {
     List<TopicPartition> names = List.copyOf(partitions);
     thread.loop().post(() -> records.pause(names));
   }
 
-  /// Takes paused partitions up again where they stopped.
+  /// Resumes paused partitions where they stopped.
   public void resume(Collection<TopicPartition> partitions) {
     List<TopicPartition> names = List.copyOf(partitions);
     thread.loop().post(() -> records.resume(names));
   }
 
-  /// Commits what was polled if that is left to it, leaves the group and ends the connections.
+  /// Commits the polled records if auto-commit is enabled, leaves the group and closes the
+  /// connections.
   @Override
   public void close() {
     ClientThread.waitFor(
         thread.<Boolean>ask(promise -> records.close(() -> promise.complete(true))));
   }
 
-  /// @param offsets null for those behind all that was polled
+  /// @param offsets null for the offsets after all polled records
   CompletableFuture<PolledOffsets> forTransaction(
       @Nullable SortedMap<TopicPartition, Long> offsets) {
     return thread.ask(promise -> records.forTransaction(offsets, Admin.reply(promise)));

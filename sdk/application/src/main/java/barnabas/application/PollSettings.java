@@ -3,7 +3,7 @@ package barnabas.application;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a consumer that is polled needs to know besides [barnabas.client.ConsumerSettings].
+/// The settings of a polled consumer that are not in [barnabas.client.ConsumerSettings].
 ///
 /// @param recordsMax `max.poll.records`
 /// @param autoCommitMs `auto.commit.interval.ms`; 0 with `enable.auto.commit` off
@@ -13,10 +13,10 @@ record PollSettings(int recordsMax, long autoCommitMs, int recordBytesMax) {
   private static final String SKIP = "skip.records.above.bytes";
   private static final String AUTO_COMMIT = "enable.auto.commit";
 
-  /// Takes its settings out of these and leaves the rest. Commits are made here, since only here it
-  /// is known what the application has been given.
+  /// Removes its own keys from the map and parses them. Auto-commit is done at this layer, since
+  /// only it knows which records the application has polled.
   ///
-  /// @throws IllegalArgumentException that names the key and what is wrong
+  /// @throws IllegalArgumentException naming the invalid key and the problem
   static PollSettings taken(Map<String, String> settings) {
     int recordsMax = number(settings.remove("max.poll.records"), "max.poll.records", 500);
     int intervalMs =
@@ -41,7 +41,7 @@ record PollSettings(int recordsMax, long autoCommitMs, int recordBytesMax) {
         return number;
       }
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(key + ": '" + given + "' is no number", e);
+      throw new IllegalArgumentException(key + ": '" + given + "' is not a number", e);
     }
     throw new IllegalArgumentException(key + ": " + given + " is less than 1");
   }

@@ -5,5 +5,6 @@ import barnabas.client.GroupMember;
 import barnabas.client.TopicPartition;
 import java.util.Map;
 
-/// Offsets for a transaction, and who the consumer was at a moment when it had their partitions.
+/// Offsets for a transaction, with the consumer's group metadata from when it owned their
+/// partitions.
 record PolledOffsets(GroupMember member, Map<TopicPartition, CommittedOffset> offsets) {}

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a consumer has fetched and the application has not polled yet, and how far the application
-/// is. Owned by the clients' loop.
+/// Buffers the records that a consumer has fetched until the application polls them, and tracks the
+/// application's offsets. Owned by the clients' loop.
 ///
-/// A partition with a poll's worth of records waiting gets no more until they are fewer.
+/// A partition is paused while it has a full poll's worth of records buffered.
 final class PolledRecords implements ConsumerListener {
   private static final Logger log = LoggerFactory.getLogger(PolledRecords.class);
 
@@ -39,19 +39,19 @@ final class PolledRecords implements ConsumerListener {
   private final TreeMap<TopicPartition, WaitingRecords> waiting = new TreeMap<>();
   private final SortedSet<TopicPartition> paused = new TreeSet<>();
 
-  /// Behind what the application was given.
+  /// The offsets after the records returned to the application.
   private final SortedMap<TopicPartition, Long> given = new TreeMap<>();
 
-  /// Behind what it was given before the last poll, which it is done with.
+  /// The offsets after the records returned before the last poll, which count as processed.
   private SortedMap<TopicPartition, Long> done = new TreeMap<>();
 
-  /// Partitions of which it was given records whose offsets it has not passed on.
+  /// Partitions with polled records whose offsets have not been committed or sent to a transaction.
   private final SortedSet<TopicPartition> unsettled = new TreeSet<>();
 
-  /// Those that went away in that state: whoever has them next reads these records again.
+  /// Partitions that were lost in that state, so their next owner reads those records again.
   private final SortedSet<TopicPartition> forfeited = new TreeSet<>();
 
-  /// What the group wants back while the application is at work on it.
+  /// Revocations that wait for the application to finish processing.
   private final List<Leaving> leaving = new ArrayList<>();
 
   private @Nullable Consumer machine;
@@ -102,7 +102,7 @@ final class PolledRecords implements ConsumerListener {
   void poll(long timeoutMs, CompletableFuture<List<Received>> promise) {
     if (poll != null || closed) {
       promise.completeExceptionally(
-          new IllegalStateException(closed ? "the consumer is closed" : "a poll is under way"));
+          new IllegalStateException(closed ? "the consumer is closed" : "another poll is in progress"));
       return;
     }
     polledNanos = loop.nanos();
@@ -156,8 +156,8 @@ final class PolledRecords implements ConsumerListener {
     }
   }
 
-  /// A poll's worth, beginning behind the partition that was served last, so that none waits for
-  /// ever behind busier ones.
+  /// Takes up to one poll's worth, starting after the partition that was served last, so that busy
+  /// partitions cannot starve others.
   private List<Received> take() {
     var taken = new ArrayList<Received>();
     var turn = new ArrayList<>(waiting.tailMap(lastServed, false).keySet());
@@ -200,7 +200,7 @@ final class PolledRecords implements ConsumerListener {
     if (queue.isFull(polls.recordsMax())) {
       machine().pause(partition);
     }
-    // The batches behind this one come in the same turn, and belong to the same poll.
+    // The following batches arrive in the same turn, and belong to the same poll.
     if (!finishing) {
       finishing = true;
       loop.post(
@@ -283,7 +283,7 @@ final class PolledRecords implements ConsumerListener {
     tryFinish();
   }
 
-  /// Has those fetched that are not to rest, that have room and that nobody wants back.
+  /// Resumes the partitions that are not paused, full or being revoked.
   private void resumeIfReady(Collection<TopicPartition> partitions) {
     for (TopicPartition partition : partitions) {
       WaitingRecords records = waiting.get(partition);
@@ -301,9 +301,9 @@ final class PolledRecords implements ConsumerListener {
     machine().commit(committed(given), outcome);
   }
 
-  /// Gives offsets to a transaction, unless its results would be made a second time.
+  /// Provides offsets for a transaction, unless its output would be duplicated.
   ///
-  /// @param chosen null for those behind what the application was given
+  /// @param chosen null for the offsets after all polled records
   void forTransaction(
       @Nullable SortedMap<TopicPartition, Long> chosen, Reply<PolledOffsets> outcome) {
     if (settings.groupId() == null || polls.autoCommitMs() > 0) {
@@ -352,8 +352,8 @@ final class PolledRecords implements ConsumerListener {
     forget(partitions);
   }
 
-  /// The partitions stay until the application polls again if it is at work on records of them, so
-  /// that nobody else is given these too.
+  /// If the application is processing records of these partitions, they are kept until its next
+  /// poll, so that no other member gets the same records.
   @Override
   public void revoked(SortedSet<TopicPartition> partitions, Runnable gone) {
     waiting.keySet().removeAll(partitions);
@@ -378,7 +378,7 @@ final class PolledRecords implements ConsumerListener {
     forget(partitions);
   }
 
-  /// What waits is of topics that are gone, and so is what the application was given.
+  /// The buffered and the polled records belong to deleted topics.
   @Override
   public void restarted(SortedSet<TopicPartition> partitions) {
     waiting.keySet().removeAll(partitions);
@@ -387,7 +387,7 @@ final class PolledRecords implements ConsumerListener {
     resumeIfReady(partitions);
   }
 
-  /// What passes by itself the application need not hear of, but that records are damaged.
+  /// Retriable errors are hidden from the application, except for corrupt records.
   @Override
   public void failed(ErrorCode code, String words) {
     if (!code.retriable() || code == ErrorCode.CORRUPT_MESSAGE) {
@@ -422,7 +422,7 @@ final class PolledRecords implements ConsumerListener {
     }
   }
 
-  /// Commits these offsets if that is left to the consumer, and goes on whether or not they are.
+  /// Commits these offsets if auto-commit is enabled, and continues even if that fails.
   private void autoCommit(SortedMap<TopicPartition, Long> offsets, Runnable next) {
     if (polls.autoCommitMs() == 0 || offsets.isEmpty()) {
       next.run();
@@ -435,12 +435,12 @@ final class PolledRecords implements ConsumerListener {
                 _ -> next.run(),
                 (code, words) -> {
                   log.warn(
-                      "group {}: offsets not committed: {} {}", settings.groupId(), code, words);
+                      "group {}: failed to commit offsets: {} {}", settings.groupId(), code, words);
                   next.run();
                 }));
   }
 
-  /// An application that hangs is not to keep partitions from those that do not.
+  /// Leaves the group if the application stops polling, so that other members get its partitions.
   private void watchPolls() {
     long intervalMs = settings.rebalanceTimeoutMs();
     long quietMs = poll == null ? (loop.nanos() - polledNanos) / 1_000_000 : 0;
@@ -459,7 +459,7 @@ final class PolledRecords implements ConsumerListener {
   private Consumer machine() {
     Consumer made = machine;
     if (made == null) {
-      throw new IllegalStateException("not begun");
+      throw new IllegalStateException("the consumer is not initialized");
     }
     return made;
   }
@@ -471,10 +471,10 @@ final class PolledRecords implements ConsumerListener {
     return all;
   }
 
-  /// Partitions that are to go, and what says that they may.
+  /// Partitions being revoked, with the callback that releases them.
   private record Leaving(SortedSet<TopicPartition> partitions, Runnable gone) {}
 
-  /// Somebody who waits for records.
+  /// A poll that is waiting for records.
   private static final class Poll {
     private final CompletableFuture<List<Received>> promise;
     private Loop.Timer timer = () -> {};

@@ -22,16 +22,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes records to topics. Any thread may call it; records of one thread to one partition keep
-/// their order.
+/// The producer: writes records to topics. Thread-safe; records from one thread to one partition
+/// keep their order.
 ///
-/// A record that fails in a way that passes is sent again until `delivery.timeout.ms` is up;
-/// retries neither double records nor change their order.
+/// A record is retried on retriable errors until `delivery.timeout.ms` expires; retries neither
+/// duplicate nor reorder records.
 ///
-/// With a `transactional.id` records are sent between [#begin] and [#commit] or [#abort]. Records
+/// With a `transactional.id`, records are sent between [#begin] and [#commit] or [#abort]. Records
 /// and calls take effect in the order in which they were made, and a commit fails if any part of
-/// its transaction did, so only its future needs to be waited for. Without that setting the methods
-/// for transactions throw an [IllegalStateException].
+/// its transaction did, so it is enough to wait for the commit's future. Without that setting the
+/// transaction methods throw an [IllegalStateException].
 public final class Producer implements AutoCloseable {
 
   private final ClientThread thread;
@@ -42,7 +42,7 @@ public final class Producer implements AutoCloseable {
   /// Records and calls that the state machine has not taken yet, in order. Owned by the loop.
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
-  /// Whether they wait for room, or for the answer to a transaction's call. Owned by the loop.
+  /// Whether they wait for buffer memory, or for a transaction call to complete. Owned by the loop.
   private boolean held;
 
   /// Why the last [#begin] failed, until its commit has said so. That commit must not reach the
@@ -67,15 +67,15 @@ public final class Producer implements AutoCloseable {
 
   /// Sends text; all records of one key go to one partition.
   ///
-  /// @param value null for a tombstone, which makes a compacted topic forget the key
+  /// @param value null for a tombstone, which deletes the key from a compacted topic
   public CompletableFuture<Sent> send(String topic, String key, @Nullable String value) {
     return send(ProducerRecord.of(topic, bytes(key), value == null ? null : bytes(value)));
   }
 
-  /// Sends a record, whose buffers must not change until the future is done. Waits while
-  /// `buffer.memory` is used up, unless it is called on the clients' own thread.
+  /// Sends a record, whose buffers must not change until the future completes. Blocks while
+  /// `buffer.memory` is exhausted, unless it is called on the clients' own thread.
   ///
-  /// @return where it is once the cluster has acknowledged it
+  /// @return the record's partition and offset, once the cluster has acknowledged it
   public CompletableFuture<Sent> send(ProducerRecord record) {
     int bytes = BatchBuilder.recordBytesMax(record.key(), record.value(), record.headers());
     if (thread.loop().current()) {
@@ -95,10 +95,10 @@ public final class Producer implements AutoCloseable {
     return sent;
   }
 
-  /// Sends many records for much less work than [#send] has with each. It does not wait for room in
+  /// Sends many records with much less overhead than one [#send] each. It does not block on
   /// `buffer.memory`, so wait for its future before the next call.
   ///
-  /// @return completes when the fate of all is known, and fails like the first that has failed
+  /// @return completes when all have succeeded or failed, and fails with the first error
   public CompletableFuture<@Nullable Void> sendAll(List<ProducerRecord> records) {
     List<ProducerRecord> all = List.copyOf(records);
     return all.isEmpty()
@@ -107,7 +107,8 @@ public final class Producer implements AutoCloseable {
             promise -> whenTaken(() -> offerAll(all, 0, new Fates(all.size(), promise))));
   }
 
-  /// Sends what was taken by now without lingering, and waits for its fate.
+  /// Sends all buffered records without lingering. The future completes when all have succeeded or
+  /// failed.
   public CompletableFuture<@Nullable Void> flush() {
     return thread.<@Nullable Void>ask(
         promise -> whenTaken(() -> producer.flush(() -> promise.complete(null))));
@@ -134,15 +135,15 @@ public final class Producer implements AutoCloseable {
         });
   }
 
-  /// Adds to the transaction the offsets behind all that the consumer has polled. Fails if it has
-  /// lost a partition of those records, since another member reads them again.
+  /// Adds the offsets after all records that the consumer has polled to the transaction. Fails if
+  /// it has lost a partition of those records, since another member reads them again.
   ///
   /// @param consumer with a `group.id` and `enable.auto.commit=false`
   public CompletableFuture<@Nullable Void> sendOffsets(Consumer consumer) {
     return sendWhenTaken(consumer.forTransaction(null));
   }
 
-  /// The same with these offsets, each the next one to read.
+  /// Adds these offsets of the consumer's group to the transaction, each the next one to read.
   public CompletableFuture<@Nullable Void> sendOffsets(
       Consumer consumer, Map<TopicPartition, Long> offsets) {
     return sendWhenTaken(consumer.forTransaction(new TreeMap<>(offsets)));
@@ -156,7 +157,7 @@ public final class Producer implements AutoCloseable {
     return transact((transactions, reply) -> transactions.sendOffsets(nobody, all, reply));
   }
 
-  /// Commits the transaction. If that fails, [#transactionState] says how to go on.
+  /// Commits the transaction. If that fails, [#transactionState] shows how to continue.
   public CompletableFuture<@Nullable Void> commit() {
     return transact(
         (transactions, reply) -> {
@@ -171,19 +172,18 @@ public final class Producer implements AutoCloseable {
   }
 
   /// Aborts the transaction, if there is one; [Consumer#rewind] reads its input again. Fails if the
-  /// producer can't go on, or if a commit may have happened.
+  /// producer cannot continue, or if a commit may have happened.
   public CompletableFuture<@Nullable Void> abort() {
     return transact(Transactions::abort);
   }
 
-  /// Where the transaction stands once the calls before this one are answered.
+  /// The transaction's state once all earlier calls have completed.
   public CompletableFuture<Transactions.State> transactionState() {
     Transactions transactions = producer.transactions();
     return thread.ask(promise -> whenTaken(() -> promise.complete(transactions.state())));
   }
 
-  /// Sends what was taken, waits for its fate, and ends the connections. An open transaction is
-  /// aborted.
+  /// Flushes the buffered records and closes the connections. An open transaction is aborted.
   @Override
   public void close() {
     ClientThread.waitFor(
@@ -284,7 +284,7 @@ public final class Producer implements AutoCloseable {
     return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// A record with the future of whoever sent it.
+  /// A record with its sender's future.
   private record Waiting(ProducerRecord record, CompletableFuture<Sent> promise)
       implements Delivery {
 

@@ -7,7 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A record that was read. Its buffers belong to the reader, but share memory with its neighbours.
+/// A consumed record. Its buffers belong to the application, but share memory with other records of
+/// its batch.
 ///
 /// @param timestampMs milliseconds since the epoch
 public record Received(

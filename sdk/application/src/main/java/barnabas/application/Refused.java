@@ -2,8 +2,9 @@ package barnabas.application;
 
 import barnabas.wire.ErrorCode;
 
-/// The cluster said no, or did not answer. [ErrorCode#REQUEST_TIMED_OUT] and
-/// [ErrorCode#NETWORK_EXCEPTION] leave open whether it did what was asked.
+/// Thrown when the cluster returns an error or does not respond. After
+/// [ErrorCode#REQUEST_TIMED_OUT] and [ErrorCode#NETWORK_EXCEPTION] the operation may still have
+/// been executed.
 public final class Refused extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -15,7 +16,7 @@ public final class Refused extends RuntimeException {
     this.code = code;
   }
 
-  /// Kafka's code for it.
+  /// The Kafka error code.
   public ErrorCode code() {
     return code;
   }

@@ -2,8 +2,8 @@ package barnabas.application;
 
 import barnabas.client.TopicPartition;
 
-/// Where a record is that was sent.
+/// The partition and offset of a produced record.
 ///
 /// @param offset [barnabas.client.Delivery#UNKNOWN_OFFSET] with `acks=0`, or if a retry found the
-///   record stored and the broker no longer knew its offset
+///     record already stored and the broker no longer knew its offset
 public record Sent(TopicPartition partition, long offset) {}

@@ -8,10 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Records of a partition that were fetched and that the application has not polled yet. Owned by
-/// the clients' loop.
+/// The fetched records of one partition that the application has not polled yet. Owned by the
+/// clients' loop.
 final class WaitingRecords {
-  /// From how many bytes on no more are taken, however few records that is.
+  /// The buffer is full at this many bytes, regardless of the record count.
   static final long BYTES_MAX = 16 << 20;
 
   private final ArrayDeque<Record> records = new ArrayDeque<>();

@@ -1,6 +1,6 @@
-/// Producer, consumer and admin for applications: the state machines of [barnabas.client] on a
-/// thread of their own, behind methods that any thread may call and that answer with a
-/// [java.util.concurrent.CompletableFuture].
+/// Producer, consumer and admin client for applications: the state machines of [barnabas.client] on
+/// their own thread, behind thread-safe methods that return a
+/// [java.util.concurrent.CompletableFuture]. Start with [barnabas.application.Cluster].
 ///
 /// ```java
 /// try (var cluster = Cluster.at("127.0.0.1:9092")) {
@@ -22,10 +22,10 @@
 /// }
 /// ```
 ///
-/// Settings have Kafka's names. A refusal fails its future with a [barnabas.application.Refused]
-/// that has Kafka's error code. Futures are completed on the clients' thread: what is chained to
-/// one without an executor runs there too, and must neither block nor wait for another future.
+/// Settings have Kafka's names. An error fails its future with a [barnabas.application.Refused]
+/// that has Kafka's error code. Futures are completed on the clients' thread: a callback that is
+/// chained without an executor runs there too, and must neither block nor wait for another future.
 ///
-/// It never touches a broker's state, and no other room of the product but `tools` knows it.
+/// This module never accesses a broker's internal state.
 @org.jspecify.annotations.NullMarked
 package barnabas.application;

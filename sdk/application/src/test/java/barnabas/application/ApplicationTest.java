@@ -346,11 +346,11 @@ class ApplicationTest {
           .hasMessageContaining("group.id");
     }
     assertThatThrownBy(() -> cluster.producer(Map.of("ack", "1")))
-        .hasMessage("there is no setting ack");
+        .hasMessage("unknown setting: ack");
     assertThatThrownBy(() -> cluster.consumer(Map.of("max.poll.records", "0")))
         .hasMessageContaining("max.poll.records: 0 is less than 1");
     assertThatThrownBy(() -> cluster.consumer(Map.of("isolation.level", "committed")))
-        .hasMessageContaining("isolation.level: 'committed' is none of");
+        .hasMessageContaining("isolation.level: 'committed' is not one of");
     assertThatThrownBy(() -> Cluster.at("host:port")).hasMessageContaining("has no port");
   }
 
