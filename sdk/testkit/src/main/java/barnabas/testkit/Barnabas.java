@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A broker for tests, which speaks the protocol of Apache Kafka on a port of its own on loopback.
-/// When [#start] returns, topics can be made, written and read, and groups coordinated.
+/// An embedded broker for tests, which speaks the Apache Kafka protocol on its own loopback port.
+/// When [#start] returns, it is ready for topics, producers, consumers and groups.
 ///
 /// ```java
 /// try (var broker = Barnabas.start()) {
@@ -28,18 +28,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// It may also be a [cluster][#cluster], whose nodes share the clock and the faults.
 ///
-/// Any number of them run beside each other in one JVM. Every method may be called on any thread.
+/// Any number of brokers can run in one JVM. Thread-safe.
 public final class Barnabas implements AutoCloseable {
 
-  /// The broker takes a look that comes later than a second for a pause of its own, after which it
-  /// excuses silent members, so steps are shorter while sessions may end: half an hour is the
-  /// longest session that is allowed.
+  /// The broker treats a timer that fires over a second late as a pause of its own, and then
+  /// extends members' sessions. So steps are short while sessions may expire; the longest allowed
+  /// session is half an hour.
   private static final long FINE_STEP_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final long FINE_NANOS = Duration.ofMinutes(30).toNanos();
   private static final long COARSE_STEPS = 500;
 
-  /// At each long step, followers take their leaders for silent and connect anew.
+  /// At each long step, followers time out on their leaders and reconnect.
   private static final long CLUSTER_COARSE_STEPS = 10;
 
   private final Machines machines;
@@ -67,8 +67,8 @@ public final class Barnabas implements AutoCloseable {
     this.afterwards = afterwards;
   }
 
-  /// Starts a broker with its data in memory, and with Kafka's defaults but for [what suits
-  /// tests][BarnabasBuilder].
+  /// Starts a broker with its data in memory, and with Kafka's defaults except for
+  /// [a few that suit tests][BarnabasBuilder].
   public static Barnabas start() {
     return builder().start();
   }
@@ -88,38 +88,39 @@ public final class Barnabas implements AutoCloseable {
     return builder().nodes(nodes).start();
   }
 
-  /// A broker to be made: with topics, settings, or its data in a folder.
+  /// A builder for a broker with topics, settings, or its data in a folder.
   public static BarnabasBuilder builder() {
     return new BarnabasBuilder();
   }
 
-  /// What clients need to know: `bootstrap.servers`.
+  /// The value for clients' `bootstrap.servers`.
   public String bootstrapServers() {
     return String.join(
         ",",
         machines.all().stream().map(each -> BarnabasBuilder.HOST + ":" + each.port()).toList());
   }
 
-  /// All that a client needs to connect and to do anything: `bootstrap.servers` and, if the broker
-  /// was built with them, the keys of TLS and of a super user's login.
+  /// The properties that a client needs to connect with full permissions: `bootstrap.servers` and,
+  /// if the broker is secured, the TLS settings and a super user's credentials.
   ///
   /// @return a new map, to which more can be added
   public Map<String, Object> clientProperties() {
     return clientProperties(Protection.OWN_USER);
   }
 
-  /// The same with the login of a [user][BarnabasBuilder#user].
+  /// The client properties with the credentials of a [user][BarnabasBuilder#user].
   public Map<String, Object> clientProperties(String user) {
     Map<String, Object> properties = new TreeMap<>(protection.client(user));
     properties.put("bootstrap.servers", bootstrapServers());
     return properties;
   }
 
-  /// Gives a user a right until the next [#clear]. Every node knows of it when this returns.
+  /// Grants a user a permission until the next [#clear]. Every node has applied it when this
+  /// returns.
   ///
   /// @param operation Kafka's, such as `READ`, `WRITE` or `DESCRIBE_CONFIGS`
   /// @param resource `topic:NAME`, `group:NAME`, `transactional_id:NAME` or `cluster`. A name that
-  ///   ends with `*` stands for all that begin so
+  ///     ends with `*` is a prefix
   /// @throws IllegalStateException unless it was built with [ACLs][BarnabasBuilder#acls]
   public void allow(String user, String operation, String resource) {
     if (!protection.acls()) {
@@ -129,7 +130,7 @@ public final class Barnabas implements AutoCloseable {
     check(resource, machines.submit(command).acls().getFirst());
   }
 
-  /// The port that it listens at; of a cluster, the first node's.
+  /// The broker's port; in a cluster, the first node's.
   public int port() {
     return machines.all().getFirst().port();
   }
@@ -139,16 +140,16 @@ public final class Barnabas implements AutoCloseable {
     return machines.running().stream().map(Embedded::nodeId).toList();
   }
 
-  /// Ends a node as SIGKILL would: it hands nothing over, its connections close, and its port
-  /// refuses new ones. Its data stays. Returns before the others have taken over.
+  /// Kills a node as SIGKILL would: it hands over no leadership, its connections close, and its
+  /// port refuses new ones. Its data is kept. Returns before the other nodes have taken over.
   ///
   /// @throws IllegalStateException if it is not running
   public void kill(int nodeId) {
     machines.kill(nodeId);
   }
 
-  /// Starts a killed node again, with its port and its data. Returns when it serves and its
-  /// replicas are in sync; at once if a majority of the nodes is not running even with it.
+  /// Restarts a killed node with its port and data. Returns when it is serving and its replicas are
+  /// in sync, or immediately if there is still no majority of running nodes.
   ///
   /// @throws IllegalStateException if it is running
   public void revive(int nodeId) {
@@ -173,31 +174,29 @@ public final class Barnabas implements AutoCloseable {
     return machines.controller();
   }
 
-  /// Makes a topic with one partition.
+  /// Creates a topic with one partition.
   public void createTopic(String name) {
     createTopic(name, 1);
   }
 
-  /// Makes a topic.
+  /// Creates a topic.
   public void createTopic(String name, int partitions) {
     createTopic(name, partitions, Map.of());
   }
 
-  /// Makes a topic.
+  /// Creates a topic.
   ///
   /// @param configs by Kafka's keys, such as `cleanup.policy`
-  /// @throws IllegalArgumentException if the broker refuses, with its reason
+  /// @throws IllegalArgumentException if the broker rejects it
   public void createTopic(String name, int partitions, Map<String, String> configs) {
     create(List.of(wanted(name, partitions, configs)));
   }
 
-  /// Takes everything back to how it was when the broker had started: topics, groups, transactions,
-  /// ACLs and faults are gone but for the topics that it was built with, which are empty.
-  /// Connections stay, the clock stays, and what was set on the broker itself stays. Killed nodes
-  /// are revived.
+  /// Resets the broker to its state after the start: deletes topics, groups, transactions, ACLs and
+  /// faults, and recreates the builder's topics empty. Connections, the clock and the broker's own
+  /// settings are kept. Killed nodes are revived.
   ///
-  /// Clients of the test before are best closed by then: a consumer that goes on joins its group
-  /// anew.
+  /// Close the previous test's clients first: a consumer that keeps running rejoins its group.
   public void clear() {
     faults.clear();
     machines.startAll();
@@ -216,15 +215,15 @@ public final class Barnabas implements AutoCloseable {
     createBuilt();
   }
 
-  /// Lets time pass for the broker, as if all clients were silent meanwhile: sessions of members
-  /// end that sent no heartbeat, transactions time out, records fall due for retention, delayed
-  /// requests go on. When it returns, what was due has been begun; in memory it is done.
+  /// Advances the broker's clock, as if all clients were silent meanwhile: member sessions expire,
+  /// transactions time out, records become due for retention, and delayed requests continue. When
+  /// it returns, all due work has started; with data in memory it has finished.
   ///
-  /// The clients' own clocks know nothing of it: a record that a producer stamps afterwards is as
-  /// old as the clock was turned.
+  /// The clients' clocks are not affected, so a record that a producer timestamps afterwards looks
+  /// that much older to the broker.
   public void advance(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("time goes forwards only, not by " + by);
+      throw new IllegalArgumentException("the clock can only be advanced, but the duration is " + by);
     }
     long nanos = by.toNanos();
     long steps = machines.all().size() == 1 ? COARSE_STEPS : CLUSTER_COARSE_STEPS;
@@ -247,7 +246,7 @@ public final class Barnabas implements AutoCloseable {
     return Instant.now().plusNanos(clock.aheadNanos());
   }
 
-  /// Plans a fault: something that goes wrong with requests of an API.
+  /// Starts to define a fault to inject into the requests of an API.
   ///
   /// ```java
   /// broker.on(ApiKey.PRODUCE).nth(3).disconnect();
@@ -256,8 +255,8 @@ public final class Barnabas implements AutoCloseable {
     return new FaultPlan(faults, api, false);
   }
 
-  /// Plans a fault of the requests that commit a transaction. Those that abort one pass, so that
-  /// the application can recover.
+  /// Starts to define a fault for the requests that commit a transaction. Aborts are not affected,
+  /// so that the application can recover.
   ///
   /// ```java
   /// broker.onCommit().answer(ErrorCode.TRANSACTION_ABORTABLE);
@@ -266,8 +265,8 @@ public final class Barnabas implements AutoCloseable {
     return new FaultPlan(faults, ApiKey.END_TXN, true);
   }
 
-  /// Stops the broker. Its data is gone, unless it lies in a folder that was given. Closing it
-  /// again does nothing.
+  /// Stops the broker. Its data is deleted, unless a folder was given. Closing it again does
+  /// nothing.
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
@@ -287,7 +286,7 @@ public final class Barnabas implements AutoCloseable {
     }
   }
 
-  /// Makes the topics that it was built with, but for those that its folder has already.
+  /// Creates the builder's topics, except those that its folder already has.
   void createBuilt() {
     if (!topics.isEmpty()) {
       ClusterImage image = machines.image();

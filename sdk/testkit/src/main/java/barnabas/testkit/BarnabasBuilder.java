@@ -16,14 +16,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A [Barnabas] to be made. Owned by the test that makes it; it may start several.
+/// Builds a [Barnabas]. Not thread-safe; one builder may start several brokers.
 ///
-/// Settings are Kafka's, with Kafka's defaults, but for these, which [#config] may set otherwise:
+/// Settings have Kafka's keys and defaults, except for these, which [#config] can override:
 ///
 /// - `group.initial.rebalance.delay.ms` is 0: the first member of a group need not wait for others.
 /// - `offsets.topic.num.partitions` is 1: one coordinator serves all groups.
 /// - `transaction.state.log.num.partitions` is 1, so that the first transaction is quick.
-/// - `connections.max.idle.ms` is ten years, so that a test can turn the clock and keep its
+/// - `connections.max.idle.ms` is ten years, so that a test can advance the clock and keep its
 ///   connections.
 public final class BarnabasBuilder {
   static final String HOST = "127.0.0.1";
@@ -57,32 +57,33 @@ public final class BarnabasBuilder {
     return this;
   }
 
-  /// Lets it listen at a port that is known beforehand, in place of a free one. A cluster takes two
-  /// ports for each node, from this one on.
+  /// Uses a fixed port instead of a free one. A cluster uses two ports per node, starting at this
+  /// one.
   public BarnabasBuilder port(int port) {
     firstPort = port;
     return config("listeners", listener());
   }
 
-  /// Makes it a [cluster][Barnabas#cluster]. Settings hold for every node.
+  /// Makes it a [cluster][Barnabas#cluster]. Settings apply to every node.
   ///
   /// @param count 1 to 7
   public BarnabasBuilder nodes(int count) {
     if (count < 1 || count > LocalNodes.COUNT_MAX) {
-      throw new IllegalArgumentException("1 to " + LocalNodes.COUNT_MAX + " nodes, not " + count);
+      throw new IllegalArgumentException("a cluster must have 1 to " + LocalNodes.COUNT_MAX + " nodes, not " + count);
     }
     nodes = count;
     return this;
   }
 
-  /// Lets it speak TLS, with a certificate that [Barnabas#clientProperties()] trust. The first
-  /// start in a JVM runs the JDK's `keytool`.
+  /// Enables TLS, with a certificate that [Barnabas#clientProperties()] trust. The first start in a
+  /// JVM runs the JDK's `keytool`.
   public BarnabasBuilder tls() {
     protection = protection.withTls();
     return this;
   }
 
-  /// Adds a user. With one, every client must log in: by SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.
+  /// Adds a user. Once there is one, every client must authenticate with SCRAM-SHA-256,
+  /// SCRAM-SHA-512 or PLAIN.
   public BarnabasBuilder user(String name, String password) {
     protection = protection.withUser(name, password);
     return this;
@@ -95,7 +96,7 @@ public final class BarnabasBuilder {
     return this;
   }
 
-  /// Adds a topic with one partition, which is there from the beginning and after each
+  /// Adds a topic with one partition, which exists from the start and after each
   /// [clear][Barnabas#clear].
   public BarnabasBuilder topic(String name) {
     return topic(name, 1);
@@ -114,8 +115,8 @@ public final class BarnabasBuilder {
     return this;
   }
 
-  /// Keeps the data in a temporary folder, which is deleted when the broker is closed: for more
-  /// data than the heap has room for.
+  /// Keeps the data in a temporary folder, which is deleted when the broker is closed. Use it for
+  /// more data than fits in the heap.
   public BarnabasBuilder inTemporaryFolder() {
     folder = null;
     temporary = true;
@@ -130,9 +131,9 @@ public final class BarnabasBuilder {
     return this;
   }
 
-  /// Starts it, and returns when it serves.
+  /// Starts the broker, and returns when it is serving.
   ///
-  /// @throws IllegalArgumentException if a setting or a topic is refused, with the reason
+  /// @throws IllegalArgumentException if a setting or a topic is invalid
   public Barnabas start() {
     Path where = temporary ? temporaryFolder() : folder;
     TestClock clock = new TestClock();
@@ -195,7 +196,7 @@ public final class BarnabasBuilder {
     try {
       return Files.createTempDirectory("barnabas-");
     } catch (IOException e) {
-      throw new UncheckedIOException("no temporary folder", e);
+      throw new UncheckedIOException("cannot create a temporary folder", e);
     }
   }
 
@@ -222,7 +223,7 @@ public final class BarnabasBuilder {
             }
           });
     } catch (IOException e) {
-      throw new UncheckedIOException("the temporary folder " + folder + " stays", e);
+      throw new UncheckedIOException("the temporary folder " + folder + " could not be deleted", e);
     }
   }
 }

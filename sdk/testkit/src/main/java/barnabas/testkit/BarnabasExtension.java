@@ -12,18 +12,17 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Gives tests of JUnit a broker. Owned by JUnit, whose threads take turns in it.
+/// A JUnit extension that provides a broker to tests. Thread-safe.
 ///
 /// - `@ExtendWith(BarnabasExtension.class)` on a class, or a static field with
 ///   `@RegisterExtension`: one broker for all tests of the class, [cleared][Barnabas#clear] after
-///   each of them.
-/// - a field that is not static with `@RegisterExtension`: a broker for each test.
+///   each test.
+/// - an instance field with `@RegisterExtension`: a new broker for each test.
 ///
-/// A static field that several classes share is one broker for those that run at the same time,
-/// closed behind the last of them, and cleared when no test runs on it.
+/// A static field shared by several classes provides one broker to those that run at the same time.
+/// It is closed after the last of them, and cleared whenever no test is using it.
 ///
-/// Whoever needs it takes a [Barnabas] as a parameter: a constructor, a test, a method that runs
-/// before or after.
+/// Constructors, tests and lifecycle methods get the broker by declaring a [Barnabas] parameter.
 ///
 /// ```java
 /// @ExtendWith(BarnabasExtension.class)
@@ -45,13 +44,13 @@ public final class BarnabasExtension
   /// as there are any.
   private final Set<String> users = new HashSet<>();
 
-  /// Those of them whose traces must stay: tests that run, and classes until their first test has
-  /// ended, since what a class makes before its tests is there for that one.
+  /// Those whose data must not be cleared: running tests, and classes until their first test has
+  /// ended, since a class's setup is meant for that test.
   private final Set<String> busy = new HashSet<>();
 
   private @Nullable Barnabas broker;
 
-  /// For a broker with nothing special: what `@ExtendWith` makes.
+  /// Uses a default broker; `@ExtendWith` calls this.
   public BarnabasExtension() {
     this(Barnabas.builder());
   }
@@ -66,7 +65,7 @@ public final class BarnabasExtension
   /// @throws IllegalStateException outside of tests
   public synchronized Barnabas broker() {
     if (broker == null) {
-      throw new IllegalStateException("no test runs, so there is no broker");
+      throw new IllegalStateException("the broker is available only while tests are running");
     }
     return broker;
   }
@@ -109,7 +108,7 @@ public final class BarnabasExtension
     busy.add(context.getUniqueId());
   }
 
-  /// Closes the broker behind its last user, and clears it when nobody needs what is in it.
+  /// Closes the broker after its last user, and clears it when no test needs its data.
   private synchronized void end(ExtensionContext context) {
     Barnabas used = broker;
     users.remove(context.getUniqueId());

@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The node of a broker and the ports that it stands on. Owned by the [Machine] that started it,
-/// and guarded by nothing but its loops.
+/// One running node of a test broker, with its loops, network and disk. Owned by the [Machine] that
+/// started it; its state is guarded only by its loops.
 ///
-/// In memory one loop does everything. With a folder the directory and the metadata have loops of
-/// their own. So has the metadata in a cluster, and there it keeps the system's time: a turned
-/// clock would outrun the heartbeats.
+/// In memory, one loop does everything. With a folder, the log directory and the metadata get their
+/// own loops. In a cluster the metadata also has its own loop, which uses the system's time, since
+/// an advanced clock would expire the heartbeats.
 final class Embedded {
   private static final Logger LOG = LoggerFactory.getLogger(Barnabas.class);
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
@@ -51,7 +51,8 @@ final class Embedded {
   private static final int SETTLING_ROUNDS = 4;
   private static final long LOOK_MS = 2;
 
-  /// All batches go past a journal like this, whose ring would hold them in the heap once more.
+  /// All batches bypass a journal with these settings, whose ring would hold a second copy in the
+  /// heap.
   private static final JournalSettings NO_JOURNAL =
       new JournalSettings(256 << 10, 256 << 10, 64 << 10, 1);
 
@@ -60,7 +61,7 @@ final class Embedded {
   private final HostWork work = new HostWork(1);
   private final List<HostLoop> loops = new ArrayList<>();
 
-  /// Why it serves no more, once it does not.
+  /// Completes with the reason when the node stops serving.
   private final CompletableFuture<String> over = new CompletableFuture<>();
 
   /// Why it did not start; null once it serves.
@@ -159,7 +160,7 @@ final class Embedded {
   }
 
   private static IllegalStateException notStarted(IOException cause) {
-    return new IllegalStateException("the broker does not start: " + cause.getMessage(), cause);
+    return new IllegalStateException("the broker failed to start: " + cause.getMessage(), cause);
   }
 
   int nodeId() {
@@ -182,9 +183,9 @@ final class Embedded {
     return await(answer);
   }
 
-  /// Asks again and again on the loop that owns the metadata, until the answer is not null.
+  /// Polls on the loop that owns the metadata until the result is not null.
   ///
-  /// @param awaited words for it, in case it never comes
+  /// @param awaited describes the condition, for the timeout message
   <A> A when(String awaited, Function<Node, @Nullable A> question) {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
     while (System.nanoTime() - endNanos < 0) {
@@ -194,7 +195,7 @@ final class Embedded {
       }
       this.<Boolean>ask(later -> quorumLoop.after(LOOK_MS, () -> later.complete(true)));
     }
-    throw new IllegalStateException("waited " + WAIT_MS + " ms in vain for " + awaited);
+    throw new IllegalStateException("timed out after " + WAIT_MS + " ms waiting for " + awaited);
   }
 
   /// Lets everything run that is due by now, and what follows from it on the loops.
@@ -247,12 +248,12 @@ final class Embedded {
       CompletableFuture.anyOf(future, over).get(WAIT_MS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the broker was asked", e);
+      throw new IllegalStateException("interrupted while waiting for the broker", e);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("no answer from the broker", e);
     }
     if (over.isDone()) {
-      throw new IllegalStateException("the broker serves no more: " + over.join());
+      throw new IllegalStateException("the broker has stopped: " + over.join());
     }
     return future.join();
   }

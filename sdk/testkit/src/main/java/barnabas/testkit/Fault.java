@@ -8,8 +8,8 @@ import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import org.jspecify.annotations.Nullable;
 
-/// Something that goes wrong with some requests, until it is [removed][#remove] or the broker is
-/// cleared. Guarded by itself: the broker's loop and the test's threads ask it.
+/// An injected fault that affects some requests until it is [removed][#remove] or the broker is
+/// cleared. Thread-safe: both the broker's loop and the test's threads use it.
 public final class Fault {
   private final Faults faults;
   private final Which which;
@@ -17,12 +17,12 @@ public final class Fault {
   private long seen;
   private int met;
 
-  /// The requests that are meant.
+  /// Selects the affected requests.
   ///
-  /// @param commits only requests of EndTxn that commit
-  /// @param clientId whose, or null for anybody's
-  /// @param first the first of them that it happens to, counted from 1
-  /// @param times how many after that, itself included
+  /// @param commits only EndTxn requests that commit
+  /// @param clientId the client id, or null for any
+  /// @param first the first affected request, counted from 1
+  /// @param times the number of affected requests
   record Which(ApiKey api, boolean commits, @Nullable String clientId, long first, long times) {
     boolean means(RequestContext request) {
       return request.key() == api
@@ -44,22 +44,22 @@ public final class Fault {
     }
   }
 
-  /// What happens to them.
+  /// The action applied to an affected request.
   sealed interface Deed {}
 
-  /// It is handled so much later, by the broker's clock.
+  /// The request is delayed, by the broker's clock.
   record Delay(long ms) implements Deed {}
 
-  /// The broker's clock is turned by so much, and it is handled behind what fell due.
+  /// The broker's clock is advanced, and the request is handled after the timers that became due.
   record Advance(long nanos) implements Deed {}
 
-  /// It is answered with an error, and not handled.
+  /// The request is answered with an error, and not handled.
   record Answer(ErrorCode error) implements Deed {}
 
-  /// It is not handled, and the connection is closed.
+  /// The request is not handled, and the connection is closed.
   record Disconnect() implements Deed {}
 
-  /// It is handled, and the connection is closed before the answer leaves.
+  /// The request is handled, and the connection is closed before the response is sent.
   record LoseAnswer() implements Deed {}
 
   Fault(Faults faults, Which which, Deed deed) {
@@ -68,12 +68,12 @@ public final class Fault {
     this.deed = deed;
   }
 
-  /// How many requests it has happened to.
+  /// The number of requests affected so far.
   public synchronized int met() {
     return met;
   }
 
-  /// Lets it happen no more.
+  /// Removes the fault.
   public void remove() {
     faults.remove(this);
   }

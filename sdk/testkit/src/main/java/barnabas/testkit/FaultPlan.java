@@ -5,10 +5,11 @@ import barnabas.wire.ErrorCode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A fault in the making: which requests of an API, then what happens to them. Requests are counted
-/// from now on. Without more it is the next one, of any client.
+/// A builder for a [Fault]: first select the requests of an API, then choose what happens to them.
+/// Requests are counted from the fault's creation. By default only the next request of any client
+/// is affected.
 ///
-/// Immutable, so that a plan may serve for several faults.
+/// Immutable, so one plan can create several faults.
 public final class FaultPlan {
   private final Faults faults;
   private final ApiKey api;
@@ -49,45 +50,45 @@ public final class FaultPlan {
     return new FaultPlan(faults, api, commits, clientId, n, times);
   }
 
-  /// Happens to so many requests, one after the other.
+  /// Affects this many consecutive requests.
   public FaultPlan times(int requests) {
     if (requests < 1) {
-      throw new IllegalArgumentException("a fault happens once or more, not " + requests);
+      throw new IllegalArgumentException("a fault must affect at least 1 request, not " + requests);
     }
     return new FaultPlan(faults, api, commits, clientId, first, requests);
   }
 
-  /// Happens to every request, until the fault is removed or the broker is cleared.
+  /// Affects every request, until the fault is removed or the broker is cleared.
   public FaultPlan always() {
     return new FaultPlan(faults, api, commits, clientId, first, Long.MAX_VALUE);
   }
 
-  /// Handles them so much later, by the broker's clock. Requests behind them on the same connection
-  /// are answered after them, as always.
+  /// Delays the requests, by the broker's clock. Later requests on the same connection are answered
+  /// after them, as always.
   public Fault delay(Duration by) {
     return happens(new Fault.Delay(by.toMillis()));
   }
 
-  /// Turns the broker's clock by so much when one comes, and handles it then: a delay that the test
-  /// does not wait for. Longer than `transaction.timeout.ms`, it lets a commit come too late.
+  /// Advances the broker's clock when a request arrives, then handles it: a delay that the test
+  /// need not wait for. If it exceeds `transaction.timeout.ms`, a commit arrives too late.
   public Fault advance(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("time goes forwards only, not by " + by);
+      throw new IllegalArgumentException("the clock can only be advanced, but the duration is " + by);
     }
     return happens(new Fault.Advance(by.toNanos()));
   }
 
-  /// Answers them with an error and does nothing of what they ask.
+  /// Responds with an error without executing the requests.
   public Fault answer(ErrorCode error) {
     return happens(new Fault.Answer(error));
   }
 
-  /// Closes their connection and does nothing of what they ask.
+  /// Closes the connection without executing the requests.
   public Fault disconnect() {
     return happens(new Fault.Disconnect());
   }
 
-  /// Does what they ask and closes their connection instead of answering.
+  /// Executes the requests, then closes the connection instead of responding.
   public Fault loseAnswer() {
     return happens(new Fault.LoseAnswer());
   }

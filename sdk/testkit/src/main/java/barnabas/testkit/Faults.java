@@ -9,10 +9,10 @@ import barnabas.world.Loop;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The faults of a broker or a cluster. Shared by its loops, which ask at each request, and the
-/// test's threads.
+/// The injected faults of a broker or cluster. Shared by its loops, which check them for each
+/// request, and the test's threads.
 final class Faults implements Interception {
-  private static final String WORDS = "a fault of the test";
+  private static final String WORDS = "a fault injected by the test";
 
   private final List<Fault> faults = new CopyOnWriteArrayList<>();
   private final TestClock clock;
@@ -40,8 +40,8 @@ final class Faults implements Interception {
     return new Faulty(loop, handlers);
   }
 
-  /// Requests of one loop on their way to the handlers. Every fault counts each request; the first
-  /// whose turn it is happens. Owned by the loop.
+  /// Intercepts the requests of one loop before their handlers. Every fault counts each request,
+  /// and the first that is due is applied. Owned by the loop.
   private final class Faulty implements Requests {
     private final Loop loop;
     private final Requests handlers;
@@ -65,7 +65,7 @@ final class Faults implements Interception {
       }
     }
 
-    /// Apart from the way of all requests: linking a switch over types takes a cold JVM 20 ms.
+    /// Kept off the path of normal requests: linking a switch over types takes a cold JVM 20 ms.
     private void happen(Deed deed, RequestContext request) {
       switch (deed) {
         case Fault.Delay(long ms) -> loop.after(ms, () -> handlers.handle(request));

@@ -6,8 +6,8 @@ import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import java.util.List;
 
-/// The nodes of a [Barnabas], one or several, all of them voters. Shared by the test's threads,
-/// which take turns to kill, revive and change.
+/// The nodes of a [Barnabas], all of which are voters. Shared by the test's threads; kills,
+/// restarts and metadata changes are synchronized.
 final class Machines {
   private static final int CHANGE_TIMEOUT_MS = 20_000;
 
@@ -90,7 +90,7 @@ final class Machines {
 
   private void start(List<Machine> machines) {
     if (closed) {
-      throw new IllegalStateException("the broker serves no more: it was closed");
+      throw new IllegalStateException("the broker has stopped: it was closed");
     }
     machines.forEach(each -> each.start(clock, faults));
     if (!machines.isEmpty() && hasQuorum()) {

@@ -16,13 +16,14 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// How a broker in a test is secured, as settings for its nodes and its clients.
+/// The security configuration of a test broker, from which the settings of its nodes and clients
+/// are derived.
 ///
-/// @param passwords by user; none if nobody logs in
+/// @param passwords by user; empty without authentication
 record Protection(boolean tls, boolean acls, Map<String, Secret> passwords) {
   static final Protection NONE = new Protection(false, false, Map.of());
 
-  /// The super user, as whom the nodes log in too.
+  /// The super user, which the nodes also use.
   static final String OWN_USER = "testkit";
 
   private static final String MECHANISM = "SCRAM-SHA-256";
@@ -133,7 +134,7 @@ record Protection(boolean tls, boolean acls, Map<String, Secret> passwords) {
     return Secret.random(new HostRandomness());
   }
 
-  /// Made once for a JVM, when the first broker needs them.
+  /// Created once per JVM, when the first broker needs them.
   private static final class Certificates {
     static final Authority AUTHORITY = Authority.create("CN=testkit authority");
     static final Identity NODE = AUTHORITY.issue("CN=testkit", BarnabasBuilder.HOST, "localhost");

@@ -8,7 +8,7 @@ import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
 import java.util.Arrays;
 
-/// Reads the words of [Barnabas#allow].
+/// Parses the arguments of [Barnabas#allow] into an ACL.
 final class Rights {
   private Rights() {}
 
@@ -38,6 +38,6 @@ final class Rights {
         .filter(each -> each.name().equalsIgnoreCase(word))
         .findAny()
         .orElseThrow(
-            () -> new IllegalArgumentException(word + " is none of " + Arrays.toString(choices)));
+            () -> new IllegalArgumentException(word + " is not one of " + Arrays.toString(choices)));
   }
 }

@@ -1,12 +1,13 @@
-/// A broker inside a unit test.
+/// An embedded broker for unit tests.
 ///
-/// [barnabas.testkit.Barnabas] is the broker: the same node that runs as a server, with a port of
-/// its own and, unless a folder is asked for, with a disk that lies in the heap. Then all of it
-/// runs on one thread, so that nothing waits for another thread and what a test has let happen has
-/// happened. [barnabas.testkit.BarnabasExtension] gives it to tests of JUnit.
+/// Start with [barnabas.testkit.Barnabas]: the same node that runs as a server, with its own port
+/// and, unless a folder is requested, an in-memory disk. In memory everything runs on one thread,
+/// so the effects of a test's action are complete when it returns.
+/// [barnabas.testkit.BarnabasExtension] provides it to JUnit tests.
 ///
-/// A test may turn the broker's clock ([barnabas.testkit.Barnabas#advance]), let requests go wrong
-/// ([barnabas.testkit.Barnabas#on]) and wipe topics and groups ([barnabas.testkit.Barnabas#clear]).
-/// Whoever calls does so on a thread of the test's; everything here that loops touch says so.
+/// A test can advance the broker's clock ([barnabas.testkit.Barnabas#advance]), inject faults into
+/// requests ([barnabas.testkit.Barnabas#on]) and delete all topics and groups
+/// ([barnabas.testkit.Barnabas#clear]). These methods run on the test's threads; classes that the
+/// loops also use say so.
 @org.jspecify.annotations.NullMarked
 package barnabas.testkit;

@@ -68,7 +68,7 @@ class SharedExtensionTest {
   private static void assertClosed(BarnabasExtension extension) {
     assertThatIllegalStateException()
         .isThrownBy(extension::broker)
-        .withMessage("no test runs, so there is no broker");
+        .withMessage("the broker is available only while tests are running");
   }
 
   /// Runs tests of these classes, as many at the same time, and gives what failed.
