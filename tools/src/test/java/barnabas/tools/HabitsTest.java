@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands and typing errors that users bring along from Kafka's tools and rpk.
+/// Tests commands and typos that users carry over from Kafka's tools and rpk.
 class HabitsTest {
   @TempDir static Path folder;
   private static Broker broker;

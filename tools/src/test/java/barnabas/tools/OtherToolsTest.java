@@ -7,7 +7,7 @@ import barnabas.tools.output.Terminal;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Command lines by the habits of Kafka's scripts, kcat and rpk.
+/// Tests command lines in the style of Kafka's scripts, kcat and rpk.
 class OtherToolsTest {
 
   @ParameterizedTest

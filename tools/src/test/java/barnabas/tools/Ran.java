@@ -9,7 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What a command did.
+/// The result of running a command.
 public record Ran(int code, String out, String err) {
 
   public static Ran of(String input, String... args) {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real process becomes the launcher that is installed now, unless that would not start.
+/// Tests that a real process replaces itself with the currently installed launcher, unless that one
+/// would fail to start.
 class SelfRestartTest {
   private static final String UPGRADE = "cluster upgrade --allow-downtime --pause 0s --hold 1m";
 

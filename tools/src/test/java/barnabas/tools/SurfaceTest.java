@@ -35,12 +35,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// What scripts and dashboards of users are written against stays: commands and their options, the
-/// fields of `--json`, configuration keys, metrics and their labels. `src/test/resources/surface`
-/// lists what has been released, a line each; a line that is not there any more fails the test.
+/// Tests that the interfaces used by scripts and dashboards stay: commands and their options,
+/// `--json` fields, configuration keys, and metrics with their labels. `src/test/resources/surface`
+/// lists the released ones, one per line. The test fails if any is missing.
 ///
-/// Additions pass. They are released, and belong into the lists, with the next release: run this
-/// test with `-Dsurface.write=true` then, which never takes a line away.
+/// Additions pass, and belong in the lists from the next release on. At a release, run this test
+/// with `-Dsurface.write=true`, which never removes a line.
 class SurfaceTest {
   private static final Path LISTS = Path.of("src/test/resources/surface");
   private static final Pattern SAMPLE =

@@ -12,7 +12,8 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// No client can fill the audit log, forge a line of it, or keep others out of it.
+/// Tests that no client can flood the audit log, forge a line in it, or crowd out other clients'
+/// lines.
 class AuditTest {
   private final SimWorld world = new SimWorld(1);
   private final Loop loop = world.node("broker").loop("loop-0");

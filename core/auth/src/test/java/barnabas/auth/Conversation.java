@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Both ends of logins on a simulated machine.
+/// Runs the client and server sides of SASL exchanges on a simulated machine.
 final class Conversation {
   final SimWorld world = new SimWorld(1);
   final SimNode machine = world.node("a");

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/// The queue of checks that cost CPU.
+/// Tests the queue for CPU-intensive credential checks.
 class LoginsTest {
   private final Conversation talk = new Conversation();
   private final List<String> checked = new ArrayList<>();

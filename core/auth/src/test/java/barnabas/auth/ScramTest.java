@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// SCRAM between our two ends, and against ends that cheat.
+/// Tests SCRAM between our client and server, and against misbehaving peers.
 class ScramTest {
   private static final Scram SCRAM = Scram.SHA_256;
   private static final byte[] SALT = ScramText.decode("W22ZaJ0SNY7soEsUEjb6gQ==");

@@ -8,7 +8,7 @@ import barnabas.wire.Uuid;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Proves which partitions are said to be without a log.
+/// Tests which partitions are reported as having no log.
 class AbsentLogsTest {
   private final OneNode node = new OneNode(new SimWorld(1));
 

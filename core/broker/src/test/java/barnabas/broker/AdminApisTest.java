@@ -52,8 +52,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What administrators hear of the cluster and its clients. The answers are those that Apache Kafka
-/// 4.4.0 gave to the same requests, unless it says otherwise.
+/// Tests the admin APIs that describe the cluster and its clients. Unless noted, the expected
+/// responses are those of Apache Kafka 4.4.0 to the same requests.
 class AdminApisTest {
   private final OneNode node = new OneNode(new SimWorld(1));
   private final Caller caller = node.caller();

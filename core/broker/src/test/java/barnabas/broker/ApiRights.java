@@ -4,7 +4,7 @@ import barnabas.wire.ApiKey;
 import java.util.List;
 import java.util.Locale;
 
-/// The rights that each API needs, after Kafka's documentation and KIPs.
+/// The permissions that each API requires, according to Kafka's documentation and KIPs.
 final class ApiRights {
   private static final String INTRODUCTION =
       """

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every API that is served needs what [ApiRights] says, and tells a stranger nothing. Run with
-/// `-Dapis.write=true` to write docs/reference/permissions.md anew.
+/// Tests that every served API requires the permissions in [ApiRights], and reveals nothing to an
+/// unauthorized client. Run with `-Dapis.write=true` to regenerate docs/reference/permissions.md.
 class ApiRightsTest {
   private static final Path PAGE = Path.of("../../docs/reference/permissions.md");
 

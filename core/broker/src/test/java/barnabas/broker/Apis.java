@@ -5,7 +5,7 @@ import barnabas.wire.ApiVersionsRequest;
 import barnabas.wire.ApiVersionsResponse;
 import java.util.List;
 
-/// What a running node advertises to Barnabas's client.
+/// The APIs that a running node advertises to Barnabas's client.
 public final class Apis {
   private Apis() {}
 

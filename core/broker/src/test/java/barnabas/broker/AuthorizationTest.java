@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What ACLs do beyond the plain cases of [ApiRightsTest].
+/// Tests the effects of ACLs beyond the basic cases of [ApiRightsTest].
 class AuthorizationTest {
   private final GuardedNode guarded = new GuardedNode();
   private final OneNode node = guarded.node;

@@ -18,8 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// A connection to a broker over a simulated network, that speaks in encoded bytes: of whole
-/// messages, or of whatever a test wants to send.
+/// A simulated client connection that sends encoded messages or arbitrary bytes to a broker.
 public final class Caller implements ConnectionHandler {
   private static final long PATIENCE_MS = 20_000;
 

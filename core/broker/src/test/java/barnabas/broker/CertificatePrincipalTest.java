@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Who a session's client is once TLS has verified its certificate.
+/// Tests how a session's principal is derived from a verified TLS client certificate.
 class CertificatePrincipalTest {
   private final List<String> closed = new ArrayList<>();
 

@@ -53,7 +53,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What clients and administrators are told by one broker of several. Node 4 has no vote.
+/// Tests the responses of one broker in a multi-node cluster to clients and administrators. Node 4
+/// is not a voter.
 class ClusterApisTest {
   private final Nodes nodes = new Nodes(new SimWorld(1), 4);
 

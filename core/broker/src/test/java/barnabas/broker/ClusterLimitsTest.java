@@ -8,7 +8,7 @@ import barnabas.wire.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A cluster that is short of brokers or of room.
+/// Tests a cluster with too few brokers or too little disk space.
 class ClusterLimitsTest {
   private final SimWorld world = new SimWorld(1);
   private final Nodes nodes = new Nodes(world, 3);

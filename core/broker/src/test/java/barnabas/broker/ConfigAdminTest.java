@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Configs on a whole node: described with their sources, changed one by one or all at once. What
-/// is expected is what an Apache Kafka 4.4.0 answered to the same requests.
+/// Tests the config APIs on a complete node: describing configs with their sources, and changing
+/// them incrementally or all at once. The expected responses are those of Apache Kafka 4.4.0.
 class ConfigAdminTest {
   private static final byte TOPIC = 2;
   private static final byte BROKER = 4;

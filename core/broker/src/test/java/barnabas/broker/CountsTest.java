@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A whole broker on simulated ports tells exactly what its clients did to it.
+/// Tests that a broker's metrics count its clients' activity exactly, on simulated ports.
 class CountsTest {
   private final OneNode node = new OneNode(new SimWorld(1));
   private final Caller caller = node.caller();

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What clients hear from a leader that they reach, while the other nodes don't.
+/// Tests the responses of a leader that clients can reach but other nodes cannot.
 class CutOffLeaderTest {
   private final ThreeReplicas three = new ThreeReplicas();
   private final Caller caller = three.nodes.caller(1);

@@ -37,9 +37,9 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A whole broker on a disk that is full, or that hangs: what needs the disk is refused or waits,
-/// everything else is answered at once, and when the trouble is over nothing that was acknowledged
-/// is missing and everything is served again.
+/// Tests a broker whose disk is full or hangs. Requests that need the disk fail or wait, and all
+/// others are answered at once. After the fault, no acknowledged data is missing and all requests
+/// are served again.
 class DiskTroubleTest {
   private static final long PROMPT_NANOS = 50_000_000L;
 

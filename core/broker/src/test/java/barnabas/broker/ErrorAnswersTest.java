@@ -23,9 +23,9 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The answer to a request that failed as a whole has its errors where Kafka's own library puts
-/// them: that library reads the bytes of a broker that refuses everything, and finds as many errors
-/// as in the answer that it makes to the same request.
+/// Tests that the response to a completely failed request has its error codes where kafka-clients
+/// puts them. kafka-clients parses the responses of a broker that rejects everything, and must
+/// count as many errors as in its own error response to the same request.
 class ErrorAnswersTest {
   private static final int TRIES = 30;
 

@@ -8,7 +8,7 @@ import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import org.junit.jupiter.api.Test;
 
-/// Answers that spare a client its back-off in a fail-over.
+/// Tests the responses that let a client skip its backoff during a fail-over.
 class FailOverAnswersTest {
   private final SimWorld world = new SimWorld(1);
   private final Nodes nodes = new Nodes(world, 3);

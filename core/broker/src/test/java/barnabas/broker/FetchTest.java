@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a consumer gets: as much as it asks for and no more, when there is something or when its
-/// patience is over, on however many loops the partitions are.
+/// Tests that a fetch respects its size limits, and returns when data is available or its wait time
+/// ends, with partitions on any number of loops.
 class FetchTest {
 
   @Test

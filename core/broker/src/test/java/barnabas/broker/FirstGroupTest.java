@@ -12,8 +12,8 @@ import barnabas.wire.HeartbeatResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that a broker which has never had a group takes the first one at once, on a slow disk
-/// too. kafkajs ends its consumer where a coordinator that has been found says that it is loading.
+/// Tests that a broker accepts its very first group at once, even on a slow disk. kafkajs stops its
+/// consumer if a coordinator that it has found reports that it is loading.
 class FirstGroupTest {
 
   @Test

@@ -40,8 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Groups at the bounds of what a broker takes: of size, of names, of bytes; and offsets that are
-/// kept by a topic's id.
+/// Tests the limits on group size, names and bytes, and that offsets are stored by topic id.
 class GroupLimitsTest {
   private OneNode node;
   private Caller caller;

@@ -53,9 +53,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What members of groups should not send, sent to a whole broker. The expected errors are what
-/// Apache Kafka 4.4.0 answered to the same requests. A member with an instance id is in its group
-/// all the while, and stays in it.
+/// Tests invalid group requests against a complete broker. The expected errors are those of Apache
+/// Kafka 4.4.0. A static member is in its group throughout, and must stay in it.
 class GroupRequestsTest {
   private static final String GROUP = "readers";
 

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A broker that enforces ACLs, with a client that has all rights until it is granted others.
+/// A broker that enforces ACLs, with a client that has all permissions until the test grants it
+/// specific ones.
 final class GuardedNode {
   static final String NAME = "flights";
   static final Map<String, String> SETTINGS =

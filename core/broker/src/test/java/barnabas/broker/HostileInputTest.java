@@ -41,8 +41,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What clients must never send, sent: each gets its refusal, and somebody else on the same loops
-/// is served before and after, as the last step of each test proves.
+/// Tests that malformed and malicious requests are rejected. The last step of each test verifies
+/// that another client on the same loops is still served.
 class HostileInputTest {
   private static final SessionLimits LIMITS =
       new SessionLimits(2 << 20, 64, 4 << 20, 30_000, 600_000);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// What the SQL server asks of its broker.
+/// Tests the authentication and authorization requests that the SQL server sends to its broker.
 class HttpAccessTest {
   private static final Address CLIENT = new Address("client", 1);
 

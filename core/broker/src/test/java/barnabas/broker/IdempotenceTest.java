@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Producers that number their batches (KIP-98), where a topic comes and goes: none loses its
-/// order, and none is stopped by an error that Kafka would not give it.
+/// Tests idempotent producers (KIP-98) while a topic is deleted and created: order is kept, and no
+/// producer fails with an error that Kafka would not return.
 class IdempotenceTest {
   private static final int VERSION = 12;
 

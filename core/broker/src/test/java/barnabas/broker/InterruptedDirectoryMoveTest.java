@@ -13,8 +13,8 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Whatever strikes at an operation of a move, one whole log is left. It strikes at the operations
-/// on folders; with `-Dmoves.seed=N` at all of them, and with rough timing.
+/// Tests that one complete log remains, whichever fault interrupts a directory move. Faults hit the
+/// folder operations; with `-Dmoves.seed=N` they hit all operations, with random timing.
 final class InterruptedDirectoryMoveTest {
   private static final long SEED = Long.getLong("moves.seed", 0);
 

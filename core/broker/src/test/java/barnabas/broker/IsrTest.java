@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Who leaves the ISR, when, and how it comes back. Five nodes vote, so that two replicas may fail.
+/// Tests when replicas leave the ISR and how they rejoin. There are five voters, so that two
+/// replicas can fail.
 class IsrTest {
   private final ThreeReplicas three =
       new ThreeReplicas(5, Map.of("replica.lag.time.max.ms", "10000"));

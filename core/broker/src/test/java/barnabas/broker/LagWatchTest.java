@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// A broker on simulated ports knows how far its groups are behind, and which of them retention is
-/// about to meet: hours of it, in simulated time.
+/// Tests that a broker tracks its groups' lag and detects the groups that are about to lose records
+/// to retention, over hours of simulated time.
 class LagWatchTest {
   private static final long MINUTE_MS = 60_000;
   private static final long HOUR_MS = 60 * MINUTE_MS;

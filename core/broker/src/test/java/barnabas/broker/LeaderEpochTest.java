@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A consumer asks where an epoch ended, to learn whether what it has read is still there
-/// (KIP-320). The log has three records of epoch 0, and after an unclean start two of epoch 1.
+/// Tests OffsetForLeaderEpoch, with which a consumer detects truncation (KIP-320). The log has
+/// three records of epoch 0 and, after an unclean start, two of epoch 1.
 class LeaderEpochTest {
   private OneNode node;
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a connection can do before its login, and how that ends.
+/// Tests what a connection may do before it authenticates, and the outcomes of authentication.
 class LoginTest {
   private final SaslNodes broker = new SaslNodes(1, 0, Map.of());
   private final Caller caller = broker.caller();

@@ -11,7 +11,7 @@ import barnabas.wire.Uuid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that what is shared among partitions, or done in steps, reaches each of them.
+/// Tests that work which is shared among partitions, or done in steps, covers every partition.
 class ManyPartitionsTest {
   private static final String LARGE = "x".repeat(2_000);
 

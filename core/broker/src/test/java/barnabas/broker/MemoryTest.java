@@ -33,8 +33,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// However much clients announce, send, ask for or leave unread: what the broker keeps for them is
-/// bounded, and others are served meanwhile.
+/// Tests that the broker's memory per client is bounded, however much clients announce, send,
+/// request or leave unread, and that other clients are served meanwhile.
 class MemoryTest {
   private static final long REQUEST_BYTES_MAX = 4 << 20;
   private static final SessionLimits LIMITS =

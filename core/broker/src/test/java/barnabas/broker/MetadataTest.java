@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients find brokers, topics and coordinators: each by the address of the listener that it came
-/// through, and topics that are not there only where they may be made.
+/// Tests the discovery of brokers, topics and coordinators. Addresses match the client's listener,
+/// and missing topics are auto-created only where that is allowed.
 class MetadataTest {
 
   @Test

@@ -6,7 +6,7 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ProduceResponse;
 import org.junit.jupiter.api.Test;
 
-/// What the clients of a node see when it stops.
+/// Tests what clients observe when a node shuts down.
 class NodeStopTest {
   private final Nodes nodes = new Nodes(new SimWorld(1), 3);
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Requests that a client should not send, or that ask for what isn't here. What is expected is
-/// what an Apache Kafka 4.4.0 answered to the same requests.
+/// Tests invalid requests and requests for missing resources. The expected responses are those of
+/// Apache Kafka 4.4.0.
 class OddRequestsTest {
   private final OneNode node = new OneNode(new SimWorld(1));
   private final Caller caller = node.caller();

@@ -9,8 +9,8 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.List;
 
-/// A request to any API that names one of everything: every list has one element, and topic, group
-/// and transactional id have the same name.
+/// Builds a minimal request for any API. Every list has one element, and topic, group and
+/// transactional id share one name.
 record PlainRequests(String name, Uuid topicId) {
 
   RequestMessage request(ApiKey key) {

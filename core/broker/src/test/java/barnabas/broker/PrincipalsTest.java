@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Rights and quotas follow the user that has logged in.
+/// Tests that permissions and quotas apply to the authenticated user.
 class PrincipalsTest {
   private SaslNodes broker;
 

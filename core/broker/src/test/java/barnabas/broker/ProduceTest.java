@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a topic's configs do to what is produced to it, and what a producer hears when the disk is
-/// slow, full or broken.
+/// Tests the effect of topic configs on produced batches, and the responses when the disk is slow,
+/// full or broken.
 class ProduceTest {
   private static final long NOW_MS = SimNode.WALL_START_MS;
 

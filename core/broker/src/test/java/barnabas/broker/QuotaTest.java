@@ -31,8 +31,8 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
-/// Clients over their quotas, in simulated time: they are held to them whatever they do, on
-/// whichever loops their connections are, and the others notice nothing.
+/// Tests in simulated time that clients over their quotas are throttled, whatever they do and
+/// whichever loops serve them, and that other clients are unaffected.
 class QuotaTest {
   private static final int VERSION = 12;
   private static final int SECONDS = 60;

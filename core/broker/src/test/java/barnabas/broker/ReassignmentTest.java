@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// Replicas move between brokers, asked for over the wire.
+/// Tests partition reassignment through the wire protocol.
 class ReassignmentTest {
   private final ThreeReplicas three = new ThreeReplicas(4, Map.of());
   private final Nodes nodes = three.nodes;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Logins that have a lifetime (KIP-368).
+/// Tests sessions with a limited lifetime and re-authentication (KIP-368).
 class ReauthenticationTest {
   private final SaslNodes broker = new SaslNodes(1, 5_000, Map.of());
   private final Caller caller = broker.caller();

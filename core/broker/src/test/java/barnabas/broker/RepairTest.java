@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Damaged records in a cluster of three are fetched anew, and nothing is truncated for them.
+/// Tests that a cluster of three repairs corrupt records from other replicas, without truncating.
 final class RepairTest {
   private static final int RECORDS = 10;
 

@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A cluster whose listener for clients wants a login, with the initial users alice and bob.
+/// A cluster whose client listener requires SASL, with the initial users alice and bob.
 final class SaslNodes {
   static final Secret PENCIL = Secret.of("pencil");
   static final byte[] SALT = "salt".getBytes(UTF_8);

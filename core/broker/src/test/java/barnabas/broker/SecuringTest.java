@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// A running cluster changes to listeners that need a login. Node 4 does not vote, and is told of
-/// one controller only, so it dials the others where they say that they listen.
+/// Tests switching a running cluster to authenticated listeners. Node 4 is not a voter and is
+/// configured with only one controller, so it connects to the others at their advertised addresses.
 class SecuringTest {
   private static final String PLAIN = "CONTROLLER";
   private static final String SECURED = "VOTERS";

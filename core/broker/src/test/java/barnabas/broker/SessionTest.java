@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A connection's order and bounds, and the idempotence of producers across it.
+/// Tests the response order and limits of a connection, and producer idempotence over it.
 class SessionTest {
 
   @ParameterizedTest

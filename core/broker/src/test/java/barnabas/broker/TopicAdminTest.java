@@ -39,8 +39,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Administration of topics and the cluster on a whole node. What is expected is what an Apache
-/// Kafka 4.4.0 answered to the same requests, error codes and all.
+/// Tests topic and cluster administration on a complete node. The expected responses, including
+/// error codes, are those of Apache Kafka 4.4.0.
 class TopicAdminTest {
   private OneNode node;
   private Caller caller;

@@ -20,8 +20,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A broker knows which transactions hold readers back, and takes neither markers nor aborted
-/// records for something that a group has yet to read.
+/// Tests that a broker detects the transactions that block consumers, and counts neither markers
+/// nor aborted records as a group's lag.
 class TransactionWatchTest {
   private static final long MINUTE_MS = 60_000;
 

@@ -25,7 +25,7 @@ import barnabas.wire.ResponseMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A broker with two log directories, and partition 0 of a topic as it sees it.
+/// A broker with two log directories, and its view of partition 0 of a topic.
 public record TwoDisks(Nodes nodes, int broker) {
   public static final String TOPIC = "flights";
   public static final List<String> PATHS = List.of("data", "more");

@@ -19,11 +19,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/// Requests that are well formed and make little sense: every field is drawn at random, half of the
-/// time from what there is at the broker, so that they come past the first checks.
+/// Generates well-formed but nonsensical requests. Every field is random, and half of the values
+/// name things that exist on the broker, so that the requests pass the first checks.
 ///
-/// What the broker hands out (ids of members, sessions, producers) is drawn again once it was
-/// learned.
+/// Ids that the broker returns (of members, sessions and producers) are reused in later requests.
 public final class Whims {
   private static final int[] INTS = {
     -2, -1, -1, 0, 0, 0, 1, 1, 2, 3, 4, 100, 6_000, 1 << 20, Integer.MAX_VALUE, Integer.MIN_VALUE

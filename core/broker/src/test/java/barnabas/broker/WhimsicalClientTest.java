@@ -19,9 +19,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clients that ask for anything in any order, in bytes that are well formed: every request is
-/// answered or costs its own connection, nothing escapes from a loop (the simulated world would
-/// throw it here), and somebody else is served all the while.
+/// Tests random well-formed requests in random order. Each is answered or closes only its own
+/// connection, no exception escapes from a loop (the simulated world would rethrow it here), and
+/// another client is served throughout.
 class WhimsicalClientTest {
   private static final int REQUESTS = 400;
 

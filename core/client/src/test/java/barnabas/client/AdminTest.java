@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The admin client and the real broker: what each deed does, that what passes is tried again, and
-/// that a refusal is told at once in the broker's words.
+/// Tests the admin client against the real broker: the effect of each operation, retries of
+/// transient errors, and that other errors are reported at once with the broker's message.
 class AdminTest {
 
   private final SimWorld world = new SimWorld(21, SimTuning.ROUGH);

@@ -2,7 +2,7 @@ package barnabas.client;
 
 import barnabas.wire.ErrorCode;
 
-/// What became of a question; a second answer is a bug.
+/// Captures the result of an asynchronous call. A second result is a bug.
 final class Answer<T> implements Reply<T> {
   T value;
   String failure;

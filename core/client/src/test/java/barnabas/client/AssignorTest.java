@@ -14,7 +14,7 @@ import org.apache.kafka.clients.consumer.RoundRobinAssignor;
 import org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor;
 import org.junit.jupiter.api.Test;
 
-/// Partitions are dealt out as the Java client does it, or evenly and with few moves.
+/// Tests that partitions are assigned as the Java client does it, or evenly and with few moves.
 class AssignorTest {
 
   @Test

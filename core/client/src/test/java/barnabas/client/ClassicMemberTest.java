@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A member of the classic protocol whose application takes its time over what it has read.
+/// Tests a member of the classic protocol whose application processes records slowly.
 class ClassicMemberTest {
   private static final Map<String, String> SETTINGS =
       Map.of(

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A consumer and the real broker with a machine between them that cuts, silences and refuses each
-/// request of its way in turn: every record is read in order, nothing that passes is told as a
-/// failure, and what was committed is where the next one goes on.
+/// Tests a consumer against the real broker through a proxy that disconnects, drops and rejects
+/// each of its requests in turn. Every record is read in order, no transient error is reported as a
+/// failure, and the next consumer resumes at the committed offset.
 class ConsumerFaultTest {
 
   private static final Map<String, String> SETTINGS =

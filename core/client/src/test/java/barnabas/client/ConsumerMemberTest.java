@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Members of the consumer protocol and the real broker, with a machine between them that cuts,
-/// silences and refuses: members give up before others take, say what they are and no more than
-/// they must, and lose nothing but time.
+/// Tests members of the consumer protocol against the real broker through a proxy that disconnects,
+/// drops and rejects requests. Members release partitions before others get them, send only the
+/// required state, and lose nothing but time.
 class ConsumerMemberTest {
 
   private static final Map<String, String> SETTINGS =

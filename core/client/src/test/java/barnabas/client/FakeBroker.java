@@ -36,8 +36,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// One broker that keeps batches in memory, speaks real bytes, checks sequence numbers, and does to
-/// produce requests what a script says.
+/// A fake broker that keeps batches in memory, uses the real wire protocol, checks sequence
+/// numbers, and handles produce requests according to a script.
 final class FakeBroker {
 
   static final Network.Address ADDRESS = new Network.Address("broker", 9092);

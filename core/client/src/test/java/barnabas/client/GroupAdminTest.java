@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Groups seen and moved from outside, with the real broker and one member of one group.
+/// Tests describing groups and changing their offsets with the admin client, against the real
+/// broker with one group of one member.
 class GroupAdminTest {
 
   private static final TopicPartition ZERO = new TopicPartition("t", 0);

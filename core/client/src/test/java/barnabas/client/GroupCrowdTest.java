@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A crowd of group members that join, leave and die while records are written and the broker loses
-/// its power: in the end every partition has one owner and no record was left out, since nobody
-/// commits what was not delivered.
+/// Tests many group members that join, leave and crash while records are written and the broker
+/// loses power. In the end every partition has one owner and no record was skipped, because no
+/// member commits undelivered records.
 class GroupCrowdTest {
 
   private static final int PARTITIONS = 3;

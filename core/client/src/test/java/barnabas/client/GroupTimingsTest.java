@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How long members wait for their partitions, in simulated time, with our own consumer from its
-/// first connection on: what is promised of both protocols.
+/// Tests the guaranteed time until members get their partitions, for both protocols. It is measured
+/// in simulated time from our consumer's first connection.
 class GroupTimingsTest {
   private static final long LONE_MS = 300;
   private static final long TOGETHER_MS = 1_000;

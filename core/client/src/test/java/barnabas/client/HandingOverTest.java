@@ -10,8 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// An answer to a fetch is handed over batch by batch, so that no more than one has to be
-/// decompressed at a time, and a pause in between costs no second fetch.
+/// Tests that a fetch response is delivered batch by batch, so that only one batch is decompressed
+/// at a time, and that a pause in between causes no second fetch.
 class HandingOverTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Clients at a real broker whose logins count for five seconds.
+/// Tests clients against a real broker whose SASL sessions expire after five seconds.
 class LoginTest {
 
   private static final long LIFETIME_MS = 5_000;

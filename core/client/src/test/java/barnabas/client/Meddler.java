@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// A machine between clients and a broker that does to requests of an API what its script says:
-/// cuts connections, swallows answers, changes them, or answers itself.
+/// A scripted proxy between clients and a broker. For the requests of one API, it closes
+/// connections, drops or changes responses, or responds itself.
 final class Meddler {
 
   final Network.Address address;

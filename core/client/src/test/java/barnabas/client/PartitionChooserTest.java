@@ -16,8 +16,9 @@ import org.apache.kafka.common.PartitionInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Records without a key go where the Java client's partitioner sends them, given the same chance:
-/// both see the same 20,000 records, and batches that are full or not, and move on together.
+/// Tests that records without a key go to the same partitions as with the Java client's
+/// partitioner, given the same random numbers. Both get the same 20,000 records, with full and
+/// partial batches, and must switch partitions together.
 class PartitionChooserTest {
 
   private static final int PARTITIONS = 50;

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A producer and the real broker with a machine between them that cuts, silences and refuses each
-/// request of its way in turn: every record is in the log once and in order, or its sender is told
-/// why not.
+/// Tests a producer against the real broker through a proxy that disconnects, drops and rejects
+/// each of its requests in turn. Every record is in the log once and in order, or its sender gets
+/// an error.
 class ProducerFaultTest {
 
   private final SimWorld world = new SimWorld(5, SimTuning.ROUGH);

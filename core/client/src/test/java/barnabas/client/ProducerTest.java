@@ -21,8 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A producer against one broker that loses, refuses and forgets by script, in a simulated world:
-/// every record is delivered once and in order, or its sender is told that it was not.
+/// Tests a producer against a scripted broker that drops requests, rejects them and loses its
+/// state, in a simulated world. Every record is delivered once and in order, or its sender gets an
+/// error.
 class ProducerTest {
 
   private final SimWorld world = new SimWorld(7, SimTuning.ROUGH);

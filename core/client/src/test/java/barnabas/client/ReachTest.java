@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Brokers that can't be reached, and others who answer in their place: the client names the cause
-/// soon.
+/// Tests that the client quickly reports the cause when brokers are unreachable, or another server
+/// answers at their address.
 class ReachTest {
 
   private static final Network.Address STRANGER = new Network.Address("stranger", 9093);

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A consumer with a rack, whose leader sends it to a follower (KIP-392). Both are fronts of one
-/// broker.
+/// Tests a consumer with a rack that the leader redirects to a follower (KIP-392). Leader and
+/// follower are proxies for one broker.
 final class ReadReplicaTest {
 
   private static final int FOLLOWER = 2;

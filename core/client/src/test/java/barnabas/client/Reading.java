@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// A consumer on a machine of its own, and what it heard.
+/// A consumer on its own machine, with the records and events that it received.
 final class Reading implements ConsumerListener {
   final Map<TopicPartition, List<Record>> records = new TreeMap<>();
   final SortedSet<TopicPartition> assigned = new TreeSet<>();

@@ -27,7 +27,7 @@ import barnabas.wire.SyncGroupResponse;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Answers turned into refusals, each where its API says no.
+/// Turns responses into error responses, with the error code in the right field for each API.
 final class Refusals {
 
   private Refusals() {}

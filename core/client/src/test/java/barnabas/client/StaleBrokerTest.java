@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A consumer whose only bootstrap server is a former leader that has not heard of its successor.
+/// Tests a consumer whose only bootstrap server is a former leader that does not know its
+/// successor.
 final class StaleBrokerTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A consumer and topics that are not there yet, go, and come again under the same name: of a new
-/// topic it reads all, and nothing that was committed of the old one counts for it.
+/// Tests a consumer with topics that do not exist yet, are deleted, and are recreated with the same
+/// name. It reads all of a new topic, and ignores the old topic's committed offsets.
 class TopicChangesTest {
 
   private static final TopicPartition ZERO = new TopicPartition("t", 0);

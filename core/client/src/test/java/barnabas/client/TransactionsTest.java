@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A transactional producer and the real broker with a machine between them that cuts and refuses:
-/// what the producer says of a transaction is what a read_committed consumer finds.
+/// Tests a transactional producer against the real broker through a proxy that disconnects and
+/// rejects requests. The outcome that the producer reports must match what a read_committed
+/// consumer sees.
 class TransactionsTest {
 
   private static final TopicPartition T0 = new TopicPartition("t", 0);

@@ -20,8 +20,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// An eager client of the classic protocol: gives up everything before it joins, and deals
-/// partitions out in turn where it leads.
+/// A client of the classic protocol with eager rebalancing. It revokes all partitions before it
+/// joins, and assigns them round-robin when it is the leader.
 final class ClassicTownsman extends Townsman {
   private static final short VERSION = 1;
 

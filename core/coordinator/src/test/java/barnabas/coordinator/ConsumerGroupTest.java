@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What members of groups of the consumer protocol are answered, one thing at a time, by a
-/// coordinator on a simulated loop whose log commits at once.
+/// Tests the coordinator's responses to members of the consumer protocol, case by case. It runs on
+/// a simulated loop, with a log that commits immediately.
 class ConsumerGroupTest {
   private static final int SESSION_MS = 45_000;
 

@@ -33,11 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Clients that do what clients do and, now and then, what they should not: late, out of turn, with
-/// what they knew long ago. Beneath them the coordinator dies, its log commits late, refuses, and
-/// loses what it has not committed. Everything is drawn from one seed.
+/// A seeded simulation of group clients that sometimes misbehave: they send requests late, out of
+/// turn, or with stale state. Meanwhile the coordinator crashes, and its log commits late, rejects
+/// appends and loses uncommitted ones.
 ///
-/// What is checked all along:
+/// Checked throughout:
 ///
 /// - The live state is what a replay of the log gives, and the live members are those of the
 ///   generation unless a rebalance is under way.

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// Proves that the coordinator keeps its promises (live state equals replay, no stale generation
-/// takes effect, acknowledged offsets stay, everybody is answered) under random clients, late
-/// commits, refusals, losses and crashes: see [Crowd]. `-Dbarnabas.seeds=` and `-Dcrowd.first=` choose
-/// the seeds.
+/// Runs [Crowd] over many seeds: live state equals replay, no stale generation takes effect,
+/// acknowledged offsets persist, and every request is answered. `-Dbarnabas.seeds=` and
+/// `-Dcrowd.first=` choose the seeds.
 class CrowdTest {
   private static final int STEPS = 400;
 

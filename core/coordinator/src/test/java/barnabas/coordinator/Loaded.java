@@ -8,7 +8,7 @@ import barnabas.log.TrustedClock;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 
-/// A coordinator on a simulated loop of its own, with what its log holds loaded.
+/// A coordinator on its own simulated loop, with its log loaded.
 final class Loaded {
   private Loaded() {}
 

@@ -12,8 +12,8 @@ import barnabas.wire.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A log in memory that commits when it is told to, and outlives the coordinators over it. It keeps
-/// bytes, so that everything goes through the codec. Owned by its test.
+/// An in-memory log that commits on command and outlives the coordinators that use it. It stores
+/// bytes, so that everything passes through the codec. Owned by its test.
 final class MemoryLog implements EventLog<GroupEvent> {
   /// Who hears of what is committed at once.
   GroupCoordinator coordinator;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What members see of a group that goes from one protocol to the other and back.
+/// Tests what members observe when a group migrates between the two protocols.
 class MigrationTest {
   private static final short COOPERATIVE = 1;
   private static final int A_WHILE_MS = 500;

@@ -11,8 +11,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A client of the consumer protocol: says only what has changed, all of it when it can't know what
-/// was heard, and gives up before it takes.
+/// A client of the consumer protocol. It sends only changes, or its full state after a lost
+/// response, and releases partitions before it accepts new ones.
 final class ModernTownsman extends Townsman {
   private static final int JOINS = 0;
   private static final int LEAVES = -1;

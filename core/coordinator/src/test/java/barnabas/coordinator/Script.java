@@ -29,13 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Plays commands, one a line, to a coordinator on a simulated loop and writes down what is seen of
-/// it. In a trace, lines with `> ` are what was asked, the others what came of it, with the time in
-/// milliseconds since the script began. The group is `g`, the topic `t` if none is said.
+/// Runs commands, one per line, against a coordinator on a simulated loop and records a trace.
+/// Lines with `> ` are commands; the others are their results, with the milliseconds since the
+/// script began. The group is `g`, and the default topic is `t`.
 ///
-/// Clients have names; a client remembers its member id and generation as a consumer does, and an
-/// id is shown as `CLIENT#1` in the order in which they were handed out. Words after the client's
-/// name set what a request says: `protocols=range:topics,roundrobin` and the like.
+/// Clients have names, and remember their member id and generation as a consumer does. Member ids
+/// are shown as `CLIENT#1`, in the order of their creation. Arguments after the client's name set
+/// request fields, such as `protocols=range:topics,roundrobin`.
 final class Script {
   private static final String GROUP = "g";
 

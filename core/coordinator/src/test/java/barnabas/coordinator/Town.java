@@ -21,14 +21,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A group of clients of the consumer protocol, and of the classic one beside them, that come, go,
-/// die, lose answers, change their minds and come back, while topics come, grow and go, and the
-/// coordinator beneath them dies, commits late, refuses and loses what it had not committed.
-/// Everything is drawn from one seed.
+/// A seeded simulation of a group with clients of both protocols that join, leave, crash, lose
+/// responses, change subscriptions and return. Meanwhile topics are created, expanded and deleted,
+/// and the coordinator crashes, commits late, rejects appends and loses uncommitted ones.
 ///
-/// What is checked all along: no two members of the group read the same partition, and the live
-/// state is what a replay of the log gives. And in the end, when all are well behaved: every
-/// partition of the topics that anybody wants is read, as the coordinator has it.
+/// Checked throughout: no two members read the same partition, and the live state equals a replay
+/// of the log. Checked at the end, without faults: every subscribed partition is read, as the
+/// coordinator has assigned it.
 final class Town {
   static final String GROUP = "g";
   static final int SESSION_TIMEOUT_MS = 10_000;

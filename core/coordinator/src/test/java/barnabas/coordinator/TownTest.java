@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// Proves that in groups of the consumer protocol no partition ever has two readers and that all
-/// come to read what they are to, whatever happens meanwhile: see [Town]. `-Dbarnabas.seeds=` and
-/// `-Dtown.first=` choose the seeds.
+/// Runs [Town] over many seeds: with the consumer protocol, no partition ever has two readers, and
+/// all members converge to their assignments. `-Dbarnabas.seeds=` and `-Dtown.first=` choose the
+/// seeds.
 class TownTest {
   private static final int STEPS = 400;
   private final long first = Long.getLong("town.first", 1);

@@ -4,7 +4,7 @@ import barnabas.metadata.image.PartitionId;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// A client in a [Town]: what it believes, and what it reads.
+/// A client in a [Town], with its view of the group and the partitions that it reads.
 abstract class Townsman {
   final Town town;
   final String name;

@@ -8,9 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Proves what clients of a group see, by traces that are meant to be read: see `resources/traces`
-/// and [Script]. After a change of behaviour that is wanted, run with `-Dtraces.write=true` and
-/// read the difference.
+/// Tests what group clients observe, with readable traces: see `resources/traces` and [Script].
+/// After an intended change of behaviour, run with `-Dtraces.write=true` and review the diff.
 class TracesTest {
 
   @Test

@@ -8,7 +8,7 @@ import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import org.junit.jupiter.api.Test;
 
-/// Proves when a relaxed log is synced, and that it is safe before.
+/// Tests when a relaxed log is synced, and that its records count as safe before that.
 class RelaxedLogTest {
 
   @Test

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a log does for its leader or its followers.
+/// Tests the log operations that leaders and followers use.
 final class ReplicatedLogTest {
   private final LogWorld w = LogWorld.calm();
   private final String firstSegment = LogFiles.segment(LogWorld.LOG, 0);

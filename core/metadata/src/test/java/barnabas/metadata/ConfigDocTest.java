@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// docs/reference/configuration-keys.md is what the catalogue of keys says. Run with `-Dconfig.write=true` to
-/// write the page anew.
+/// Tests that docs/reference/configuration-keys.md matches the catalogue of keys. Run with
+/// `-Dconfig.write=true` to regenerate the page.
 class ConfigDocTest {
   private static final Path ROOT = root();
   private static final Path PAGE = ROOT.resolve("docs/reference/configuration-keys.md");

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Proves what a node hears that is not the controller, or is it no longer.
+/// Tests the responses to commands on a node that is not, or is no longer, the controller.
 class ForwardingTest {
   private final Houses houses = new Houses(3).brokers(4);
   private final int controller = houses.newest().controllerId();

@@ -30,7 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The metadata of a simulated node, and what its listener heard.
+/// The metadata of one simulated node, with the events that its listener received.
 public final class House implements ClusterListener, LocalLeaders {
   public static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 

@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/// The metadata of a cluster on simulated machines `n1`, `n2` and so on. The first ones vote.
+/// The metadata of a cluster on simulated machines `n1`, `n2` and so on. The first ones are voters.
 public final class Houses {
   static final int CONTROLLER_PORT = 9093;
   public static final int BROKER_PORT = 9092;

@@ -28,7 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Decides commands one after the other on an image, without a log: for tests of what is decided.
+/// Applies commands to an image one at a time, without a log, to test the controller's decisions.
 public final class Rulings {
   public ClusterImage image = ClusterImage.EMPTY;
   public Configs configs;

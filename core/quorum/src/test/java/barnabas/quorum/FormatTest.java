@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that what a later release says of voters and directories survives this one.
+/// Tests that data which a later release adds about voters and directories survives this release.
 class FormatTest {
   private static final List<UnknownTag> TAGS =
       List.of(new UnknownTag(7, ByteBuffer.wrap("a:9093".getBytes(StandardCharsets.US_ASCII))));

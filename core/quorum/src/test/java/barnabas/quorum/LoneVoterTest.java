@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves on a simulated disk what a voter tells and keeps, one case at a time.
+/// Tests what a single voter reports and persists, case by case, on a simulated disk.
 class LoneVoterTest {
   private static final QuorumSettings SMALL = new QuorumSettings(700, 1000, 200, 1000);
   private static final QuorumSettings LARGE = new QuorumSettings(4 << 20, 10_000, 2000, 4000);

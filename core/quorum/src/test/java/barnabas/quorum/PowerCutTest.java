@@ -11,10 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that no committed entry is lost and none is invented or reordered: random proposals, the
-/// power cut or the process killed at a random disk operation, in some lives a failing or full disk
-/// before that, again and again on one disk, with snapshots every few entries. Each seed is another
-/// run.
+/// Tests that no committed entry is lost, invented or reordered. Each seed makes random proposals,
+/// and repeatedly cuts the power or kills the process at a random disk operation, sometimes after a
+/// failing or full disk. The same disk is used throughout, with snapshots every few entries.
 class PowerCutTest {
   private static final int SEEDS = 250;
   private static final int LIVES = 6;

@@ -10,11 +10,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// Proves that three voters never disagree and always come back: entries proposed at whoever leads
-/// while nodes are killed, lose their power in the midst of a write, are cut off, and links are
-/// reset, forgotten and delayed, with snapshots every few entries. Then the faults stop, and all
-/// three must soon have the same entries, every acknowledged one among them. Each seed is another
-/// run.
+/// Tests that three voters never disagree and always recover. Entries are proposed at the current
+/// leader while nodes are killed, lose power during a write or are isolated, and links are reset,
+/// half-closed and delayed, with snapshots every few entries. After the faults, all three must soon
+/// have the same entries, including every acknowledged one. Each seed is a different run.
 class StormTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 120);
   private static final long FIRST_SEED = Long.getLong("quorum.storm", 1);

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Within a test the codecs are those that the application's kafka-clients has brought, whatever
-/// their age: proven by what the class file calls.
+/// Tests, by inspecting the calls in the class file, that the codecs work with the library versions
+/// of an application's kafka-clients, however old. Those are the ones in use inside a unit test.
 class ApplicationsCodecsTest {
 
   private static final String ZSTD = "com/github/luben/zstd/";

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every way in which a produced batch can lie is refused with the code that Apache Kafka 4.4.0 was
-/// seen to answer, or with a better one where that is UNKNOWN_SERVER_ERROR or acceptance.
+/// Tests that every kind of invalid produced batch is rejected with the error code of Apache Kafka
+/// 4.4.0, or with a better one where Kafka returns UNKNOWN_SERVER_ERROR or accepts the batch.
 class BatchCheckTest {
 
   private static final long NOW = 1_800_000_000_000L;

@@ -13,8 +13,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Proves that what compaction leaves of a batch is what it was, less the records that go: for
-/// every codec, by reading the result.
+/// Tests for every codec that a compacted batch equals the original without the removed records.
 class BatchFilterTest {
 
   private static final int MAX = 1 << 20;

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Few bytes that become very many are given up at the limit, and sizes that headers claim are not
-/// believed: no array is made for them.
+/// Tests that decompression stops at the size limit, and that no array is allocated for a size that
+/// a header merely claims.
 class DecompressionBombTest {
 
   private static final int BOMB_BYTES = 80 << 20;

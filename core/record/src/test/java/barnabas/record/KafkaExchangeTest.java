@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Batches made here are read by kafka-clients and the other way round, with records drawn from a
+/// Tests that kafka-clients reads our batches and we read theirs, with random records from a
 /// hundred seeds.
 class KafkaExchangeTest {
 

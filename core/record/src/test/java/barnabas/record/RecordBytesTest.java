@@ -15,9 +15,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Records whose own bytes lie, plain and compressed, are refused by the check, and reading them
-/// ends in nothing but a MalformedBatchException; so does reading batches with random bytes
-/// changed.
+/// Tests that malformed records, plain and compressed, fail validation, and that reading them
+/// throws only MalformedBatchException. The same holds for reading randomly corrupted batches.
 class RecordBytesTest {
 
   private static final byte[] KEY = {'k'};

@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Records drawn from a seed, and Kafka's own code to write and read them.
+/// Seeded random records, and Kafka's own code to write and read them.
 final class Samples {
 
   static final int BYTES_MAX = 64 << 20;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// On a machine for which a codec's library has no native part, that codec is refused in words and
-/// all else works. A JVM of its own is told that it runs on such a machine.
+/// Tests that a codec without a native library for this platform is rejected with a clear message,
+/// while everything else works. A separate JVM is configured to report such a platform.
 class UnusableCodecTest {
 
   @Test

@@ -3,7 +3,7 @@ package barnabas.wire;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.ByteBuffer;
 
-/// Reads and writes any of our records by its class, for tests that go over all of them.
+/// Reads and writes any generated record by its class, for tests that cover all of them.
 final class Codec {
   private Codec() {}
 

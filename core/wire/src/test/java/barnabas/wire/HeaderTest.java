@@ -8,8 +8,7 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.junit.jupiter.api.Test;
 
-/// Proves that headers are those of kafka-clients, and that a header can be read in front of
-/// whatever comes.
+/// Tests that headers match those of kafka-clients, and can be read whatever follows them.
 class HeaderTest {
 
   @Test

@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Random messages of kafka-clients' own classes, drawn from a seed. What a version carries is
-/// taken from kafka-clients' schemas, so that nothing here rests on ours.
+/// Seeded random messages of kafka-clients' own classes. The fields of each version come from
+/// kafka-clients' schemas, so nothing here depends on ours.
 final class KafkaSpecimens {
   private static final String LETTERS = "abcdefghijkXYZ0189-._ äß\u20ac\u4e2d\ufffd";
 

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.message.ApiMessageType;
 
-/// What went with Apache Kafka 4 and is served all the same: kafka-clients knows nothing of it any
-/// more.
+/// The API versions that Apache Kafka 4 removed and Barnabas still serves. kafka-clients no longer
+/// knows them.
 final class KeptVersions {
 
   /// The lowest versions of those APIs.

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Proves that versions that went with Apache Kafka 4 are the same here as they were: the bytes are
-/// those that kafka-clients 3.9.1 writes.
+/// Tests the versions that Apache Kafka 4 removed against the bytes that kafka-clients 3.9.1
+/// writes.
 class KeptVersionsTest {
 
   private record Specimen(Object message, int version, String hex) {

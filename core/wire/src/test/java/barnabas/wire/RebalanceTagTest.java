@@ -10,7 +10,8 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.junit.jupiter.api.Test;
 
-/// Our tag comes back as it went, and Kafka's own classes pass over it in requests and answers.
+/// Tests that our tagged field survives a round trip, and that Kafka's classes skip it in requests
+/// and responses.
 class RebalanceTagTest {
   private static final short FIRST_FLEXIBLE = 5;
 

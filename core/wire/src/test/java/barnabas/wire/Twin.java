@@ -13,8 +13,8 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Makes our record out of one of kafka-clients' objects, field by field and by name, without any
-/// bytes in between.
+/// Converts a kafka-clients object into our record, field by field and by name, without serializing
+/// it.
 final class Twin {
   private Twin() {}
 

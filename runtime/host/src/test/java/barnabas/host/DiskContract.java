@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every Disk promises, run against the real and against the simulated one.
+/// The contract of Disk, tested against the real and the simulated implementation.
 abstract class DiskContract {
 
   private Rig rig;

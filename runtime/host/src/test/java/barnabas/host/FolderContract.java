@@ -17,8 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every Folder and every file in it promise to a task, and what they refuse, run against the
-/// real and against the simulated ones.
+/// The contract of Folder and its files, including the operations that they reject, tested against
+/// the real and the simulated implementations.
 abstract class FolderContract {
 
   private Rig rig;

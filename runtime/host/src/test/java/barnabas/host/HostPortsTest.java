@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contracts of the ports, kept by the real ones.
+/// Runs the ports' contract tests against the real implementations.
 class HostPortsTest {
 
   @TempDir Path folder;

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the scripts of the container image make of Kafka's variables and options for security. In
-/// the launcher's place is one that prints what it is given.
+/// Tests how the container image's scripts handle Kafka's security variables and options. The
+/// launcher is replaced by a script that prints its input.
 class ImageSecurityTest {
   private static final String LAUNCHER =
       """

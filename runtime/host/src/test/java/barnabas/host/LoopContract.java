@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every Loop promises, run against the real and against the simulated one.
+/// The contract of Loop, tested against the real and the simulated implementation.
 abstract class LoopContract {
 
   private Rig rig;

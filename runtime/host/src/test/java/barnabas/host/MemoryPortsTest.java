@@ -10,7 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/// The contracts of disks, kept by the one that lies in the heap; what is read from it can be sent.
+/// Runs the disk contract tests against the in-memory disk, and tests that data read from it can be
+/// sent.
 class MemoryPortsTest {
 
   @Nested

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A broker on the real ports tells over HTTP what an official client did to it, and lets it change
-/// the levels of its log.
+/// Tests that a real broker's HTTP endpoint reports the activity of an official client, and can
+/// change log levels.
 class MetricsTest {
   private static final int RECORDS = 500;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every Network promises, run against the real and against the simulated one.
+/// The contract of Network, tested against the real and the simulated implementation.
 abstract class NetworkContract {
 
   private Rig rig;

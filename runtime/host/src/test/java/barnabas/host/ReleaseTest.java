@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// What one release learns of another from its `start --check`.
+/// Tests the information that one release gets from another's `start --check`.
 class ReleaseTest {
   @Test
   void theLineThatOtherReleasesReadStaysAsItIs() {

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A client is held to its share of a loop's time. Only a real clock goes on while a request is
-/// handled, so that this is not told in simulated time.
+/// Tests the quota on a client's share of a loop's time. It needs a real clock, because simulated
+/// time does not advance while a request is handled.
 class RequestTimeTest {
   private static final short VERSION = 12;
 

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A secured broker in a process of its own, which logs all that it can. Every password has the
-/// same word in it.
+/// Tests a secured broker in a separate process, with the most verbose logging. All passwords
+/// contain the same word.
 class SecuredProcessTest {
   private static final String PLANTED = "hunter2";
   private static final String LOGIN =

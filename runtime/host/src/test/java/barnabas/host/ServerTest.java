@@ -26,7 +26,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole broker on the real ports: it answers, keeps others out, and can be stopped and started.
+/// Tests a complete broker on the real ports: it serves requests, locks out other processes, and
+/// can be stopped and restarted.
 class ServerTest {
 
   @TempDir Path folder;

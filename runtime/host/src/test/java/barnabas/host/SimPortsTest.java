@@ -9,7 +9,7 @@ import barnabas.world.Network;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Nested;
 
-/// The contracts of the ports, kept by the simulated ones.
+/// Runs the ports' contract tests against the simulated implementations.
 class SimPortsTest {
 
   private static final class SimRig implements Rig {

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `start --check` says what would hold, and leaves everything as it was.
+/// Tests that `start --check` prints the effective settings and changes nothing.
 class StartCheckTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 

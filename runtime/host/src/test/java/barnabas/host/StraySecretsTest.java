@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Secrets that a slip has put where a key or an argument belongs.
+/// Tests secrets that were entered by mistake in place of a key or an argument.
 class StraySecretsTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every connection promises while one end does not read, closes, or reads in small pieces,
-/// run against the real and against the simulated Network.
+/// The contract of a connection whose peer does not read, closes, or reads in small pieces, tested
+/// against the real and the simulated Network.
 abstract class StreamContract {
 
   /// More than what any kernel keeps of a stream that nobody reads.

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// JAAS lines and files as people write them, and which of several settings counts.
+/// Tests typical JAAS lines and files, and the precedence of the settings.
 @Isolated("sets a system property")
 class LoginSettingsTest {
   private static final String PLAIN = LoginModule.Kind.PLAIN.className();

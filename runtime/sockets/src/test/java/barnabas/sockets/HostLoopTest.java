@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// What the real loop promises beyond its contract.
+/// Tests the real loop beyond its contract.
 class HostLoopTest {
 
   @Test

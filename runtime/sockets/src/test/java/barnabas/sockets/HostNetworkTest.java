@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What the real network promises beyond its contract, met by plain sockets.
+/// Tests the real network beyond its contract, against plain sockets.
 class HostNetworkTest {
 
   private static final int PER_ADDRESS_MAX = 3;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// How the log calls what made a turn slow.
+/// Tests how the log names the task that made a turn slow.
 class TurnWatchTest {
 
   @Test

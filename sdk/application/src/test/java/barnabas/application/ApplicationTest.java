@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What an application does with a real broker through the public clients.
+/// Tests the public clients against a real broker.
 class ApplicationTest {
 
   private static final Duration SOON = Duration.ofSeconds(20);

@@ -6,7 +6,7 @@ import barnabas.prelink.ClassPathCheck;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/// The jar for others runs with Java 21, though it is compiled for a later one.
+/// Tests that the published jar runs on Java 21, although it is compiled for a later release.
 class EarlierJavaTest {
 
   @Test

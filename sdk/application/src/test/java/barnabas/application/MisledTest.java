@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An application whose broker answers, and then sends it to an address where nobody is.
+/// Tests an application whose broker advertises an unreachable address.
 class MisledTest {
 
   @Test

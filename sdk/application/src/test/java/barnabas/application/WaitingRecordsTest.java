@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What waits for the application is bounded in records and in bytes.
+/// Tests that the records buffered for the application are limited in count and in bytes.
 class WaitingRecordsTest {
   private final WaitingRecords waiting = new WaitingRecords();
 

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The broker as JUnit gives it: one for a class, cleared after each test, or one for each test.
+/// Tests the JUnit extension: one broker per class that is cleared after each test, or one broker
+/// per test.
 class BarnabasExtensionTest {
 
   @Nested

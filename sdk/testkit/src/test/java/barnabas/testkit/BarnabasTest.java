@@ -17,8 +17,8 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A broker in this JVM under the stock client: it serves when it has started, keeps to itself, and
-/// is as new once it is cleared.
+/// Tests an embedded broker with Kafka's Java client: it serves once started, is isolated, and is
+/// empty again after it is cleared.
 class BarnabasTest {
 
   private static final String LARGE = "x".repeat(300_000);

@@ -19,7 +19,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// A clock that the test turns: what takes the broker days takes the test milliseconds.
+/// Tests the controllable clock, with which days of broker time pass in milliseconds.
 class ClockTest {
 
   private static final TopicPartition FIRST = new TopicPartition("orders", 0);

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Test;
 
-/// Faults by call: the stock client meets what the test planned, and gets over it as it would.
+/// Tests the fault injection API: Kafka's Java client gets the planned fault and recovers as usual.
 class FaultsTest {
 
   @Test

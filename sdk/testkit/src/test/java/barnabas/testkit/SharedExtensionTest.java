@@ -29,9 +29,9 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// One extension with many users: what several classes share, and tests that run at the same time.
-/// JUnit runs the classes below, which wait for each other where the order matters; they are none
-/// of the suite's own.
+/// Tests one extension that is shared by several classes and by concurrent tests. The test runs the
+/// nested classes through JUnit, and they synchronize where order matters. They are not part of the
+/// suite itself.
 class SharedExtensionTest {
 
   @Test

@@ -7,8 +7,8 @@ import java.net.spi.InetAddressResolverProvider;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// Names of hosts for this module's tests: the system's and [#SLOW], whose lookup ends when a test
-/// says so.
+/// Resolves host names for this module's tests: the system's names, and [#SLOW], whose lookup
+/// blocks until a test releases it.
 public final class SlowNames extends InetAddressResolverProvider {
   static final String SLOW = "slow.test";
 

@@ -6,7 +6,7 @@ import barnabas.tools.admin.LagTrend.Look;
 import barnabas.tools.output.Durations;
 import org.junit.jupiter.api.Test;
 
-/// Two looks at a lag, and where they say it leads.
+/// Tests the trend that is computed from two lag samples.
 class LagTrendTest {
 
   @Test

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A plain broker, and a controller whose listener wants a login.
+/// Tests access to a plaintext broker and to a controller whose listener requires authentication.
 class NodeAccessTest {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required"

@@ -7,7 +7,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/// The line about long work: only on a screen, only when it takes long, and gone in the end.
+/// Tests the progress line: it appears only on a terminal and only for long work, and is erased at
+/// the end.
 class ProgressTest {
 
   private final ByteArrayOutputStream screen = new ByteArrayOutputStream();

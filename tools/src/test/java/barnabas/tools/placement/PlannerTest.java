@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// What holds for the plans of random clusters, and for some typical ones.
+/// Tests the properties of plans for random clusters and for some typical ones.
 class PlannerTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 60);
   private static final long GIB = 1L << 30;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// How many moves run at a time, how fast, and what is told of that.
+/// Tests how many moves run at a time, their rate, and how both are reported.
 class MovePaceTest {
 
   @Test

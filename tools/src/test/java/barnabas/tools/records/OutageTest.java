@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
 
-/// Brokers that don't answer any more, by a clock of the test's.
+/// Tests the reporting of unresponsive brokers, with a test clock.
 class OutageTest {
 
   private static final long SECOND = 1_000_000_000L;

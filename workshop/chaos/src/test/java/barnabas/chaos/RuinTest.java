@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Proves on the real process, in short stories, what `./check chaos` proves in long ones.
+/// Runs short versions of the scenarios of `./check chaos` against the real process.
 class RuinTest {
   private static final Path HOME = Path.of(System.getProperty("barnabas.home", "../.."));
   private static final Path TARGET = Path.of(System.getProperty("chaos.target", "target"));

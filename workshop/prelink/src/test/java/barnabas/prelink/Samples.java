@@ -14,8 +14,8 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// One of each kind of call site that the linker meets, and what comes of it as text. Read by the
-/// test as class files, so that it runs linked and as javac left it.
+/// One sample of each kind of call site that the linker handles, with its result as text. The test
+/// loads its class files both linked and as javac produced them.
 final class Samples implements Supplier<List<String>> {
   private final String mine = "mine";
 

@@ -26,9 +26,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// All that a broker holds for its users, as lines of text: topics with their records, groups with
-/// their offsets, configurations, quotas, producers, users and ACLs. Two releases that hold the
-/// same give the same lines.
+/// A broker's user-visible state as lines of text: topics with their records, groups with their
+/// offsets, configurations, quotas, producers, users and ACLs. The same state gives the same lines
+/// in every release.
 final class Inventory {
   private static final int VALUE_BYTES_SHOWN = 40;
   private static final String BROKER = "1";

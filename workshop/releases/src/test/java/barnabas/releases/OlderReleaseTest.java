@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The first release meets a folder of today's: it refuses it, and costs it nothing.
+/// Tests that the first release rejects a current data folder without damaging it.
 class OlderReleaseTest {
   private static final String FIRST = "f18e3c6";
 

@@ -29,8 +29,8 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// What users did with a broker before its folder was stored: all kinds of things that leave a
-/// trace in its files.
+/// The client workload that ran on a broker before its folder was stored. It covers the operations
+/// that leave traces in the broker's files.
 final class Story {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
   private static final long BEGUN_MS = Instant.parse("2026-01-10T08:00:00Z").toEpochMilli();

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The broker that is built from today's sources, and the stored folders that it is tried on.
+/// The broker built from the current sources, and the stored folders that it is tested on.
 final class Today {
 
   /// Where the stored folders lie, with the lists of what is in them.

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A later release has written one of the files: this one refuses to start, says which file it is,
-/// and leaves everything as it was.
+/// Tests a file written by a later release: the broker refuses to start, names the file, and
+/// changes nothing.
 class UnknownVersionTest {
 
   @TempDir Path folder;

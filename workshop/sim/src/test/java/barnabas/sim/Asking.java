@@ -14,7 +14,8 @@ import barnabas.world.Network;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Asks a broker one thing at a time, whatever it answers. Owned by its scene.
+/// Sends single requests to a broker and returns the response, whether or not it is an error. Owned
+/// by its scene.
 public final class Asking {
   private static final long WAIT_MS = 20_000;
 

@@ -12,8 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// Proves, one scripted story each, what a broker keeps when its process is killed or its power cut
-/// at a chosen step.
+/// Scripted tests of what a broker keeps when it is killed or loses power at a chosen step.
 class CrashSceneTest {
   private static final Predicate<Operation> JOURNAL =
       op -> op.kind() == Kind.DURABLE_WRITE && op.path().equals("journal.ring");

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// Proves, one scripted story each, what a broker keeps and serves when its disk loses power,
-/// fails, fills up, hangs, or is another one.
+/// Scripted tests of what a broker keeps and serves when its disk loses power, fails, fills up,
+/// hangs or is replaced.
 class DiskSceneTest {
   private static final Set<Kind> SYNCS =
       EnumSet.of(Kind.SYNC, Kind.DURABLE_WRITE, Kind.FOLDER_SYNC);

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves, one scripted story each, what a broker makes of bits that flipped at rest.
+/// Scripted tests of how a broker handles bits that flipped at rest.
 class RotSceneTest {
   private final Scene scene = onePartition();
   private final SimMedium medium = scene.media().getFirst();

@@ -33,11 +33,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// One broker, its clients and all checkers in a calm world, told step by step by a test: what
-/// `Run` draws from a seed, a scene says aloud. Used once.
+/// A scripted simulation of one broker with its clients and all checkers, without random delays.
+/// The test specifies each step that `Run` would take from a seed. Used once.
 ///
-/// Disk operations pass the scene's snares first: at the one that a snare waits for, the process is
-/// killed or the power cut, before it is done.
+/// Every disk operation passes the scene's [Snare]s first. When one matches, the process is killed
+/// or the power is cut before the operation is performed.
 public final class Scene {
   public static final String TOPIC = "t0";
 

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Who there is in a scene. Small sizes, so that a few dozen records make segments, checkpoints,
-/// snapshots. Owned by its test, which changes it before the scene begins.
+/// The configuration of a scene's broker and clients. Sizes are small, so that a few dozen records
+/// cause segment rolls, checkpoints and snapshots. Owned by its test, which changes it before the
+/// scene starts.
 public final class Scenery {
   private static final JournalSettings JOURNAL =
       new JournalSettings(64 << 10, 256 << 10, 16 << 10, 8 << 10);

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Proves over many seeds that what the product promises holds through crashes, power cuts, broken,
-/// full and slow disks and bad links, and that a run is nothing but its seed.
+/// Tests over many seeds that the product's guarantees hold through crashes, power cuts, broken,
+/// full and slow disks and network faults, and that a run depends only on its seed.
 @Tag("simulator")
 final class SimTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);

@@ -3,7 +3,7 @@ package barnabas.sim;
 import barnabas.sim.ports.DiskFaults.Operation;
 import java.util.function.Predicate;
 
-/// Waits for an operation at which the process ends. Owned by its scene.
+/// A trigger that ends the process at a matching disk operation. Owned by its scene.
 public final class Snare {
   private final Predicate<Operation> which;
   private final Runnable end;

@@ -10,8 +10,8 @@ import barnabas.sim.scenario.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves, one scripted story each, what a broker makes of a disk that is not the one it had: an
-/// empty one, or its own of an earlier day.
+/// Scripted tests of how a broker handles a replaced disk: an empty one, or an older copy of its
+/// own.
 class SwapSceneTest {
   private final Scene scene = twoDirectories();
 

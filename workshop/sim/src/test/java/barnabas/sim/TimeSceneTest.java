@@ -7,8 +7,7 @@ import barnabas.sim.check.Inventory;
 import barnabas.sim.scenario.Event;
 import org.junit.jupiter.api.Test;
 
-/// Proves, one scripted story each, what a broker does when its clock jumps and when it gets no
-/// time.
+/// Scripted tests of how a broker handles clock jumps and process pauses.
 class TimeSceneTest {
   private static final long HOUR_MS = 3_600_000;
   private static final long YEAR_MS = 365 * 24 * HOUR_MS;

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Proves, one scripted story each, that transactions of both protocols survive the end of their
-/// broker.
+/// Scripted tests that transactions of both protocols survive a broker crash.
 final class TransactionSceneTest {
   private static final List<TopicPartition> BOTH =
       List.of(new TopicPartition(Scene.TOPIC, 0), new TopicPartition(Scene.TOPIC, 1));

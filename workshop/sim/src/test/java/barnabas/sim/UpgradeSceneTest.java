@@ -34,8 +34,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/// Proves that the folder of an earlier release is whole wherever the first start of this one on it
-/// is cut short. The folder is one that f18e3c6 wrote before it was killed.
+/// Tests that an earlier release's folder stays intact wherever this release's first start is
+/// interrupted. f18e3c6 wrote the folder before it was killed.
 class UpgradeSceneTest {
   private static final Path FOLDER = Path.of("../releases/src/test/resources/f18e3c6-killed.zip");
 

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// docs/reference/apis.md is what the heads of the handlers say, and they say what is served. Run with
-/// `-Dapis.write=true` to write the page anew.
+/// Tests that docs/reference/apis.md matches the handlers' class comments, and that those match the
+/// served APIs. Run with `-Dapis.write=true` to regenerate the page.
 class ApisDocTest {
   private static final Path ROOT = root();
   private static final Path PAGE = ROOT.resolve("docs/reference/apis.md");

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// Durations land in the bucket whose bound is the next one, and what is summed stays a sum.
+/// Tests that a duration is counted in the first bucket that can hold it, and that sums are
+/// preserved.
 class DurationsTest {
 
   @Test

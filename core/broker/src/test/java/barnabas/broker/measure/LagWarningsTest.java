@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// The lines that the log gets of lag, look by look.
+/// Tests the log lines about consumer lag, poll by poll.
 class LagWarningsTest {
   private static final long MINUTE_MS = 60_000;
   private static final Lag.Place PLACE = new Lag.Place("readers", "flights", Uuid.ZERO, 3);

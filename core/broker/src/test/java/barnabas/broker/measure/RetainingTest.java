@@ -6,7 +6,8 @@ import barnabas.log.LogSettings;
 import barnabas.log.SegmentFate;
 import org.junit.jupiter.api.Test;
 
-/// When retention takes a record, and from when on that counts as soon: both sides of each bound.
+/// Tests when retention deletes a record, and when that counts as imminent, on both sides of each
+/// limit.
 class RetainingTest {
   private static final long HOUR_MS = 3_600_000;
 

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What the log says of transactions that hold readers back.
+/// Tests the log lines about transactions that block consumers.
 class TransactionWarningsTest {
   private final List<String> lines = new ArrayList<>();
   private final TransactionWarnings warnings = new TransactionWarnings(lines::add, lines::add);

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Which of several quotas counts: Kafka's order, each kind of quota by itself.
+/// Tests the precedence of quotas: Kafka's order, applied separately for each quota type.
 class LimitsTest {
   private static final QuotaEntity BOTH = new QuotaEntity("alice", "app", null);
   private static final QuotaEntity USER = new QuotaEntity("alice", null, null);

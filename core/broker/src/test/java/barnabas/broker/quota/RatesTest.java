@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Rates in simulated time: whoever does as much as it may, and holds back for as long as it is
-/// told, does what it may do and no more.
+/// Tests rate limits in simulated time: a client that sends as fast as it may and obeys its
+/// throttle time reaches its quota and no more.
 class RatesTest {
   private static final long SECOND = 1_000_000_000L;
 

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A shelf gives memory out again, keeps no more than it may, and not for long.
+/// Tests that the buffer cache reuses memory, and limits how much it keeps and for how long.
 class BufferCacheTest {
   private static final int LARGEST_BYTES = 1 << 20;
 

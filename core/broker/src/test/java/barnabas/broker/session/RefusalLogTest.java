@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The operator learns who was refused and why, and no client can fill the log.
+/// Tests that the log names each rejected client and the reason, and that no client can flood it.
 class RefusalLogTest {
   private final SimWorld world = new SimWorld(1);
   private final List<String> lines = new ArrayList<>();

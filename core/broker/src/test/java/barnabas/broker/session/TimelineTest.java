@@ -8,8 +8,8 @@ import barnabas.wire.ApiKey;
 import barnabas.world.Loop;
 import org.junit.jupiter.api.Test;
 
-/// What a client's quota is told of a request's time: that in which its loop worked on it, and none
-/// in which it waited. What the metrics are told is in [barnabas.broker.CountsTest].
+/// Tests the request time that is charged to a client's quota: processing time on the loop, without
+/// waiting time. [barnabas.broker.CountsTest] covers the metrics.
 class TimelineTest {
   private static final long MS = 1_000_000;
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Proves what `cleanup.policy` makes of a log's limits.
+/// Tests the effect of `cleanup.policy` on a log's retention limits.
 final class PartitionConfigsTest {
 
   @ParameterizedTest

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Proves what assignors promise, on groups drawn from seeds that change step by step: each
-/// partition that is read has one reader of its topic; `uniform` is balanced and moves no more than
-/// it must; `range` gives ranges, and the same ones where topics are read alike.
+/// Tests the assignors on seeded random groups that change step by step. Each subscribed partition
+/// has one owner that subscribes to its topic. `uniform` is balanced and moves as few partitions as
+/// possible. `range` assigns ranges, the same ones for topics with the same subscribers.
 class AssignorsTest {
   private static final int GROUPS = 300;
   private static final int STEPS = 12;

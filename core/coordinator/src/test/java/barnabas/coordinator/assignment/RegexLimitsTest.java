@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Regular expressions that would cost the broker its heap, its stack or a loop.
+/// Tests regular expressions that could exhaust the broker's heap or stack, or block a loop.
 class RegexLimitsTest {
   private final ClusterTopics topics = new ClusterTopics(ClusterImage.EMPTY, null);
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Topics that a test makes and takes away. Regular expressions are those of the JDK.
+/// Topics that a test creates and deletes. Patterns use the JDK's regular expressions.
 public final class TownTopics implements TopicCatalogue {
   private final TreeMap<String, TopicFacts> byName = new TreeMap<>();
   private long version;

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A member with ten times the partitions costs about ten times as much while it gives some up.
-/// Allocated memory tells, which is the same on every machine.
+/// Tests that the cost of revoking partitions grows linearly with a member's partition count. The
+/// cost is measured in allocated bytes, which are the same on every machine.
 class GroupCostTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Uuid TOPIC = new Uuid(1, 1);

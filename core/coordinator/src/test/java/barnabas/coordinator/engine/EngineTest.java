@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves the engine's promises by traces: the newest state decides, the committed state answers.
+/// Tests the engine with traces: commands are decided on the newest state, and answered from the
+/// committed state.
 class EngineTest {
 
   @Test

@@ -3,8 +3,8 @@ package barnabas.coordinator.engine;
 import java.util.List;
 import java.util.TreeMap;
 
-/// A machine small enough to see through: accounts to which amounts are put, each put named by a
-/// number so that it can be repeated. Commands are `put NAME AMOUNT ID`, `sum NAME` and `many`.
+/// A minimal state machine of accounts and deposits. Each deposit has an id, so that it can be
+/// retried. Commands are `put NAME AMOUNT ID`, `sum NAME` and `many`.
 final class Ledger implements Machine<Ledger.Put> {
 
   record Put(String name, int amount, String id) {

@@ -6,10 +6,10 @@ import barnabas.wire.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Plays commands, one a line, to an [Engine] over a [Ledger] and writes down what is seen of it:
-/// `> ` lines are what was asked, the others what came of it. Besides the ledger's commands there
-/// are `load`, `commit OFFSET`, `lose` (what is uncommitted goes, as at a change of leader) and
-/// `full` (the log takes nothing more).
+/// Runs commands, one per line, against an [Engine] with a [Ledger] and records a trace. Lines with
+/// `> ` are commands; the others are their results. Besides the ledger's commands there are `load`,
+/// `commit OFFSET`, `lose` (drops uncommitted records, as a leader change does) and `full` (the log
+/// rejects appends).
 final class Script {
 
   private static final int HELD_MAX = 4;

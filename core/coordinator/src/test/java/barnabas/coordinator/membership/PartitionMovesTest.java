@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// What a rebalance moves, in words that stay short.
+/// Tests the compact description of the partitions that a rebalance moves.
 class PartitionMovesTest {
 
   private final TownTopics topics = new TownTopics();

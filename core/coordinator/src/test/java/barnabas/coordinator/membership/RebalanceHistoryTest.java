@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.wire.GroupRebalances.Rebalance;
 import org.junit.jupiter.api.Test;
 
-/// What is remembered of rebalances is the newest, of each group and of all, and never much.
+/// Tests that the rebalance history keeps the newest entries, within limits per group and in total.
 class RebalanceHistoryTest {
   private final RebalanceHistory history = new RebalanceHistory();
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Proves that no decision on a group of the consumer protocol takes an epoch back.
+/// Tests that no decision lowers an epoch in a group of the consumer protocol.
 class DraftTest {
   private final Draft draft = new Draft(ConsumerGroup.NOTHING);
 

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Proves what compaction makes of single batches: of transactions, control batches, tombstones and
-/// records without keys.
+/// Tests the compaction of single batches: transactions, control batches, tombstones and records
+/// without keys.
 final class BatchCompactionTest {
 
   private static final long NOW_MS = 1_000_000;

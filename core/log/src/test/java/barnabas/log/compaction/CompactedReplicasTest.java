@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/// Two replicas of a compacted log, each of which compacts when it likes.
+/// Tests two replicas of a compacted log that compact at different times.
 final class CompactedReplicasTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 20);
   private static final Compaction EAGER =

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Proves what compaction makes of open, committed and aborted transactions and of their markers.
+/// Tests the compaction of open, committed and aborted transactions and their markers.
 final class CompactedTransactionsTest {
   private final CompactionRig rig =
       new CompactionRig(

@@ -40,7 +40,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A compacted log on a simulated disk, with all that was ever appended to it beside it.
+/// A compacted log on a simulated disk, with a model of all records ever appended to it.
 final class CompactionRig {
 
   static final LogId LOG = new LogId(new Uuid(0x77, 0x99), 0);

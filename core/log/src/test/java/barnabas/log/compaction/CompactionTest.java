@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Proves that compaction keeps the latest record of each key at its offset, keeps and brings back
-/// nothing else than it says, and forgets no producer, wherever a life ends: over many seeds,
-/// against a plain map.
+/// Tests that compaction keeps the latest record of each key at its offset, retains and restores
+/// nothing that it should not, and forgets no producer, wherever the process crashes. It runs many
+/// seeds against a simple map.
 final class CompactionTest {
 
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 100);

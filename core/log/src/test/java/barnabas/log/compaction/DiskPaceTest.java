@@ -6,7 +6,7 @@ import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import org.junit.jupiter.api.Test;
 
-/// Proves how long work rests between its pieces.
+/// Tests the pauses between the steps of background disk work.
 final class DiskPaceTest {
   private final SimWorld world = new SimWorld(1, SimTuning.CALM);
   private final DiskPace pace = new DiskPace(world.node("n").loop("l"), 1_000);

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Proves that the map of keys agrees with a plain one as long as it has room, and says when it has
-/// none.
+/// Tests that the key map agrees with a simple map while it has capacity, and reports when it is
+/// full.
 final class OffsetMapTest {
 
   @Test

@@ -22,9 +22,8 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Compares a log that was opened with the model of what it must hold: ends, batches byte for byte,
-/// leader epochs, producers, and what is found by timestamp. What it finds is promised from then
-/// on.
+/// Compares a recovered log with its model: offsets, batches byte for byte, leader epochs,
+/// producers and timestamp lookups. Whatever it finds must survive from then on.
 final class CrashCheck {
 
   private static final Pattern OFFSETS = Pattern.compile("offsets (\\d+) to (\\d+) are damaged");

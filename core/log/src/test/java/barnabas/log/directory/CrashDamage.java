@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Damage at rest, between two lives: flips a bit of a file or cuts it, and notes in the model what
-/// may be missing from then on. What isn't noted must be there.
+/// Corrupts a file between two process runs, by flipping a bit or truncating it, and records in the
+/// model what may be missing as a result. Everything else must survive.
 final class CrashDamage {
 
   private static final String SEGMENT = ".log";

@@ -9,7 +9,8 @@ import barnabas.sim.ports.SimRandomness;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One life after another of a log directory: start, compare with the model, work, end.
+/// Runs a log directory through repeated process runs: start, compare with the model, work, crash
+/// or stop.
 final class CrashLife {
   private final CrashRig rig;
   private final SimRandomness chance;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a log must hold: the model that a recovered log is compared with.
+/// The model of a log's required contents, which a recovered log is compared with.
 final class CrashLog {
   final LogId id;
   final LogSettings settings;

@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What only a log with other replicas does in a [CrashRig]: it copies, begins anew, and is
-/// repaired. The model is its donor.
+/// The replication operations in a [CrashRig]: copying, resetting the log, and repair. The model
+/// acts as the source replica.
 record CrashReplica(CrashRig rig, CrashLog model) implements Donor {
   private static final int REPAIRS_MAX = 100;
 

@@ -28,7 +28,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A log directory on a simulated disk with a model of what its logs must hold beside it.
+/// A log directory on a simulated disk, with a model of its logs' required contents.
 final class CrashRig {
   static final String DISK = "d";
   private static final int LOOPS = 2;

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Runs any range of [CrashTest]'s seeds and groups those that fail by the place where they do; or
-/// tells the story of one log in one seed, with every operation of the disk. To be run by hand:
+/// traces one log in one seed, with every operation of the disk. To be run by hand:
 ///
 /// ```
 /// CrashSeeds CRASHES|FAILURES|DAMAGE|STORMS FROM TO     seeds from FROM to TO - 1
-/// CrashSeeds CRASHES|FAILURES|DAMAGE|STORMS SEED log 2  the story of log 2
+/// CrashSeeds CRASHES|FAILURES|DAMAGE|STORMS SEED log 2  the trace of log 2
 /// ```
 final class CrashSeeds {
 

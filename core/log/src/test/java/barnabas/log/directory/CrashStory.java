@@ -4,10 +4,9 @@ import barnabas.sim.ports.DiskFaults;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells what happens to one log of a [CrashRig], for somebody who looks for the reason of a failed
-/// seed.
+/// Traces one log of a [CrashRig], for debugging a failed seed.
 ///
-/// @param log whose story it is, by its number
+/// @param log the number of the log to trace
 record CrashStory(int log, @Nullable PrintStream out) {
 
   static final CrashStory UNTOLD = new CrashStory(-1, null);

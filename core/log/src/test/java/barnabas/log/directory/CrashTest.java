@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Proves over many seeds that a log directory keeps what it promised, whatever ends a life: after
-/// each start every acknowledged batch is there, byte for byte, nothing else is served, and what
-/// was found once stays. Where bits are flipped or files are cut at rest, damage may be reported
+/// Tests a log directory's durability over many seeds, however its process ends. After each start,
+/// every acknowledged batch is present byte for byte, nothing else is served, and data that was
+/// found once stays. If bits are flipped or files truncated at rest, corruption may be reported
 /// instead.
 ///
-/// What can't be told, and isn't asked for here: the end of a file that was cut or flipped at rest
-/// after a kill, once neither the journal nor a checkpoint speaks of it, from an end that was never
-/// written, or once a damaged checkpoint doesn't either; a flipped bit in the few bytes of a
-/// batch's header that its CRC leaves out, behind the last checkpoint; and what a log's facts said
-/// once both of their copies are gone, which is logged.
+/// Three cases are undetectable and not required. First, the end of a file that was truncated or
+/// corrupted after a kill looks like an unwritten end, once neither the journal nor an intact
+/// checkpoint covers it. Second, a flipped bit in the header bytes that a batch's CRC omits goes
+/// unnoticed after the last checkpoint. Third, a log's metadata is lost once both copies are gone,
+/// which is logged.
 ///
-/// [CrashSeeds] runs more seeds and tells what happens in one.
+/// [CrashSeeds] runs more seeds and traces a single one.
 final class CrashTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);
   private static final int MUTANT_SEEDS = 40;

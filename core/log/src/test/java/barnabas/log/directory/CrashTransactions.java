@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions in a log of a [CrashRig]: makes their batches, and reads them as `read_committed`
-/// does. Whatever is damaged, what is served is exactly what was committed.
+/// Builds transactional batches for a log of a [CrashRig], and reads them as `read_committed` does.
+/// Whatever is corrupted, only committed records may be served.
 record CrashTransactions(CrashRig rig, CrashLog model) {
   private static final int FIRST_PRODUCER = 100;
   private static final int PRODUCERS = 3;

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that a disk without one free byte can be emptied, stopped and started again, on a
-/// simulated disk whose capacity is what is used.
+/// Tests that a completely full disk can be freed, stopped and restarted. The simulated disk's
+/// capacity equals its used space.
 class FullDiskTest {
 
   @Test

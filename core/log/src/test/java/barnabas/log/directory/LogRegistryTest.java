@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves after how many appended bytes a checkpoint comes, and that it speaks of no deleted log.
+/// Tests after how many appended bytes a checkpoint is written, and that it lists no deleted log.
 final class LogRegistryTest {
   private static final int CHECKPOINT_BYTES = 100_000;
 

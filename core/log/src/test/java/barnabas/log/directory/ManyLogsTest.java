@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that more logs are written to than files may be open, and that a want of files passes.
+/// Tests writing to more logs than the limit of open files, and recovery after that limit was hit.
 class ManyLogsTest {
   private static final int LOGS = 40;
   private static final int FILES_MAX = 8;

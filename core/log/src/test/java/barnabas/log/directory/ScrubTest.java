@@ -8,8 +8,8 @@ import barnabas.sim.ports.SimTuning;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/// Proves that damage is found though nobody reads, at a bounded pace, and that looking for it
-/// disturbs nobody.
+/// Tests that the scrubber finds corruption in unread data, at a bounded rate and without
+/// disturbing other work.
 class ScrubTest {
 
   private static final long INTERVAL_MS = 60_000;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What became of the transactions in a log, worked out from all batches that were ever appended.
+/// Computes the outcomes of a log's transactions from all batches ever appended.
 public final class TransactionModel {
   private final Map<Long, List<RecordBatch>> open = new TreeMap<>();
 

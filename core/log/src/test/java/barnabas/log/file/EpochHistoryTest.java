@@ -6,7 +6,7 @@ import barnabas.log.file.EpochHistory.EpochEnd;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves what a log says of its leader epochs.
+/// Tests a log's leader epoch history.
 class EpochHistoryTest {
 
   private final EpochHistory epochs = history(0, 0, 2, 10, 5, 30);

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Proves that the small files of a directory can grow: what a later release adds to them survives
-/// this one.
+/// Tests that the small files of a directory are extensible: fields that a later release adds
+/// survive this release.
 class FormatTest {
   private static final LogId LOG = LogWorld.LOG;
   private static final List<UnknownTag> TAGS =

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that the journal loses nothing when it gets another buffer for its groups.
+/// Tests that the journal loses nothing when it switches to another group buffer.
 final class JournalBufferTest {
 
   @Test

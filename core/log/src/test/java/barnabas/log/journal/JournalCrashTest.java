@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.sim.ports.SimTuning;
 import org.junit.jupiter.api.Test;
 
-/// Proves that whatever the journal acknowledged is found after kills and power cuts at any step,
-/// over many seeds, with rings that come round and grow.
+/// Tests over many seeds that everything the journal acknowledged survives kills and power cuts at
+/// any step, with rings that wrap and grow.
 final class JournalCrashTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 150);
   private static final int FILES = 5;

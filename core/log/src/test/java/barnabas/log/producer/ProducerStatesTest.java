@@ -14,8 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves by traces what a log answers to batches of producers. A line is a batch: producer, epoch,
-/// first sequence, records; behind the arrow what came of it. Accepted batches are appended.
+/// Tests a log's responses to producers' batches, with traces. Each line is a batch (producer,
+/// epoch, first sequence, record count), and its result follows the arrow. Accepted batches are
+/// appended.
 class ProducerStatesTest {
 
   private static final int LAST = Integer.MAX_VALUE;

@@ -14,8 +14,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves what becomes of a batch whose leader epoch, which its CRC leaves out, is damaged where no
-/// checksum of the log covers it yet; and that damage takes nothing with it that lies beside it.
+/// Tests a batch whose leader epoch, which its CRC omits, is corrupted before any log checksum
+/// covers it. Also tests that corruption does not affect neighbouring data.
 class HeaderDamageTest {
 
   /// The lowest byte of the leader epoch.

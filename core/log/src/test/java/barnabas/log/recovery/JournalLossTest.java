@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that a journal that lost its end, or is gone, costs no more than what it alone held, and
-/// nothing of what is appended later.
+/// Tests that a truncated or missing journal loses only the data that it alone held, and nothing
+/// that is appended later.
 final class JournalLossTest {
 
   private static final String RING = "journal.ring";

@@ -10,9 +10,9 @@ import barnabas.sim.ports.SimTuning;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/// Proves that what lies behind the end that a start found never comes back, also where all that is
-/// written later has the same size and the same leader epoch, so that it would fit: an end is made
-/// by damage behind which nothing is known to have been acknowledged.
+/// Tests that data beyond the recovered end of a log never reappears, even if later writes have the
+/// same size and leader epoch, so that it would line up. Recovery ends a log at corruption after
+/// which nothing is known to be acknowledged.
 class LostEndTest {
 
   /// Larger than what goes through the journal; four of them close a block.

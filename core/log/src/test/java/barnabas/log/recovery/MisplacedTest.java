@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/// Proves that bytes which are sound in themselves and stand in the wrong place are not served: the
-/// disk wrote them to another file, or to another place of theirs.
+/// Tests that misdirected writes are not served: valid bytes that the disk wrote to another file,
+/// or to the wrong position.
 class MisplacedTest {
   private static final LogId OTHER = new LogId(new Uuid(0x77L, 0x4242L), 3);
   private static final int RECORDS = 60;

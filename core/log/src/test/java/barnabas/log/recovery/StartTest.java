@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves what a start does not read: the records before a recovery point. And that it takes the
-/// mark of a clean stop away for good.
+/// Tests that a start reads no records before the recovery point, and durably removes the
+/// clean-shutdown marker.
 class StartTest {
 
   private static final int BATCHES = 12;

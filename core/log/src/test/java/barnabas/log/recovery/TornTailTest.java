@@ -11,8 +11,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Proves what becomes of a batch that was being written when the power went: it is there as a
-/// whole or not at all, whatever came to the disk of it.
+/// Tests that a batch being written during a power cut is recovered completely or not at all,
+/// whichever parts reached the disk.
 class TornTailTest {
   /// Larger than what goes through the journal.
   private static final String LARGE = "x".repeat(20_000);

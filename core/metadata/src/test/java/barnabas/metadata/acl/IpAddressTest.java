@@ -6,7 +6,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Addresses that mean the same are written the same, and what is none is told from them.
+/// Tests that equivalent IP addresses have one canonical form, and that other strings are
+/// recognized as non-addresses.
 class IpAddressTest {
 
   @ParameterizedTest

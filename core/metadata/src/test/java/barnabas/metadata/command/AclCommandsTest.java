@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Proves what the controller makes of requests to create and delete ACLs.
+/// Tests how the controller handles requests to create and delete ACLs.
 class AclCommandsTest {
   private static final Acl ORDERS = acl(ResourceType.TOPIC, "orders", "User:alice", "*");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What becomes of wishes to change quotas; the refusals are those of Apache Kafka 4.4.0.
+/// Tests requests to change quotas. The errors are those of Apache Kafka 4.4.0.
 class AlterQuotasTest {
   private static final QuotaEntity ALICE = new QuotaEntity("alice", null, null);
   private static final QuotaEntity ADDRESS = new QuotaEntity(null, null, "10.0.0.1");

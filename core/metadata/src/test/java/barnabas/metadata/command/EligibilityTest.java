@@ -24,9 +24,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Holds the rules of elections against a model of who has which records. Brokers act on images
-/// that lag, their requests come late, and they restart in any order, in some runs with a loss. In
-/// half of the runs the partition keeps moving.
+/// Checks the election rules against a model of each replica's records. Brokers act on stale
+/// images, their requests arrive late, and they restart in any order, in some runs with data loss.
+/// In half of the runs the partition is reassigned continually.
 class EligibilityTest {
   private static final int SEEDS = 150;
   private static final int STEPS = 1_000;

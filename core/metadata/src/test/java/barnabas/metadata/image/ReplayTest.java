@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Proves that replay gives what was live. Random commands of every kind run against a controller
-/// whose log turns into snapshots every few entries; the node is killed or loses its power at
-/// random; then the image read back must hold every answered change, and equal the last committed
-/// image unless entries were under way.
+/// Tests that replay reproduces the live state. Random commands of every kind run against a
+/// controller that takes a snapshot every few entries, and the node is killed or loses power at
+/// random. The recovered image must hold every acknowledged change, and equal the last committed
+/// image unless entries were in flight.
 class ReplayTest {
   private static final int SEEDS = 120;
   private static final int LIVES = 5;

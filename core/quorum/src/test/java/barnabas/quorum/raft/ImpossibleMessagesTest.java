@@ -7,7 +7,7 @@ import barnabas.wire.MalformedMessageException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that what no correct node could have sent changes no log.
+/// Tests that messages which no correct node could send change no log.
 class ImpossibleMessagesTest {
   private static final Append HEARTBEAT = new Append(1, 99, 1, 1, List.of(), 1, false, List.of());
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The properties of the Raft paper's figure 3, and those of syncs and reads, held against all logs
+/// Checks the properties of figure 3 in the Raft paper, and those of syncs and reads, on all logs
 /// and disks of a [Stage].
 final class Invariants {
   private final Collection<Machine> machines;

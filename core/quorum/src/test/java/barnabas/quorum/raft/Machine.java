@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A [Raft] with a disk that is a few values, and a state that is the list of all proposed words.
+/// A [Raft] with a minimal in-memory disk, whose state is the list of all proposed words.
 final class Machine {
   final int id;
   final List<String> state = new ArrayList<>();

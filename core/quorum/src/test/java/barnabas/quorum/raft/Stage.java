@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Machines and the messages between them. Nothing happens unless a test says so, and after each
-/// step the [Invariants] are checked.
+/// A set of machines and their messages in flight. The test triggers every step, and the
+/// [Invariants] are checked after each.
 final class Stage {
   final SortedMap<Integer, Machine> machines = new TreeMap<>();
   final List<Letter> letters = new ArrayList<>();

@@ -4,7 +4,7 @@ import barnabas.wire.Reader;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Messages, entries and machines as the traces spell them. `3/2=x` is entry 3, of term 2.
+/// Formats messages, entries and machines for the traces. `3/2=x` is entry 3, of term 2.
 final class Words {
   private Words() {}
 

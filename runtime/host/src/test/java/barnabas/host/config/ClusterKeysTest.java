@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What Kafka's keys for clusters make of a node. Nothing here listens or dials.
+/// Tests how Kafka's cluster settings configure a node. No sockets are opened.
 class ClusterKeysTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 

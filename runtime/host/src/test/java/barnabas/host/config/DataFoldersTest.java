@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Where the data lies if no setting names a folder.
+/// Tests the default location of the data.
 class DataFoldersTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
 

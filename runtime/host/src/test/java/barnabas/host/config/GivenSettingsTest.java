@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is read from files, environment variables and overrides, in the forms that they come in.
+/// Tests reading settings from files, environment variables and overrides, in their various
+/// formats.
 class GivenSettingsTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final String PLAIN = "# für uns\nlog.dirs=/srv/données\nnum.partitions=3\n";

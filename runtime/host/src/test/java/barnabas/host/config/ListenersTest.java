@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Where a broker listens and what it tells clients, for the compose files that people have. They
-/// run in the image of this project, whose settings are in front.
+/// Tests the bound and advertised addresses for common compose files, on top of the settings of
+/// this project's image.
 class ListenersTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final String CONTROLLER = "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER";

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What is made of files, environment variables and overrides.
+/// Tests the server settings that result from files, environment variables and overrides.
 class ServerSettingsTest {
 
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();

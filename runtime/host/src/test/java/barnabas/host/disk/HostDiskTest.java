@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the real disk promises beyond its contract: where things run, whom it keeps out, and that a
-/// loop goes on while the disk does not.
+/// Tests the real disk beyond its contract: which threads run its work, its locking, and that a
+/// stalled disk does not block a loop.
 class HostDiskTest {
 
   @TempDir Path folder;

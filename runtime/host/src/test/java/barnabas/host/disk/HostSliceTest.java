@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Pieces of files that no process has written to or read lately, on their way to a socket.
+/// Tests sending file ranges to a socket when no process has written or read them recently.
 class HostSliceTest {
 
   @TempDir Path folder;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The log before a pipe that is not read for a while.
+/// Tests logging to a pipe that is not read for a while.
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LogQueueTest {
   private static final long PATIENCE_MS = 20_000;

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
-/// Lines of the log: which are written, and how they look.
+/// Tests which log lines are written, and their format.
 class LogTest {
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
   private final Loggers loggers =

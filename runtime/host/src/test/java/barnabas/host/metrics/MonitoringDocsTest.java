@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// What the dashboard and docs/reference/metrics.md name is what a broker tells, and the page names all of
-/// it.
+/// Tests that the dashboard and docs/reference/metrics.md name only metrics that a broker exports,
+/// and that the page lists all of them.
 class MonitoringDocsTest {
   private static final Path DOCS = docs(Path.of("").toAbsolutePath());
   private static final Pattern NAME =

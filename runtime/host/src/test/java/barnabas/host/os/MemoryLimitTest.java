@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Where Linux keeps limits of memory, in trees of files as it makes them.
+/// Tests reading Linux memory limits from cgroup file trees.
 class MemoryLimitTest {
   private static final String UNIFIED =
       "31 23 0:27 %s /sys/fs/cgroup rw,nosuid - cgroup2 none rw\n";

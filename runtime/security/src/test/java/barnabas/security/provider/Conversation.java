@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A loop on the test's own thread, which carries the tokens of logins between their two ends.
+/// A loop on the test's thread that passes SASL tokens between client and server.
 public final class Conversation implements Loop, ServerMechanism.Context {
   public static final long NOW_MS = 1_800_000_000_000L;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// PEM files as they are after some years: with several certificates of one name.
+/// Tests PEM files that have accumulated several certificates with the same name.
 @Timeout(60)
 class ChainTest {
   private static final Identity ISSUER = BRANCH.identity();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/// An end of a connection that notes what it hears.
+/// One end of a connection, which records what it receives.
 final class Peer implements ConnectionHandler {
   final CompletableFuture<Connection> opened = new CompletableFuture<>();
   final CompletableFuture<String> closed = new CompletableFuture<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The verdict passes what is right, and names each way of being wrong.
+/// Tests that the transaction check accepts correct histories and names each kind of violation.
 class TransactionHistoryTest {
   private static final TopicPartition IN = new TopicPartition("in", 0);
   private static final TopicPartition OUT = new TopicPartition("out", 0);

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Proves that the comparison of replicas tells right from wrong. A record is written as its
-/// offset, its key and its value; three offsets are committed.
+/// Tests that the replica comparison accepts equal replicas and rejects differing ones. A record is
+/// written as its offset, key and value; three offsets are committed.
 class ReplicaContentTest {
   private static final String LEADER = "0ax 1a 2bx";
 

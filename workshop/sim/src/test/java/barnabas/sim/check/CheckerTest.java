@@ -11,8 +11,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Proves a checker by histories made by hand: it accepts the good ones, and refuses each bad one
-/// for the promise that it is there for.
+/// Base class for testing a checker with scripted histories. The checker must accept the good ones,
+/// and reject each bad one with its own property.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class CheckerTest {
   private final Function<Topics, Checker> checker;

@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Requests and answers of the group and the partition of a [Scene], each at a time of its own.
-/// Owned by its scene.
+/// Builds timed requests and responses for the group and the partition of a [Scene]. Owned by its
+/// scene.
 final class GroupTalk {
   static final int NOBODY = -1;
 

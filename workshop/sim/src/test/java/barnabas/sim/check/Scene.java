@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a history made by hand is told with, in few words: one partition of a topic that keeps its
-/// records, one group, one clock. Owned by its test.
+/// A compact builder for scripted histories, with one partition of a topic that keeps its records,
+/// one group and one clock. Owned by its test.
 final class Scene {
   static final String TOPIC = "t";
   static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

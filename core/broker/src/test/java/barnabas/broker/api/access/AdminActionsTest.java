@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Proves that the audit log is told what was changed, and no secret.
+/// Tests that the audit log records each change, but no secrets.
 class AdminActionsTest {
   private final List<String> told = new ArrayList<>();
   private final AdminActions actions =

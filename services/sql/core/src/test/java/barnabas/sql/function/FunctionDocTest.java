@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/// The reference in docs/reference/sql-functions.md is what the definitions say. Run with
-/// `-Dfunctions.write=true` to write it anew. What stands above it is written by hand.
+/// Tests that the reference in docs/reference/sql-functions.md matches the function definitions.
+/// Run with `-Dfunctions.write=true` to regenerate it. The text above the reference is maintained
+/// manually.
 class FunctionDocTest {
   private static final String REFERENCE = "## Reference\n";
 

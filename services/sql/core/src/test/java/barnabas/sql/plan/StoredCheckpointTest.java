@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Proves that today's stages go on from the state that released code has stored. The files are
+/// Tests that the current stages resume from state that released code has stored. The files are
 /// never changed: see docs/format/sql.md.
 class StoredCheckpointTest {
   private static final int FURTHER_STEPS = 30;

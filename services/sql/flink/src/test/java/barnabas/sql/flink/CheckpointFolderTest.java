@@ -16,7 +16,7 @@ import org.apache.flink.core.fs.FileSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Proves which checkpoint a job goes on from, and what is deleted before.
+/// Tests which checkpoint a job resumes from, and what is deleted first.
 class CheckpointFolderTest {
   @TempDir Path directory;
 

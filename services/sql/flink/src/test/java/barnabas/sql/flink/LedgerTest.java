@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Proves that a writer gives each result to its topic once, wherever it is interrupted.
+/// Tests that a writer delivers each result to its topic exactly once, wherever it is interrupted.
 class LedgerTest {
   /// As released code has stored it; never to be changed. The row `a` and a problem are written.
   /// The rows `b` and `c`, a problem and a dead letter wait, in two batches.

@@ -14,7 +14,7 @@ import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.runtime.jobgraph.JobVertex;
 import org.junit.jupiter.api.Test;
 
-/// Pins all by which Flink finds a state in a released checkpoint.
+/// Pins the identifiers by which Flink finds state in the checkpoints of released versions.
 class StatesTest {
   @Test
   void operatorsKeepTheirIdsAndKeyGroups() {

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
-/// A client that sends single messages, and shows each answer as its letter and what matters of it.
+/// A PostgreSQL client that sends single messages, and shows each response as its type letter and
+/// relevant fields.
 final class Frontend implements AutoCloseable {
   private static final int TIMEOUT_MS = 20_000;
 

@@ -24,8 +24,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// What stands behind the protocol in its tests: a stream and a table, and queries that all give
-/// the rows 1, 2, a problem, and 3. One with EMIT then stays silent.
+/// A fake SQL service for the protocol tests, with a stream and a table. Every query returns the
+/// rows 1 and 2, a problem, and 3. A query with EMIT then stays open without further rows.
 final class ScriptedSql implements Sql, Caller {
   private static final List<Field> COLUMNS = List.of(new Field("N", Simple.INTEGER));
 

@@ -26,7 +26,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// What stands behind the API in a test: one query whose results the test gives, and one user.
+/// A fake SQL service for the REST tests, with one user and one query whose results the test
+/// supplies.
 final class ScriptedSql implements Sql, Cursor, Gate, Caller {
   final List<InetSocketAddress> peers = new CopyOnWriteArrayList<>();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Queries of a topic that nobody has declared.
+/// Tests queries on a topic without a declared schema.
 class GuessedColumnsTest {
   private final SqlFixture sql = new SqlFixture(Barnabas.builder().topic("t").start());
 

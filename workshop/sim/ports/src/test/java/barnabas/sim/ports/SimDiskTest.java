@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Proves what the simulated disk keeps and what it loses, over many seeds where chance decides.
+/// Tests what the simulated disk keeps and loses, over many seeds where the outcome is random.
 final class SimDiskTest {
   private static final int SEEDS = 200;
 

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves what only the simulated network can do: cuts, kills and power cuts seen from the other
-/// end. What both networks promise is proven by the contract that `host` runs on both.
+/// Tests the features that only the simulated network has: cuts, kills and power cuts as the peer
+/// sees them. The contract tests in `host` cover the behaviour of both networks.
 final class SimNetworkTest {
   private static final Network.Address ADDRESS = new Network.Address("server", 9092);
 

@@ -14,8 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Proves that a world repeats itself from its seed, and that its loops keep what the ports
-/// promise.
+/// Tests that a world is reproducible from its seed, and that its loops keep the ports' contracts.
 final class SimWorldTest {
 
   @Test
