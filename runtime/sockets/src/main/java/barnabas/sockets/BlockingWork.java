@@ -6,18 +6,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Work that may block and that a loop's thread does itself between two turns, because that saves
-/// the two wake-ups of handing it to another thread. Owned by the loop, but for what the watch
+/// Runs short blocking tasks on a loop's own thread between two turns, which saves the two wake-ups
+/// of a handoff to another thread. Owned by the loop, except for the fields that the watchdog
 /// reads.
 ///
-/// A watch looks every [#PATIENCE_NANOS]. If it finds the same stretch of work twice, another
-/// thread goes on with the loop, and the thread that is held up stands by after its work. So a disk
-/// that hangs holds a loop up for twice that time at most.
+/// A watchdog thread checks every [#PATIENCE_NANOS]. If it sees the same task twice, another thread
+/// takes over the loop, and the blocked thread becomes a standby when its task ends. So a hanging
+/// disk stalls a loop for at most twice that time.
 final class BlockingWork {
 
   static final long PATIENCE_NANOS = 2_000_000;
 
-  /// After so many looks without any work the watch sleeps until there is some.
+  /// After this many checks without any work, the watchdog sleeps until there is some.
   private static final int IDLE_LOOKS = 50;
 
   private final String loopName;
@@ -26,17 +26,17 @@ final class BlockingWork {
   private final ArrayDeque<Runnable> due = new ArrayDeque<>();
   private @Nullable Thread watch;
 
-  /// Stretches that have begun. Written by the loop.
+  /// The number of tasks started. Written by the loop.
   private volatile long begun;
 
-  /// The number of the stretch under way; 0 if there is none or if another thread has the loop.
+  /// The number of the running task; 0 if there is none, or if another thread has the loop.
   private final AtomicLong underWay = new AtomicLong();
 
   private volatile boolean watchSleeps;
   private volatile boolean stopped;
 
-  /// @param heldUp has another thread go on with the loop; called on the watch's thread
-  /// @param bugs hears of what the work throws, on the thread that does it
+  /// @param heldUp makes another thread take over the loop; called on the watchdog's thread
+  /// @param bugs gets the exceptions of tasks, on the thread that runs them
   BlockingWork(String loopName, Runnable heldUp, Consumer<Throwable> bugs) {
     this.loopName = loopName;
     this.heldUp = heldUp;
@@ -51,8 +51,8 @@ final class BlockingWork {
     return !due.isEmpty();
   }
 
-  /// Does what is due. Work behind one that is held up stays due for the loop's next thread: it may
-  /// be for another disk.
+  /// Runs the queued tasks. Those after a blocked one are left to the loop's next thread, since
+  /// they may be for another disk.
   ///
   /// @return whether the calling thread still has the loop
   boolean run() {

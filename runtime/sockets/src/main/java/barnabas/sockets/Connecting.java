@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A connection that is being made, to whichever address of a host accepts first. Owned by its
-/// loop.
+/// An outgoing connection attempt, which uses the first address of a host that accepts. Owned by
+/// its loop.
 ///
-/// The next address is tried when one has failed or is slow (RFC 8305). If all fail, the first
-/// reason is told.
+/// The next address is tried when one fails or is slow (RFC 8305). If all fail, the first error is
+/// reported.
 final class Connecting {
   /// Linux would try for two minutes, while a node that dials a silent host adds socket to socket.
   static final long TIMEOUT_MS = 10_000;
@@ -111,9 +111,9 @@ final class Connecting {
     connected.accept(new NewSocket(loop, channel, remote, () -> {}));
   }
 
-  /// A socket that dials a free port of its own machine may be given just that port, and then
-  /// connects to itself (RFC 9293, simultaneous open). Unless it ends with a reset, nobody can
-  /// listen there for a minute.
+  /// A socket that connects to an unused local port may be assigned that very port, and then
+  /// connects to itself (RFC 9293, simultaneous open). Unless it is closed with a reset, the port
+  /// is blocked for a minute.
   static void refuseItself(SocketChannel channel) throws IOException {
     if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
       channel.setOption(StandardSocketOptions.SO_LINGER, 0);

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/// How many connections there are, and whether there may be one more. Shared by all loops and
-/// guarded by itself: it is asked once for each connection that comes or goes.
+/// Counts connections and enforces the [ConnectionLimits]. Thread-safe and shared by all loops,
+/// which call it once when a connection opens and once when it closes.
 final class ConnectionCount {
   private final Map<InetAddress, Integer> perAddress = new HashMap<>();
   private final Map<String, Integer> perListener = new HashMap<>();
@@ -16,12 +16,12 @@ final class ConnectionCount {
     this.limits = limits;
   }
 
-  /// Takes other limits from now on. Connections that are beyond them stay.
+  /// Changes the limits. Existing connections above them are kept.
   synchronized void limit(ConnectionLimits others) {
     limits = others;
   }
 
-  /// Counts a connection in. False if that would be too many.
+  /// Counts a new connection. False if it would exceed a limit.
   synchronized boolean enter(String listener, InetAddress address) {
     int ofAddress = perAddress.getOrDefault(address, 0);
     if (ofAddress >= limits.from(address)

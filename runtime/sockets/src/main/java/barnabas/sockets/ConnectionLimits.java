@@ -3,13 +3,13 @@ package barnabas.sockets;
 import java.net.InetAddress;
 import java.util.Map;
 
-/// How many connections there may be.
+/// The limits on the number of connections.
 ///
 /// @param perAddressMax from one address
-/// @param overrides what may come from some addresses, in place of `perAddressMax`
-/// @param totalMax in all
-/// @param reserve how many more there may be of other nodes, once clients have taken the rest
-/// @param perListenerMax by the names of the listeners that have a limit of their own
+/// @param overrides replace `perAddressMax` for some addresses
+/// @param totalMax in total
+/// @param reserve additional connections for other nodes, once clients have reached the limits
+/// @param perListenerMax by listener name, for listeners with their own limit
 public record ConnectionLimits(
     int perAddressMax,
     Map<InetAddress, Integer> overrides,
@@ -17,7 +17,7 @@ public record ConnectionLimits(
     int reserve,
     Map<String, Integer> perListenerMax) {
 
-  /// Defaults of a broker that may face strangers.
+  /// The defaults, suitable for a broker with untrusted clients.
   public static final int PER_ADDRESS_MAX = 1_000;
 
   public static final int TOTAL_MAX = 20_000;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A TCP connection. Owned by its loop.
 ///
-/// Bytes are read straight into the handler's buffer. What is sent in a turn gathers in the queue
-/// and leaves at the turn's end. Both pass its [Transport].
+/// Bytes are read directly into the handler's buffer. Data sent during a turn is queued and written
+/// at the turn's end. Both directions go through its [Transport].
 final class HostConnection implements Connection, Waiting.Ready, Runnable {
 
-  /// How much one connection may bring into a turn before others have theirs.
+  /// The bytes that one connection may read per turn, for fairness.
   private static final int READ_BYTES_PER_TURN = 1 << 20;
 
   private static final long REST_MS_MIN = 4;
@@ -59,7 +59,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     this.queue = new SendQueue(loop, transport, this::coldRangeRead);
   }
 
-  /// Takes the connected socket under the loop's watch.
+  /// Registers the connected socket with the loop.
   void begin() {
     try {
       key = loop.register(channel, SelectionKey.OP_READ, this);
@@ -203,7 +203,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       ByteBuffer target = handler.readBuffer();
       int room = target.remaining();
       if (room == 0) {
-        throw new IllegalStateException(handler + " gave a buffer without room");
+        throw new IllegalStateException(handler + " provided a buffer without free space");
       }
       int count = transport.read(target);
       if (count < 0) {
@@ -216,15 +216,15 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
       budget -= count;
       handler.received(count);
       if (count < room) {
-        // All that was there; the selector tells of more.
+        // Nothing more is available; the selector reports when there is.
         return;
       }
     }
   }
 
-  /// Sends on, since the socket is said to take more. When the system is short of memory for
-  /// sockets it says so and takes nothing, of thousands of sockets again and again; each of them is
-  /// let rest then, longer each time.
+  /// Continues sending when the socket is reported writable. When the system is short of socket
+  /// memory, thousands of sockets are repeatedly reported writable but accept nothing. Each of them
+  /// then backs off exponentially.
   private void sendMore() {
     long before = queue.bytes();
     flush();

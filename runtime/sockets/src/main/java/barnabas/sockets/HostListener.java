@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A listening socket, owned by the first of the loops that share its connections out.
+/// A listening socket, owned by the first of the loops among which it distributes connections.
 ///
-/// When the system refuses to give another connection (too many open files), it stops accepting for
-/// a while and leaves those that wait in the backlog.
+/// If an accept fails (too many open files), it pauses for a while and leaves new connections in
+/// the backlog.
 final class HostListener implements Network.Listener, Waiting.Ready {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostNetwork.class);
@@ -175,8 +175,8 @@ final class HostListener implements Network.Listener, Waiting.Ready {
     if (!warnedOfLimit) {
       warnedOfLimit = true;
       LOG.warn(
-          "{}: too many connections, no room for a client from {}; see max.connections"
-              + " and max.connections.per.ip",
+          "{}: too many connections, rejecting a client from {}; see max.connections and"
+              + " max.connections.per.ip",
           address,
           from.getHostAddress());
       owner().after(WARNING_INTERVAL_MS, () -> warnedOfLimit = false);
@@ -191,7 +191,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
     SelectionKey paused = key;
     if (!warnedOfFailure) {
       warnedOfFailure = true;
-      LOG.warn("{}: cannot accept, trying again and again: {}", address, cause.getMessage());
+      LOG.warn("{}: cannot accept connections, retrying: {}", address, cause.getMessage());
       owner().after(WARNING_INTERVAL_MS, () -> warnedOfFailure = false);
     }
     paused.interestOps(0);

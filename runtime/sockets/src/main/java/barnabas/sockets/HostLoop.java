@@ -13,14 +13,16 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A loop on a platform thread: a mailbox, timers and, if it is no blocking one, sockets.
+/// An event loop on a platform thread, with a mailbox, timers and, unless it is a blocking loop,
+/// sockets.
 ///
-/// A turn is: wait, ready sockets, messages, due timers, what was left for the turn's end. Messages
-/// to other loops leave at the turn's end too, before what goes to sockets. The loop sleeps only
-/// when nothing is left to do, and nothing but a message, a timer or a socket wakes it.
+/// One iteration, called a turn, waits and then handles ready sockets, messages, due timers and
+/// end-of-turn tasks. Messages to other loops are also sent at the turn's end, before socket
+/// writes. The loop sleeps only when it has nothing to do, and only a message, a timer or a socket
+/// wakes it.
 ///
-/// Short work that may block, such as a journal's write, can be done between two turns on the
-/// loop's own thread, see [#betweenTurns].
+/// Short blocking work, such as a journal write, can run between two turns on the loop's own
+/// thread: see [#betweenTurns].
 public final class HostLoop implements Loop {
 
   private static final long DELAY_MS_MAX = 365L * 24 * 3600 * 1000;
@@ -46,17 +48,17 @@ public final class HostLoop implements Loop {
 
   private boolean running = true;
 
-  /// Who runs the loop; nobody while its thread does blocking work between two turns.
+  /// The thread that runs the loop; null while it does blocking work between two turns.
   private volatile @Nullable Thread thread;
 
-  /// What to do about an exception that escaped: a bug met after something was changed. The loop
-  /// runs nothing more.
+  /// Handles an uncaught exception, which is a bug that may have left state inconsistent. The loop
+  /// runs nothing after it.
   public interface Failure {
     /// Called once, on the loop's thread.
     void escaped(Loop loop, Throwable cause);
   }
 
-  /// The thread of a loop, by which a message's sender is known.
+  /// A loop's thread, which identifies the sending loop of a message.
   private static final class LoopThread extends Thread {
     private final HostLoop loop;
     private @Nullable ByteBuffer scratch;
@@ -75,10 +77,10 @@ public final class HostLoop implements Loop {
     }
   }
 
-  /// How far the time of a test's loop is ahead of the system's, so that a test may let time pass.
+  /// The offset of a test loop's time from the system's, so that a test can advance time.
   public interface Clock {
-    /// Nanoseconds, never fewer than before. Called on any thread; a loop that waits looks again
-    /// when a message wakes it.
+    /// The offset in nanoseconds, which never decreases. Called on any thread; a waiting loop
+    /// rereads it when a message wakes it.
     long aheadNanos();
   }
 
@@ -95,13 +97,12 @@ public final class HostLoop implements Loop {
     this.failure = failure;
   }
 
-  /// A loop with a selector, started. It must never block.
+  /// Starts a loop with a selector. It must never block.
   public static HostLoop selecting(String name, Meter meter, Failure failure) {
     return started(new HostLoop(name, false, meter, null, failure));
   }
 
-  /// The same for a test: with a time of its own, as slow as it likes, and not keeping the process
-  /// alive.
+  /// The same for a test: with its own clock, no slow-turn warnings, and a daemon thread.
   public static HostLoop selecting(String name, Meter meter, Clock clock, Failure failure) {
     return started(new HostLoop(name, false, meter, clock, failure));
   }
@@ -172,7 +173,7 @@ public final class HostLoop implements Loop {
   public Timer after(long delayMs, Runnable task) {
     requireCurrent();
     if (delayMs < 0) {
-      throw new IllegalArgumentException("a delay of " + delayMs + " ms");
+      throw new IllegalArgumentException("negative delay of " + delayMs + " ms");
     }
     return timers.add(nanos() + Math.min(delayMs, DELAY_MS_MAX) * NANOS_PER_MS, task);
   }
@@ -220,15 +221,15 @@ public final class HostLoop implements Loop {
     return selector.register(channel, operations, handler);
   }
 
-  /// Does work that may block on this loop's thread as soon as the turn is over. It doesn't run as
-  /// a part of the loop: what it has to say it posts. If it is held up, another thread goes on with
-  /// the loop. Only on this loop, which must not be a blocking one.
+  /// Runs blocking work on this loop's thread right after the current turn. It does not run as part
+  /// of the loop, so it must post its results. If it blocks for long, another thread takes over the
+  /// loop. Only on this loop, which must not be a blocking one.
   public void betweenTurns(Runnable work) {
     requireCurrent();
     blockingWork.add(work);
   }
 
-  /// Direct memory for the moment, within one call; null on a thread that runs no loop.
+  /// A direct buffer for use within one call; null on a thread that runs no loop.
   public static @Nullable ByteBuffer scratch() {
     if (!(Thread.currentThread() instanceof LoopThread own)) {
       return null;
@@ -286,7 +287,7 @@ public final class HostLoop implements Loop {
   private void bugMet(Throwable bug) {
     post(
         () -> {
-          throw new IllegalStateException("blocking work threw", bug);
+          throw new IllegalStateException("a blocking task threw an exception", bug);
         });
   }
 

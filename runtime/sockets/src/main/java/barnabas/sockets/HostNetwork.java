@@ -17,20 +17,21 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// TCP. Shared by all loops; has no state of its own but the count of connections.
+/// The [Network] over real TCP sockets. Shared by all loops; its only state is the connection
+/// count.
 public final class HostNetwork implements Network {
 
   /// The send buffer that the system chooses.
   public static final int SYSTEM_BUFFER = -1;
 
-  /// Where the system chooses, it lets megabytes of a fetch lie between the page cache and the
-  /// client, and that costs twice the CPU: measured per GB sent in pieces of 1 MiB, 0.34 s; with
-  /// 100 KiB 0.17, with 256 to 400 KiB 0.15 to 0.16, with 1 MiB as the system.
+  /// With the system's default size, megabytes of a fetch sit between the page cache and the
+  /// client, which doubles the CPU cost. Measured per GB sent in pieces of 1 MiB: 0.34 s with the
+  /// default or 1 MiB, 0.17 s with 100 KiB, and 0.15 to 0.16 s with 256 to 400 KiB.
   public static final int SEND_BUFFER_BYTES = 256 << 10;
 
-  /// Where `socket.send.buffer.bytes` does not say: [#SEND_BUFFER_BYTES], and less for each of many
-  /// connections. What all sockets of a machine may hold is bounded (`tcp_mem`; a tenth of the
-  /// memory or less), and at that bound all of them suffer: 5,000 clients that did not read held
+  /// Used if `socket.send.buffer.bytes` is not set: [#SEND_BUFFER_BYTES], or less when there are
+  /// many connections. The total socket memory of a machine is limited (`tcp_mem`; a tenth of the
+  /// memory or less), and all sockets suffer at that limit: 5,000 clients that did not read held
   /// 1.9 GB of 24.
   public static final int SHARED_BUFFERS = 0;
 
@@ -53,7 +54,7 @@ public final class HostNetwork implements Network {
     this.meter = meter;
   }
 
-  /// Takes other limits from now on. Connections that are beyond them stay. Callable anywhere.
+  /// Changes the limits. Existing connections above them are kept. Callable on any thread.
   public void limit(ConnectionLimits limits) {
     count.limit(limits);
   }
@@ -83,11 +84,10 @@ public final class HostNetwork implements Network {
     listener.start(() -> owner.post(() -> outcome.done(listener)));
   }
 
-  /// Says that an address can be listened at now, which a start wants to know before it touches
-  /// anything. Listens at no time: a client that waits for the server would be let in and thrown
-  /// out.
+  /// Checks that an address can be bound, which a starting node needs to know before it changes
+  /// anything. It never listens, since a waiting client would be accepted and then dropped.
   ///
-  /// @throws IOException in words for the user if not
+  /// @throws IOException with a message for the user if it cannot
   public static void checkFree(Address address) throws IOException {
     try (var channel = SocketChannel.open()) {
       channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
@@ -188,8 +188,8 @@ public final class HostNetwork implements Network {
         literal != null ? literal : InetAddress.getByName(address.host()), address.port());
   }
 
-  /// The address that a text says in numbers, or null for a name, which has to be looked up. What
-  /// does this in the JDK, `InetAddress.ofLiteral`, came after the Java 21 that clients may have.
+  /// Parses an IP address literal; null for a host name. The JDK's `InetAddress.ofLiteral` is newer
+  /// than the Java 21 that clients may run on.
   public static @Nullable InetAddress literal(String host) {
     try {
       if (host.indexOf(':') >= 0) {

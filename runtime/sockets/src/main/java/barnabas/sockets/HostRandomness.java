@@ -7,10 +7,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
-/// The system's own random numbers, taken in blocks. Shared by all loops and guarded by itself.
+/// The system's secure random numbers, read in blocks. Thread-safe and shared by all loops.
 ///
-/// `/dev/urandom` is as good as SecureRandom, which reads it too, and spares the start some
-/// milliseconds of looking for providers.
+/// `/dev/urandom` is as good as SecureRandom, which reads it too, and saves a few milliseconds of
+/// provider lookup at startup.
 public final class HostRandomness implements Randomness {
 
   private static final int BLOCK_BYTES = 1024;

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Threads for what costs CPU. Shared by all loops; the threads go when there is nothing to do.
+/// The thread pool for CPU-intensive tasks. Shared by all loops; idle threads exit.
 public final class HostWork implements Work {
 
   private static final int THREAD_IDLE_SECONDS = 10;
@@ -43,7 +43,7 @@ public final class HostWork implements Work {
         });
   }
 
-  /// Takes no more tasks; those that wait are dropped.
+  /// Rejects further tasks and drops the queued ones.
   public void close() {
     threads.shutdown();
     threads.getQueue().clear();

@@ -3,18 +3,20 @@ package barnabas.sockets;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The messages of one loop: many threads add, the loop's thread takes all that has come.
+/// The lock-free message queue of one loop: many threads add, and the loop's thread takes all
+/// messages at once.
 ///
-/// One word holds everything: the newest letter, which points to the one before it, or a mark that
-/// the loop sleeps. So a sender learns from the very exchange that adds its letter whether it has
-/// to wake the loop, and of many senders only the first wakes it.
+/// The state is one atomic reference: either the newest message, which links to the previous one,
+/// or a mark that the loop is asleep. So the compare-and-set that adds a message also shows whether
+/// the sender must wake the loop, and only the first of many senders does.
 final class Mailbox {
 
   private static final Letter SLEEPING = new Letter(() -> {}, null);
 
   private final AtomicReference<@Nullable Letter> newest = new AtomicReference<>();
 
-  /// A message in the mailbox, linked to the one that came after it once it was taken.
+  /// A message in the mailbox. It links to the previous message, or to the next one after
+  /// [#takeAll].
   static final class Letter {
     final Runnable message;
     @Nullable Letter next;

@@ -9,8 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/// A connected socket that no handler has yet. Owned by its loop. Whoever gets one has to open or
-/// close it, after a handshake if need be.
+/// A connected socket that has no handler yet. Owned by its loop. Its receiver must open or close
+/// it, after a handshake if needed.
 public final class NewSocket {
   private final HostLoop loop;
   private final SocketChannel channel;
@@ -61,7 +61,7 @@ public final class NewSocket {
     }
   }
 
-  /// Makes a connection of it, whose handler hears `opened`.
+  /// Turns it into a connection, whose handler gets `opened`.
   public void open(Transport transport, ConnectionHandler handler) {
     assert !closed && connection == null;
     var opened = new HostConnection(loop, channel, transport, remote, handler, whenGone);

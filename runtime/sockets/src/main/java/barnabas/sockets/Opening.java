@@ -2,7 +2,7 @@ package barnabas.sockets;
 
 import barnabas.world.Network;
 
-/// The way from an accepted socket to a connection.
+/// Turns an accepted socket into a connection, after a TLS handshake if needed.
 public interface Opening {
 
   /// Called on the socket's loop.

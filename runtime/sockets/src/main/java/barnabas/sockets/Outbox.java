@@ -3,10 +3,10 @@ package barnabas.sockets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a loop has for others in this turn. Owned by its loop.
+/// The messages that a loop has posted to other loops in the current turn. Owned by its loop.
 ///
-/// It leaves together, with one exchange for each other loop, so that the other is woken once and
-/// finds all of it.
+/// They are delivered together, with one compare-and-set per target loop, so that each target is
+/// woken only once.
 final class Outbox {
 
   private final List<Parcel> parcels = new ArrayList<>();

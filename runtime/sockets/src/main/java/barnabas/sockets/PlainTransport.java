@@ -7,7 +7,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes as they are. It holds none of them.
+/// The unencrypted [Transport]. It buffers nothing.
 record PlainTransport(SocketChannel channel) implements Transport {
 
   @Override

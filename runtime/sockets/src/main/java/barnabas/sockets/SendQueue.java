@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
 
 /// The payloads that a connection has yet to send. Owned by its loop.
 ///
-/// Small pieces, of memory and of files, are gathered in a buffer of the loop's, so that a response
-/// is one system call; large memory is written from where it is; large file slices leave by
-/// `sendfile`. A slice that is probably not in the page cache is read in by its directory's threads
-/// first, piece by piece, and the queue waits for that. Slices of files in the heap are copied like
-/// memory, and so are all slices if the transport encrypts.
+/// Small buffers and file slices are gathered into the loop's scratch buffer, so that a response
+/// takes one system call. Large buffers are written in place, and large file slices with
+/// `sendfile`. A slice that is probably not in the page cache is first read in, piece by piece, by
+/// its directory's threads, and the queue waits for that. Slices of in-memory files are copied like
+/// buffers, as are all slices if the transport encrypts.
 final class SendQueue {
 
-  /// Direct memory from here on is not copied.
+  /// Direct buffers of at least this size are not copied.
   private static final int LARGE_MEMORY_BYTES = 16 << 10;
 
-  /// File slices from here on leave by `sendfile`. Below, reading them beside what goes before and
-  /// after saves more calls than it copies: measured with 50 bytes on either side, 10 against 20 us
-  /// of CPU at 16 KiB, 15 against 21 at 64 KiB, equal at some 200 KiB.
+  /// File slices of at least this size use `sendfile`. For smaller ones, gathering saves more in
+  /// system calls than the copy costs. Measured with 50 bytes on either side: 10 against 20 us of
+  /// CPU at 16 KiB, 15 against 21 at 64 KiB, equal at about 200 KiB.
   private static final int SENDFILE_BYTES = 64 << 10;
 
   private static final int READ_IN_BYTES = 512 << 10;
 
-  /// How much one connection may send in a turn before others have theirs.
+  /// The bytes that one connection may send per turn, for fairness.
   private static final int SEND_BYTES_PER_TURN = 4 << 20;
 
   private static final int PARTS_MAX = 16;
@@ -46,9 +46,9 @@ final class SendQueue {
   private int sentOfFirst;
   private State state = State.EMPTY;
 
-  /// What a flush came to.
+  /// The result of a flush.
   enum State {
-    /// All has left.
+    /// Everything was sent.
     EMPTY,
     /// The rest waits until the socket takes more.
     SOCKET_FULL,
@@ -56,9 +56,9 @@ final class SendQueue {
     READING
   }
 
-  /// Who is told, on the loop, how reading in came out.
+  /// Receives, on the loop, the result of reading a slice into the page cache.
   interface Reading {
-    /// The queue can be flushed again, or its next bytes are not to be had.
+    /// The queue can be flushed again, unless the read has failed.
     void ended(@Nullable IOException failure);
   }
 
@@ -179,7 +179,7 @@ final class SendQueue {
     return count;
   }
 
-  /// Whether a slice can't be gathered with what is before and behind it.
+  /// Whether a slice must be sent by itself instead of being gathered.
   private boolean leavesAlone(FileSlice slice, int skip, ByteBuffer scratch) {
     int size = slice.size() - skip;
     int fitting = Math.min(size, scratch.remaining());

@@ -10,7 +10,7 @@ import java.nio.channels.WritableByteChannel;
 /// process. Slices of other files are read like memory.
 public interface SendableFile extends DiskFile {
 
-  /// Whether these bytes are probably in the page cache, so that sending them blocks nobody.
+  /// Whether these bytes are probably in the page cache, so that sending them does not block.
   boolean isWarm(long position, int size);
 
   /// Sends what the socket takes of these bytes, and gives their number.

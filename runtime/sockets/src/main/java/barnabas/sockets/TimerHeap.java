@@ -4,11 +4,11 @@ import barnabas.world.Loop;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The timers of one loop, ordered by deadline and, where that is the same, by their creation.
-/// Owned by the loop.
+/// The timers of one loop, ordered by deadline and then by creation. Owned by the loop.
 ///
-/// A binary heap in which every timer knows its place, so that a cancelled one goes at once: most
-/// timers of a broker (parked fetches, session time-outs) are cancelled long before their time.
+/// A binary heap in which every timer knows its index, so that a cancelled one is removed
+/// immediately. Most of a broker's timers (delayed fetches, session timeouts) are cancelled long
+/// before they are due.
 final class TimerHeap {
 
   private @Nullable Entry[] entries = new @Nullable Entry[64];

@@ -6,17 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
-/// How a connection's bytes pass its socket: as they are, or encrypted. Owned by the connection's
-/// loop. Nothing blocks.
+/// Reads and writes a connection's bytes on its socket, in plaintext or encrypted. Owned by the
+/// connection's loop. No method blocks.
 public interface Transport {
 
-  /// Reads what has arrived. Leaves room in `target` only if the selector or [#hasUnread] will tell
-  /// of what else there is.
+  /// Reads available data. It leaves `target` unfilled only if the selector or [#hasUnread] will
+  /// report any remaining data.
   ///
   /// @return the number of bytes, or -1 at the end of the stream
   int read(ByteBuffer target) throws IOException;
 
-  /// Whether [#read] has something that has left the socket, so that no selector tells of it.
+  /// Whether [#read] has buffered data, which the selector cannot report.
   boolean hasUnread();
 
   /// Takes bytes from the first `count` parts, and gives their number.

@@ -4,11 +4,11 @@ import barnabas.world.Meter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Times the turns of one loop. Owned by the loop.
+/// Measures the turns (iterations) of one loop. Owned by the loop.
 ///
-/// A turn that took long is counted and, if it is news, logged with the name of what took longest
-/// in it; not in the loop's first seconds, when classes are loaded. A blocking loop's turns are
-/// timed, but never too slow.
+/// A slow turn is counted, and logged with the name of its slowest task. The log is rate-limited,
+/// and silent in the loop's first seconds, when classes are loaded. A blocking loop's turns are
+/// measured but never count as slow.
 final class TurnWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostLoop.class);
@@ -44,7 +44,7 @@ final class TurnWatch {
     return began;
   }
 
-  /// Says that `what` has just run.
+  /// Records that `what` has just run.
   void lap(Object what) {
     long now = System.nanoTime();
     if (now - lastLap > longestNanos) {
@@ -73,15 +73,15 @@ final class TurnWatch {
     longest = this;
   }
 
-  /// On an overloaded machine most turns are slow, and a line for each would bury those that tell
-  /// of elections and fencings.
+  /// On an overloaded machine most turns are slow, and a line for each would bury those about
+  /// elections and fencing.
   ///
   /// @param sinceNanos since the last line; negative in the loop's first seconds
   static boolean isNews(long turnNanos, long loggedTurnNanos, long sinceNanos) {
     return sinceNanos > LOG_INTERVAL_NANOS || (sinceNanos > 0 && turnNanos > 2 * loggedTurnNanos);
   }
 
-  /// What has run, in words that say something: a lambda has no name but its class's.
+  /// A readable name for a task; a lambda is named after its class.
   static String words(Object what) {
     String type = what.getClass().getName();
     int lambda = type.indexOf("$$Lambda");

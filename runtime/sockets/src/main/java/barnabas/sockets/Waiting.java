@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// How a loop waits for something to do. Owned by the loop, but for [#wake].
+/// The strategy with which an idle loop waits for events. Owned by the loop, except for [#wake].
 sealed interface Waiting {
 
   /// Waits until [#wake] or until the time has passed. May return early.
@@ -29,12 +29,12 @@ sealed interface Waiting {
   /// Gives up what the wait holds.
   void close();
 
-  /// Waits on a selector, for sockets as well.
+  /// Waits on a selector, for socket events too.
   ///
-  /// It is woken by a byte in a pipe: the selector's own wake-up holds a lock while it writes,
-  /// which the woken thread then runs into (four more system calls for each wake-up, 20 us of CPU).
-  /// That one still serves if the pipe is gone: an interrupt closes it under the thread that
-  /// writes.
+  /// It is woken by a byte in a pipe, because the selector's own wake-up holds a lock while it
+  /// writes, on which the woken thread then blocks (four more system calls and 20 us of CPU per
+  /// wake-up). The selector's wake-up is the fallback if the pipe is closed, which happens when a
+  /// writing thread is interrupted.
   final class OnSelector implements Waiting {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final int WAKES_READ_AT_ONCE = 64;
@@ -55,7 +55,7 @@ sealed interface Waiting {
         woken.configureBlocking(false);
         woken.register(selector, SelectionKey.OP_READ);
       } catch (IOException e) {
-        throw new UncheckedIOException("no selector to be had", e);
+        throw new UncheckedIOException("cannot open a selector", e);
       }
     }
 
@@ -159,7 +159,7 @@ sealed interface Waiting {
     public void close() {}
   }
 
-  /// Who is told that a socket is ready.
+  /// Handles a ready socket.
   interface Ready {
     /// Called on the loop.
     void ready(SelectionKey key) throws IOException;

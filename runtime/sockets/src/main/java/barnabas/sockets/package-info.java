@@ -1,4 +1,4 @@
-/// Loops on threads of their own, with timers, messages and TCP: what a broker and a client alike
-/// need of the real world.
+/// Event loops on real threads, with timers, messages and TCP: the implementation of `world` that
+/// brokers and clients share. Start with [HostLoop] and [HostNetwork].
 @org.jspecify.annotations.NullMarked
 package barnabas.sockets;
