@@ -161,7 +161,7 @@ class UsageTest {
         "users add a --iterations 1|4096 to 16384",
         "topics list -X sasl.password=x|others can see arguments",
         "secure client Barnabas-Node|could act as a node",
-        "secure client ../ca|is no name");
+        "secure client ../ca|is not a valid name");
   }
 
   @ParameterizedTest

@@ -66,7 +66,7 @@ class SecuritySettingsTest {
           metrics.listener=0.0.0.0:9404 | an https:// prefix
           metrics.listener=https://1 listener.name.metrics.ssl.client.auth=requested ssl.truststore.certificates= | need ssl.truststore.location
           sasl.enabled.mechanisms= | sasl.enabled.mechanisms is not set
-          sasl.enabled.mechanisms=SCRAM | there are SCRAM-SHA-256
+          sasl.enabled.mechanisms=SCRAM | use SCRAM-SHA-256
           ssl.keystore.key= ssl.keystore.certificate.chain= | the listener SASL_SSL: ssl.keystore.location
           listener.name.sasl_ssl.ssl.client.auth=true | Invalid value true
           authorizer.class.name=com.example.Rules | no plug-ins

@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How a client, or a node that dials another, secures its connections.
+/// The TLS and SASL configuration of a client, or of a node that connects to another node.
 ///
-/// @param tls null if the protocol has none
+/// @param tls null if the protocol has no TLS
 /// @param login null if the protocol has no SASL
 public record ClientSecurity(
     SecurityProtocol protocol, @Nullable TlsContext tls, @Nullable ClientMechanism login) {
@@ -25,14 +25,14 @@ public record ClientSecurity(
 
   public ClientSecurity {
     if (protocol.hasTls() != (tls != null) || protocol.hasSasl() != (login != null)) {
-      throw new IllegalStateException("these are not the parts of " + protocol);
+      throw new IllegalStateException("the TLS context and SASL mechanism do not match " + protocol);
     }
   }
 
   /// Reads Kafka's client properties, and the files and variables that they refer to. Keys that are
   /// not about security are ignored.
   ///
-  /// @throws IllegalArgumentException with what is wrong, for the user
+  /// @throws IllegalArgumentException with a message for the user
   public static ClientSecurity of(Map<String, String> properties) {
     SecurityKeys keys = resolved(properties);
     SecurityProtocol protocol = protocol(keys.text(PROTOCOL, "PLAINTEXT"));
@@ -40,12 +40,12 @@ public record ClientSecurity(
         protocol, protocol.hasTls() ? tls(keys) : null, protocol.hasSasl() ? login(keys) : null);
   }
 
-  /// What it connects through.
+  /// The network to connect through, with TLS if configured.
   public Network network(HostNetwork tcp) {
     return tls == null ? tcp : new TlsNetwork(tcp, tls, Meter.NONE);
   }
 
-  /// The certificate that a node shows to listeners like its own; null if they ask for none.
+  /// The certificate that a node presents to listeners like its own; null if they request none.
   public @Nullable Certificate certificate() {
     return tls != null && ServerSecurity.asksForCertificates(tls) ? tls.certificate() : null;
   }

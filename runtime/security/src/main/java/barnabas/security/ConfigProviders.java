@@ -19,12 +19,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Puts into settings what they refer to, as Kafka's three config providers do (KIP-421, KIP-632,
+/// Resolves references in settings, like Kafka's three config providers (KIP-421, KIP-632,
 /// KIP-887): `${file:PATH:KEY}`, `${directory:PATH:FILE}` and `${env:VARIABLE}`. `config.providers`
-/// may give them further names.
+/// may give them other names.
 ///
-/// Only for settings that a process is started with. Dynamic configs are resolved only if those
-/// settings have `config.providers`.
+/// Applies to the settings that a process starts with. Dynamic configs are resolved only if those
+/// settings include `config.providers`.
 public final class ConfigProviders {
   /// What each reference begins with.
   public static final String MARK = "${";
@@ -43,10 +43,10 @@ public final class ConfigProviders {
     this.environment = environment;
   }
 
-  /// The value of a setting with its references replaced. What is put in is not searched again.
+  /// The value of a setting with its references replaced. Substituted text is not resolved again.
   ///
-  /// @throws IllegalArgumentException if a reference leads nowhere; left in place, its text would
-  ///   become the password
+  /// @throws IllegalArgumentException if a reference cannot be resolved; left in place, its text
+  ///     would become the password
   public String resolve(String key, String value) {
     return REFERENCE.matcher(value).replaceAll(each -> Matcher.quoteReplacement(find(key, each)));
   }
@@ -65,7 +65,7 @@ public final class ConfigProviders {
         case PACKAGE + "FileConfigProvider" -> property(text(provider, Path.of(path)), name);
         case PACKAGE + "DirectoryConfigProvider" -> text(provider, Path.of(path, name)).strip();
         case PACKAGE + "EnvVarConfigProvider" -> variable(provider, name);
-        default -> throw new IOException(className(provider) + " is none of Kafka's own providers");
+        default -> throw new IOException(className(provider) + " is not one of Kafka's built-in providers");
       };
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(

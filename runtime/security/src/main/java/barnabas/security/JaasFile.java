@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 
-/// The file that the system property `java.security.auth.login.config` names. The JDK parses it.
+/// Reads the JAAS file named by the system property `java.security.auth.login.config`, using the
+/// JDK's parser.
 final class JaasFile {
   static final String PROPERTY = "java.security.auth.login.config";
 

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes `sasl.jaas.config` (KIP-85): `Module required name="value" …;`, with the
+/// Parses and writes `sasl.jaas.config` (KIP-85): `Module required name="value" …;`, with the
 /// quotes, escapes and comments of JAAS files.
 ///
-/// No message repeats a part of the line: behind a misplaced quote, any word may be a password.
+/// Error messages never quote the input: after a misplaced quote, any word may be a password.
 public final class JaasLine {
   private static final Set<String> FLAGS =
       Set.of("required", "requisite", "sufficient", "optional");
@@ -61,7 +61,7 @@ public final class JaasLine {
     }
     String className = tokens.sval;
     if (!isText(next()) || !FLAGS.contains(tokens.sval.toLowerCase(Locale.ROOT))) {
-      throw malformed("lacks the word required behind the login module");
+      throw malformed("lacks the word required after the login module");
     }
     Map<String, String> options = new HashMap<>();
     for (int number = 1; next() != ';'; number++) {
@@ -75,7 +75,7 @@ public final class JaasLine {
       options.put(name, tokens.sval);
     }
     if (next() != StreamTokenizer.TT_EOF) {
-      throw malformed("goes on behind the semicolon");
+      throw malformed("has text after the semicolon");
     }
     return new LoginModule(className, options);
   }

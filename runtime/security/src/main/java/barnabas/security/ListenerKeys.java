@@ -14,11 +14,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a node's settings say of the listeners of one name: its own, and those of other
-/// nodes. `listener.name.NAME.MECHANISM.KEY` counts before `listener.name.NAME.KEY`, and that
-/// before `KEY` (KIP-103, KIP-226).
+/// Reads a node's security settings for the listeners of one name: its own, and those of other
+/// nodes. `listener.name.NAME.MECHANISM.KEY` overrides `listener.name.NAME.KEY`, which overrides
+/// `KEY` (KIP-103, KIP-226).
 ///
-/// What is wrong is thrown as [IllegalArgumentException], with a message for the user.
+/// Invalid settings cause an [IllegalArgumentException] with a message for the user.
 public final class ListenerKeys {
   public static final String MECHANISMS = "sasl.enabled.mechanisms";
 
@@ -35,7 +35,7 @@ public final class ListenerKeys {
     this.protocol = protocol;
     this.ofNode = new SecurityKeys("", settings);
     SecurityKeys all = SecurityKeys.ofListener(name, settings);
-    // KIP-684: those who log in need no certificate just because others do.
+    // KIP-684: SASL clients need no certificate just because other listeners require one.
     this.keys = protocol.hasSasl() ? all.withoutInherited(CLIENT_AUTH) : all;
   }
 
@@ -53,8 +53,8 @@ public final class ListenerKeys {
     return new ServerSecurity(sessions, tls, hasTrustStore(), live);
   }
 
-  /// The same with dynamic configs in front. They may refer to files and variables only if the
-  /// static settings have `config.providers`.
+  /// These settings overridden by dynamic configs, which may refer to files and variables only if
+  /// the static settings have `config.providers`.
   ListenerKeys with(Map<String, String> dynamic) {
     Map<String, String> settings = new HashMap<>(ofNode.values());
     var providers = new ConfigProviders(ofNode.values(), System.getenv());
@@ -100,9 +100,9 @@ public final class ListenerKeys {
     return MechanismSettings.namingDefault(MECHANISMS, keys.has(MECHANISMS), this::enabledOffers);
   }
 
-  /// For dialling other nodes.
+  /// For connecting to other nodes.
   ///
-  /// @param mechanismKey of the setting that says how to log in
+  /// @param mechanismKey the key of the setting that names the SASL mechanism
   /// @param own null if this node has no such listener
   public ClientSecurity client(String mechanismKey, @Nullable ServerSecurity own) {
     TlsContext tls = null;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The TLS and SASL of a listener, as far as dynamic configs change them (KIP-226). Read on any
-/// thread, and changed on one at a time. Open connections keep what they began with.
+/// Applies dynamic configs to the TLS and SASL of a listener (KIP-226). Read on any thread, and
+/// changed on one at a time. Open connections are not affected.
 ///
 /// Checks and changes block. They throw [IllegalArgumentException] with a message for the user.
 public final class LiveListener {
@@ -31,16 +31,16 @@ public final class LiveListener {
   private volatile List<Offer> offers;
   private volatile @Nullable ClientMechanism login;
 
-  /// The parts change independently, so a fault in one does not hold back the other.
+  /// The two parts are reconfigured independently, so an error in one does not block the other.
   public enum Part {
     TLS,
     SASL
   }
 
-  /// The use that nodes make of a listener.
+  /// How nodes use a listener.
   ///
-  /// @param mechanismKey of the setting that says how the node logs in at other nodes' listeners of
-  ///   this name; null if it does not
+  /// @param mechanismKey the key of the setting that names this node's SASL mechanism at other
+  ///     nodes' listeners of this name; null if it does not connect to them
   /// @param forQuorum whether a starting node connects there before it has the dynamic configs
   public record Use(@Nullable String mechanismKey, boolean forQuorum) {}
 
@@ -103,7 +103,7 @@ public final class LiveListener {
     }
   }
 
-  /// Brings one part of the node's stored dynamic configs into force, or changes nothing.
+  /// Applies one part of the node's stored dynamic configs, completely or not at all.
   ///
   /// @return whether anything has changed
   public boolean apply(Part part, Map<String, String> dynamic, Use use) {

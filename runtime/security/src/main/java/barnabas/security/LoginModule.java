@@ -3,9 +3,10 @@ package barnabas.security;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One entry of a JAAS configuration. Its class is a word here, and is never loaded.
+/// One entry of a JAAS configuration. Its class name only identifies the mechanism; the class is
+/// never loaded.
 ///
-/// @param options with passwords among them
+/// @param options may contain passwords
 record LoginModule(String className, Map<String, String> options) {
   LoginModule {
     options = Map.copyOf(options);
@@ -14,7 +15,7 @@ record LoginModule(String className, Map<String, String> options) {
   /// Null for a class that is none of Kafka's usual ones.
   @Nullable Kind kind() {
     for (Kind kind : Kind.values()) {
-      // Applications move kafka-clients into packages of their own.
+      // Applications may shade kafka-clients into their own packages.
       if (("." + className).endsWith("." + kind.className)) {
         return kind;
       }
@@ -27,7 +28,7 @@ record LoginModule(String className, Map<String, String> options) {
     return className;
   }
 
-  /// The modules of Kafka's documentation.
+  /// The login modules that Kafka documents.
   enum Kind {
     PLAIN("org.apache.kafka.common.security.plain.PlainLoginModule"),
     SCRAM("org.apache.kafka.common.security.scram.ScramLoginModule"),
@@ -49,7 +50,8 @@ record LoginModule(String className, Map<String, String> options) {
         case "GSSAPI" -> GSSAPI;
         default ->
             throw new IllegalArgumentException(
-                "%s has %s; there are SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER and GSSAPI"
+                "%s has the unsupported mechanism %s; use SCRAM-SHA-256, SCRAM-SHA-512,"
+                    + " PLAIN, OAUTHBEARER or GSSAPI"
                     .formatted(key, mechanism));
       };
     }

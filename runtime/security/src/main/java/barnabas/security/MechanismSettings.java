@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Makes either end of one SASL mechanism from keys and the options of its login module.
+/// Creates the client or server side of one SASL mechanism from settings and the options of its
+/// login module.
 final class MechanismSettings {
   /// Kafka's default wherever a mechanism is named.
   static final String USUAL = "GSSAPI";
@@ -41,8 +42,8 @@ final class MechanismSettings {
     this.options = options(sections);
   }
 
-  /// Makes something of mechanisms. Whoever has named none would not understand a complaint about
-  /// Kerberos.
+  /// Runs `make`, and adds the default mechanism to its error. A user who has set no mechanism
+  /// would not understand an error about Kerberos.
   static <T> T namingDefault(String key, boolean isGiven, Supplier<T> make) {
     try {
       return make.get();
@@ -85,8 +86,8 @@ final class MechanismSettings {
     };
   }
 
-  /// Kafka ignores a broker's line that names no mechanism. Here it counts last, which is where
-  /// Kafka would not start.
+  /// Kafka ignores a broker's JAAS line that has no mechanism prefix. Here it is the last fallback,
+  /// in a case where Kafka would not start.
   private Map<String, String> options(List<String> sections) {
     if (keys.isOwn(JAAS)) {
       return optionsOf(List.of(line(keys.prefix() + JAAS)), true);
@@ -115,7 +116,7 @@ final class MechanismSettings {
     return Map.of();
   }
 
-  /// librdkafka's keys `sasl.username` and `sasl.password` do too.
+  /// librdkafka's keys `sasl.username` and `sasl.password` are accepted too.
   private String credential(String option) {
     String value = options.getOrDefault(option, keys.text("sasl." + option, ""));
     if (value.isEmpty()) {

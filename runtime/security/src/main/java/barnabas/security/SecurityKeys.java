@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// Settings as they hold for one client, listener or mechanism of a listener.
+/// The effective settings of one client, listener, or mechanism of a listener.
 ///
-/// @param prefix what a key begins with to hold here only; empty for a client
-/// @param values all settings, and those with that prefix once more without it
+/// @param prefix the prefix of keys that apply only here; empty for a client
+/// @param values all settings, with the prefixed ones repeated without the prefix
 record SecurityKeys(String prefix, Map<String, String> values) {
   SecurityKeys {
     values = Map.copyOf(values);
@@ -23,7 +23,7 @@ record SecurityKeys(String prefix, Map<String, String> values) {
     return prefix.isEmpty() ? this : narrowedTo(mechanism);
   }
 
-  /// The same, but that a key counts only with the prefix.
+  /// The same settings, except that this key counts only with the prefix.
   SecurityKeys withoutInherited(String key) {
     Map<String, String> rest = new HashMap<>(values);
     if (!isOwn(key)) {
@@ -50,14 +50,14 @@ record SecurityKeys(String prefix, Map<String, String> values) {
     return has(key) ? Long.parseLong(text(key, "")) : fallback;
   }
 
-  /// Refuses a plug-in. Without it, others would get in than its user expects.
+  /// Rejects a plug-in class. Ignoring it would admit other clients than the user expects.
   void requireKafkasClass(String key) {
     if (has(key) && !text(key, "").contains("org.apache.kafka.common.security.")) {
       throw new IllegalArgumentException(
           key
               + " is "
               + text(key, "")
-              + ", but no plug-ins are loaded; only Kafka's own classes are understood");
+              + ", but no plug-ins are supported; only Kafka's own classes are understood");
     }
   }
 

@@ -9,10 +9,10 @@ import barnabas.world.Network;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// How a listener is secured.
+/// The TLS and SASL configuration of a listener.
 ///
-/// @param tls null if its protocol has none
-/// @param hasTrustStore else it trusts the public authorities, which give certificates to anybody
+/// @param tls null if its protocol has no TLS
+/// @param hasTrustStore if false, it trusts the public CAs, which issue certificates to anyone
 public record ServerSecurity(
     ListenerSecurity sessions, @Nullable TlsContext tls, boolean hasTrustStore, LiveListener live) {
   /// What it listens through, null without TLS.
@@ -20,13 +20,13 @@ public record ServerSecurity(
     return tls == null ? null : new TlsNetwork(tcp, tls, meter);
   }
 
-  /// Whether only those get in who were given a way to.
+  /// Whether only clients with credentials from the operator can connect.
   public boolean authenticates() {
     return sessions.protocol().hasSasl()
         || (hasTrustStore && tls != null && tls.requiresClientCertificate());
   }
 
-  /// Whether it accepts client certificates that anybody can get.
+  /// Whether it accepts client certificates from public CAs.
   public boolean takesPublicCertificates() {
     return !hasTrustStore && tls != null && asksForCertificates(tls);
   }
@@ -35,7 +35,7 @@ public record ServerSecurity(
     return tls.requiresClientCertificate() || tls.serverParameters().getWantClientAuth();
   }
 
-  /// For people.
+  /// A summary for the log.
   @Override
   public String toString() {
     var words = new StringJoiner("; ");

@@ -1,6 +1,6 @@
-/// Turns Kafka's keys of security into what secures connections: [barnabas.security.ListenerKeys]
-/// for a node, [barnabas.security.ClientSecurity] for a client.
+/// Creates TLS contexts and SASL mechanisms from Kafka's security settings. Start with
+/// [barnabas.security.ListenerKeys] for a node, or [barnabas.security.ClientSecurity] for a client.
 ///
-/// Doing so reads files, but starts no thread and reaches no other host.
+/// This reads files, but starts no thread and contacts no other host.
 @org.jspecify.annotations.NullMarked
 package barnabas.security;

@@ -38,7 +38,7 @@ class ConfigProvidersTest {
           ${file:@/none:store}, no such file
           ${file:@/secrets:none}, lacks that key
           ${vault:@/../secrets:store}, allowed.paths
-          ${cloud:a}, com.example.Cloud is none of Kafka's
+          ${cloud:a}, com.example.Cloud is not one of Kafka's
           ${bare:a}, config.providers.bare.class is not set
           """)
   void oneThatLeadsNowhereIsRefused(String value, String words) {

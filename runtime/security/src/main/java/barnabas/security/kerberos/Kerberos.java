@@ -16,8 +16,9 @@ import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.auth.kerberos.KeyTab;
 import javax.security.sasl.SaslException;
 
-/// Makes the ends of GSSAPI from Kafka's settings, without starting a thread or asking the KDC.
-/// Wrong settings are refused with an [IllegalArgumentException] in words.
+/// Creates the client and server sides of GSSAPI from Kafka's settings, without starting a thread
+/// or contacting the KDC. Invalid settings cause an [IllegalArgumentException] with a message for
+/// the user.
 public final class Kerberos {
   public static final String NAME = "GSSAPI";
 
@@ -48,7 +49,7 @@ public final class Kerberos {
     Options options = new Options(jaas);
     String service = options.text("serviceName", settings.text(SERVICE));
     if (service.isEmpty()) {
-      throw new IllegalArgumentException(SERVICE + " must be set for GSSAPI; it is mostly kafka");
+      throw new IllegalArgumentException(SERVICE + " must be set for GSSAPI; it is usually kafka");
     }
     if (!options.isOn("useTicketCache")) {
       if (!options.isOn("useKeyTab")) {
@@ -75,7 +76,7 @@ public final class Kerberos {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
   }
 
-  /// The JDK's words for a failure. Those of GSS-API include the Kerberos error.
+  /// The JDK's message for a failure. GSS-API's messages include the Kerberos error.
   static String reason(Throwable failure) {
     List<Throwable> causes = causes(failure);
     Throwable telling =
@@ -100,8 +101,7 @@ public final class Kerberos {
     }
   }
 
-  /// The JDK takes a missing or damaged keytab for an empty one, and reads it again when it
-  /// changes.
+  /// The JDK treats a missing or corrupt keytab as empty, and rereads it when it changes.
   private static KeyTab keytab(Options jaas, KerberosPrincipal principal) {
     String path = jaas.text("keyTab").replaceFirst("(?i)^file:", "");
     if (!path.isEmpty() && !new File(path).canRead()) {

@@ -26,7 +26,7 @@ import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 
-/// The client's end of GSSAPI, with a keytab or a ticket cache. The server must prove itself too.
+/// The client side of GSSAPI, with a keytab or a ticket cache. It requires mutual authentication.
 final class KerberosClient implements ClientMechanism {
   private final ProviderThread thread = new ProviderThread("Kerberos logins");
   private final String service;
@@ -93,7 +93,7 @@ final class KerberosClient implements ClientMechanism {
         || "Cannot get a KDC reply".equals(cause.getMessage());
   }
 
-  /// Owned by the connection's loop, and by the thread during a step.
+  /// One GSSAPI login. Owned by the connection's loop, and by the provider thread during a step.
   private final class Exchange implements ClientExchange {
     private final Context context;
     private @Nullable Subject subject;
@@ -122,7 +122,7 @@ final class KerberosClient implements ClientMechanism {
       try {
         return Kerberos.as(known, () -> step(challenge));
       } catch (SaslException e) {
-        throw failure("no login at " + service + "/" + context.host(), e);
+        throw failure("authentication failed at " + service + "/" + context.host(), e);
       }
     }
 

@@ -11,7 +11,7 @@ record KerberosName(List<String> components, String realm) {
   private static final Pattern NAME =
       Pattern.compile("(" + PART + "(?:/" + PART + ")?)@(" + PART + ")");
 
-  /// Null for a name of any other form. One with escapes could pass for somebody else's.
+  /// Null for a name of any other form. One with escapes could be mistaken for another user's.
   static @Nullable KerberosName parse(String text) {
     Matcher name = NAME.matcher(text);
     return name.matches()

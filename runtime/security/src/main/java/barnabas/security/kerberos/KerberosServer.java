@@ -14,10 +14,10 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// The server's end of GSSAPI. It opens tickets with the keys of its keytab, and never asks the
-/// KDC.
+/// The server side of GSSAPI. It decrypts tickets with the keys of its keytab, and never contacts
+/// the KDC.
 final class KerberosServer implements ServerMechanism {
-  /// KRB_AP_ERR_REPEAT, which the JDK tells in words only.
+  /// KRB_AP_ERR_REPEAT, which the JDK reports only in its message.
   private static final String REPLAY = "Request is a replay (34)";
 
   private final Subject subject;
@@ -48,7 +48,7 @@ final class KerberosServer implements ServerMechanism {
     question.setAuthorizedID(question.getAuthenticationID());
   }
 
-  /// Owned by the connection's loop, and by a worker during a check.
+  /// One GSSAPI login. Owned by the connection's loop, and by a worker during a check.
   private final class Exchange implements ServerExchange {
     private final Context context;
     private @Nullable SaslServer sasl;
@@ -87,7 +87,7 @@ final class KerberosServer implements ServerMechanism {
       sasl.dispose();
       String user = names.user(principal);
       return user == null
-          ? new Refused(principal, LocalNames.KEY + " gives it no name without / and @")
+          ? new Refused(principal, LocalNames.KEY + " does not map it to a name without / and @")
           : new Accepted(Principal.user(user), answer, Accepted.NEVER);
     }
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `DEFAULT` gives the first component of a principal of the default realm.
 /// `RULE:[n:format](filter)s/pattern/replacement/g/L` applies to principals with n components whose
-/// formatted name matches the filter. All behind the brackets is optional.
+/// formatted name matches the filter. Everything after the brackets is optional.
 public final class LocalNames {
   static final String KEY = "sasl.kerberos.principal.to.local.rules";
 
@@ -31,7 +31,7 @@ public final class LocalNames {
     this.rules = rules;
   }
 
-  /// @throws IllegalArgumentException with what is wrong, in words
+  /// @throws IllegalArgumentException if a rule is malformed
   public static LocalNames parse(String text, String defaultRealm) {
     Rule usual = name -> name.realm().equals(defaultRealm) ? name.part(1) : null;
     List<Rule> rules = new ArrayList<>();

@@ -1,4 +1,4 @@
-/// SASL/GSSAPI (RFC 4752) by the JDK's Kerberos. [barnabas.security.kerberos.Kerberos] makes both
-/// ends.
+/// SASL/GSSAPI (RFC 4752), using the JDK's Kerberos. Start with
+/// [barnabas.security.kerberos.Kerberos], which creates the client and server sides.
 @org.jspecify.annotations.NullMarked
 package barnabas.security.kerberos;

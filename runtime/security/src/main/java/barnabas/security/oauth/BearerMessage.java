@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The client's only message (RFC 7628, section 3.1).
+/// The client's only OAUTHBEARER message (RFC 7628, section 3.1).
 ///
-/// @param authorizationId whom it asks to act as; mostly empty
+/// @param authorizationId the identity that it asks to act as; usually empty
 record BearerMessage(String authorizationId, Secret token) {
   static final String SEPARATOR = "\1";
 
@@ -24,7 +24,7 @@ record BearerMessage(String authorizationId, Secret token) {
   private static final Pattern AUTH = Pattern.compile("auth=(?i:Bearer) ++(" + TOKEN + ")");
   private static final Pattern OTHER_PAIR = Pattern.compile("(?!auth=)[A-Za-z]++=[ -~\t\r\n]*+");
 
-  /// Null if the bytes are no such message. Extensions (KIP-342) are passed over.
+  /// Null if the message is malformed. Extensions (KIP-342) are ignored.
   static @Nullable BearerMessage parse(byte[] bytes) {
     String text = new String(bytes, UTF_8);
     if (!text.endsWith(SEPARATOR + SEPARATOR)) {
@@ -73,7 +73,7 @@ record BearerMessage(String authorizationId, Secret token) {
   /// A text as a token, if a message can carry it.
   static Secret token(String text, Endpoint source) throws IOException {
     if (!text.matches(TOKEN)) {
-      throw new IOException(source + " gives no access token");
+      throw new IOException(source + " did not return a valid access token");
     }
     return Secret.of(text);
   }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a token must say, once its signature holds.
+/// Validates the claims of a token whose signature has been verified.
 ///
 /// @param issuer empty for any
-/// @param audiences of which it must name one; empty for any
+/// @param audiences the token must name one of these; empty for any
 /// @param userClaim the claim that names the principal
-/// @param skewMs by which the provider's clock may differ from this node's
+/// @param skewMs the allowed difference between the provider's clock and this node's
 record ClaimRules(String issuer, List<String> audiences, String userClaim, long skewMs) {
   private static final String EXPECTED = "sasl.oauthbearer.expected.";
   private static final String UNVERIFIED = "sasl.oauthbearer.allow.unverified.";
@@ -28,7 +28,7 @@ record ClaimRules(String issuer, List<String> audiences, String userClaim, long 
         settings.number("sasl.oauthbearer.clock.skew.seconds", 30) * 1_000L);
   }
 
-  /// Whose token it is; empty if it doesn't say.
+  /// The token's user; empty if it has none.
   String user(JWTClaimsSet claims) {
     return claims.getClaim(userClaim) instanceof String user ? user : "";
   }
@@ -47,7 +47,7 @@ record ClaimRules(String issuer, List<String> audiences, String userClaim, long 
     return untimely(claims, Instant.ofEpochMilli(nowMs));
   }
 
-  /// When a login with a faultless token ends. That is always after now.
+  /// When a session with a valid token expires; always in the future.
   long expiresAtMs(JWTClaimsSet claims, long nowMs) {
     long endMs = claims.getExpirationTime().toInstant().toEpochMilli();
     return endMs > nowMs ? endMs : endMs + skewMs;
@@ -74,7 +74,8 @@ record ClaimRules(String issuer, List<String> audiences, String userClaim, long 
   private static void requireExpectation(Options settings, String what) {
     if (settings.list(EXPECTED + what).isEmpty() && !settings.isOn(UNVERIFIED + what)) {
       throw new IllegalArgumentException(
-          "%s must be set, or tokens that are meant for others would be accepted; %s=true does without"
+          "%s must be set, or tokens that are meant for others would be accepted; %s=true"
+              + " disables this check"
               .formatted(EXPECTED + what, UNVERIFIED + what));
     }
   }

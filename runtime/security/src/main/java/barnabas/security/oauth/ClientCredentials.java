@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 
-/// Asks the provider for a token with a client's id and secret (RFC 6749, section 4.4).
+/// Requests a token with the client credentials grant (RFC 6749, section 4.4).
 final class ClientCredentials implements ProviderThread.Task<Renewed.Grant<Secret>> {
   private static final String ID = "sasl.oauthbearer.client.credentials.client.id";
   private static final String SECRET = "sasl.oauthbearer.client.credentials.client.secret";
@@ -63,10 +63,10 @@ final class ClientCredentials implements ProviderThread.Task<Renewed.Grant<Secre
         token, seconds.matches("\\d{1,12}") ? Long.parseLong(seconds) * 1_000 : 0);
   }
 
-  /// Only the error's code is told: its description may quote the request.
+  /// Only the error code is reported, since the description may quote the request.
   private IOException failure(int status, String code) {
     String reason =
-        "%s gives client '%s' no token: status %d%s"
+        "%s did not issue a token for client '%s': status %d%s"
             .formatted(endpoint, id, status, code.matches("[a-z_]{1,40}") ? ", " + code : "");
     boolean passing =
         status >= HttpURLConnection.HTTP_INTERNAL_ERROR

@@ -20,8 +20,9 @@ import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
-/// Where keys or tokens come from: an `https:`, `http:` or `file:` URL in the settings. Redirects
-/// are not followed, so nothing goes to a place that the operator has not named. Its calls block.
+/// A configured `https:`, `http:` or `file:` URL from which keys or tokens are read. Redirects are
+/// not followed, so no request goes to an address that the operator has not configured. Its calls
+/// block.
 final class Endpoint {
   private static final int BYTES_MAX = 1 << 20;
 
@@ -146,7 +147,7 @@ final class Endpoint {
     try {
       return new URI(text);
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException(key + " is no URL: " + e.getReason());
+      throw new IllegalArgumentException(key + " is not a valid URL: " + e.getReason());
     }
   }
 

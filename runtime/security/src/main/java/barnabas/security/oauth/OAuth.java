@@ -10,15 +10,16 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Map;
 
-/// Makes the ends of OAUTHBEARER from Kafka's settings, without starting a thread or asking the
-/// provider. Wrong settings are refused with an [IllegalArgumentException] in words.
+/// Creates the client and server sides of OAUTHBEARER from Kafka's settings, without starting a
+/// thread or contacting the provider. Invalid settings cause an [IllegalArgumentException] with a
+/// message for the user.
 public final class OAuth {
   public static final String NAME = "OAUTHBEARER";
 
   private static final String KEYS_URL = "sasl.oauthbearer.jwks.endpoint.url";
   private static final String TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
 
-  /// Strangers can have the keys read again, but no more often than this.
+  /// The minimum interval between reloads of the keys, which unauthenticated clients can trigger.
   private static final int READ_PAUSE_MS = 1_000;
 
   private OAuth() {}

@@ -8,7 +8,7 @@ import barnabas.security.provider.Renewed;
 import barnabas.world.Outcome;
 import java.util.function.Consumer;
 
-/// The client's end of OAUTHBEARER.
+/// The client side of OAUTHBEARER.
 final class OAuthClient implements ClientMechanism {
   private final Renewed<Secret> tokens;
   private final String extensions;

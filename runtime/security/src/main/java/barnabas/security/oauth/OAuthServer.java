@@ -15,12 +15,12 @@ import java.text.ParseException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The server's end of OAUTHBEARER.
+/// The server side of OAUTHBEARER.
 ///
-/// RFC 7628 has a server send its error as a challenge, and fail only after the client's reply.
-/// This one fails at once, with the same text, since Kafka's protocol has a place for it. Otherwise
-/// a client that hangs up would learn the verdict without delay and without a line in the audit
-/// log.
+/// In RFC 7628 the server sends its error as a challenge, and fails only after the client's reply.
+/// This server fails immediately with the same text, since Kafka's protocol has a field for it.
+/// Otherwise a client could disconnect early and learn the result without the failure delay or an
+/// audit log entry.
 record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechanism {
   private static final String INVALID = "{\"status\":\"invalid_token\"}";
 
@@ -34,7 +34,7 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechani
     return (message, then) -> new Login(context, message, then).begin();
   }
 
-  /// Owned by the connection's loop, and by a worker during a check.
+  /// One OAUTHBEARER login. Owned by the connection's loop, and by a worker during a check.
   private final class Login {
     private final Context context;
     private final byte[] bytes;
@@ -51,7 +51,8 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechani
       keys.current(context.loop(), check(this::checkedOnce));
     }
 
-    /// Clients give up after a refusal, so none is given for a key that may just be new.
+    /// Clients treat a failure as fatal, so the keys are reloaded first: the token's key may be
+    /// new.
     private void checkedOnce(Step step) {
       if (lacksKey) {
         keys.readAgain(context.loop(), check(then));
@@ -81,9 +82,9 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules) implements ServerMechani
         token = SignedJWT.parse(message.token().reveal());
         claims = token.getJWTClaimsSet();
       } catch (ParseException | RuntimeException _) {
-        // The library's words may quote the token.
+        // The library's message may quote the token.
         return new Refused(
-            "", "the token is no signed JWT, or a claim has the wrong type", INVALID);
+            "", "the token is not a signed JWT, or a claim has the wrong type", INVALID);
       }
       String user = rules.user(claims);
       String forgery = forgery(token, known);

@@ -23,14 +23,14 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The public keys of a provider at one time (RFC 7517). Only these verify a token: keys and URLs
-/// in its header are never used.
+/// A snapshot of a provider's public keys (RFC 7517). Only these are used to verify a token, never
+/// keys or URLs from its header.
 ///
-/// @param unreadable what is wrong with the keys that were passed over, by their ids
+/// @param unreadable the errors of keys that were skipped, by key id
 record SigningKeys(JWKSet set, Map<String, String> unreadable) {
   static final SigningKeys NONE = new SigningKeys(new JWKSet(), Map.of());
 
-  /// No HMAC: whoever knows a public key could use it as the shared secret.
+  /// No HMAC: anyone who knows a public key could use it as the shared secret.
   private static final Pattern ALGORITHM = Pattern.compile("(RS|PS|ES)(256|384|512)");
 
   /// RFC 7518, section 3.3.
@@ -41,7 +41,7 @@ record SigningKeys(JWKSet set, Map<String, String> unreadable) {
     try {
       return parse(text);
     } catch (ParseException | RuntimeException e) {
-      throw new IOException(endpoint + " is no JSON Web Key Set: " + e.getMessage(), e);
+      throw new IOException(endpoint + " is not a JSON Web Key Set: " + e.getMessage(), e);
     }
   }
 

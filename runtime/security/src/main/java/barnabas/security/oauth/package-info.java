@@ -1,4 +1,5 @@
-/// SASL/OAUTHBEARER (RFC 7628) with the signed tokens of an OIDC provider (KIP-768). Tokens and
-/// keys are read and verified by nimbus-jose-jwt. [barnabas.security.oauth.OAuth] makes both ends.
+/// SASL/OAUTHBEARER (RFC 7628) with the signed tokens of an OIDC provider (KIP-768).
+/// nimbus-jose-jwt parses and verifies tokens and keys. Start with [barnabas.security.oauth.OAuth],
+/// which creates the client and server sides.
 @org.jspecify.annotations.NullMarked
 package barnabas.security.oauth;

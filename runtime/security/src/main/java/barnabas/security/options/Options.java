@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Settings or JAAS options by name. A blank value counts as absent. A wrong one is refused with an
-/// [IllegalArgumentException] that names its key.
+/// Typed access to settings or JAAS options. A blank value counts as absent. An invalid one causes
+/// an [IllegalArgumentException] that names its key.
 public final class Options {
   private final Map<String, String> values;
 
@@ -31,7 +31,7 @@ public final class Options {
     return elements(text(key));
   }
 
-  /// What stands between the commas of a text.
+  /// Splits a comma-separated list.
   public static List<String> elements(String list) {
     return Stream.of(list.split(",", -1))
         .map(String::strip)
@@ -65,7 +65,7 @@ public final class Options {
     return Double.parseDouble(value);
   }
 
-  /// All whose keys begin so.
+  /// All entries whose keys have this prefix.
   public SortedMap<String, String> withPrefix(String prefix) {
     SortedMap<String, String> found = new TreeMap<>(values);
     found.keySet().removeIf(key -> !key.startsWith(prefix));

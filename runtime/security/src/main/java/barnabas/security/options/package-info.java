@@ -1,3 +1,3 @@
-/// How the other packages read text from settings and JAAS options.
+/// Parsing of settings and JAAS options for the other security packages. Start with [Options].
 @org.jspecify.annotations.NullMarked
 package barnabas.security.options;

@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A certificate authority. Each certificate takes a process and some tenths of a second, so tests
-/// share theirs. Whatever makes one throws an [java.io.UncheckedIOException] if that process fails.
+/// A certificate authority. Each certificate takes a child process and a few hundred milliseconds,
+/// so tests share theirs. Methods that issue one throw an [java.io.UncheckedIOException] if that
+/// process fails.
 public record Authority(Identity identity) {
 
   private static final int DAYS = 7_300;

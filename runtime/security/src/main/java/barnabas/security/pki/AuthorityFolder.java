@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// An authority that is kept in a folder, with the keys that it has issued. Each of these is one
-/// PEM file with its certificate.
+/// A certificate authority stored in a folder, together with the keys that it has issued. Each key
+/// is one PEM file that includes its certificate.
 public record AuthorityFolder(Path path) {
 
   /// All nodes have one subject, by which they know each other as nodes.
@@ -35,12 +35,12 @@ public record AuthorityFolder(Path path) {
     return path.resolve("ca.key");
   }
 
-  /// @throws IllegalArgumentException if that is no name
+  /// @throws IllegalArgumentException if the name is invalid
   public Path nodeFile(String name) {
     return path.resolve(NODES).resolve(checked(name) + PEM);
   }
 
-  /// @throws IllegalArgumentException if that is no name for a client
+  /// @throws IllegalArgumentException if the name is invalid for a client
   public Path clientFile(String name) {
     if (name.equalsIgnoreCase(NODE_NAME)) {
       throw new IllegalArgumentException("a client named " + name + " could act as a node");
@@ -48,7 +48,7 @@ public record AuthorityFolder(Path path) {
     return path.resolve(CLIENTS).resolve(checked(name) + PEM);
   }
 
-  /// Makes the authority, unless there is one. One that clients may trust is never replaced.
+  /// Creates the authority if there is none. One that clients may already trust is never replaced.
   public void establish() throws IOException {
     if (Files.exists(trustFile())) {
       return;
@@ -82,9 +82,9 @@ public record AuthorityFolder(Path path) {
     return files;
   }
 
-  /// Issues anew what a file says, if this authority has said it.
+  /// Reissues the certificate in a file, if this authority issued it.
   ///
-  /// @param days null for as many as before
+  /// @param days null for the same lifetime as before
   public Identity renew(Path file, @Nullable Integer days) throws IOException {
     return renew(file, days, Identity.read(file).hosts());
   }
@@ -116,7 +116,7 @@ public record AuthorityFolder(Path path) {
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "'" + name + "' is no name: use up to 64 letters, digits and . _ - @");
+          "'" + name + "' is not a valid name: use up to 64 letters, digits and . _ - @");
     }
     return name;
   }

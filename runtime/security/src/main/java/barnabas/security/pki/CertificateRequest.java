@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
-/// What a certificate is to say.
+/// The contents of a certificate to be issued.
 ///
-/// @param hosts the names and addresses that its owner may serve; with none it is a client's only
+/// @param hosts the names and addresses that it is valid for; empty for a client-only certificate
 /// @param keyAlgorithm `EC` or `RSA`
 public record CertificateRequest(
     X500Principal subject, List<String> hosts, Instant from, int days, String keyAlgorithm) {
@@ -26,7 +26,7 @@ public record CertificateRequest(
   private static final Pattern NAME =
       Pattern.compile("(\\*\\.)?\\p{Alnum}[\\p{Alnum}-]*(\\.\\p{Alnum}[\\p{Alnum}-]*)*");
 
-  /// @throws IllegalArgumentException if no certificate can say that
+  /// @throws IllegalArgumentException if a host or the lifetime is invalid
   public CertificateRequest {
     hosts = List.copyOf(hosts);
     for (String host : hosts) {

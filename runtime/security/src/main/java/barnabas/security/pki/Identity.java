@@ -71,7 +71,7 @@ public record Identity(PrivateKey key, X509Certificate certificate) {
     try {
       return pem("CERTIFICATE", certificate.getEncoded());
     } catch (CertificateEncodingException e) {
-      throw new IllegalStateException("a certificate that was read can be written", e);
+      throw new IllegalStateException("cannot encode the certificate", e);
     }
   }
 

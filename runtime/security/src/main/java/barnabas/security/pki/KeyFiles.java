@@ -16,8 +16,8 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// Writes keys, certificates and passwords. A reader finds the old file or the new one, never a
-/// part, and a secret is at no moment readable by others.
+/// Writes files with keys, certificates or passwords atomically. A secret is never readable by
+/// other users, not even briefly.
 public final class KeyFiles {
 
   /// Only the owner can read it, and a group that was given the file which it replaces.
@@ -57,7 +57,7 @@ public final class KeyFiles {
     }
   }
 
-  /// A failure names the folder, since nobody knows the temporary name.
+  /// A failure names the folder, since the temporary name means nothing to the user.
   private static Path temporaryIn(Path folder) throws IOException {
     try {
       return Files.createTempFile(folder, ".", ".tmp");

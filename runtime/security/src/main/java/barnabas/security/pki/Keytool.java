@@ -21,9 +21,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Has the JDK's `keytool` make keys and certificates: the JDK has no API for that, and the usual
-/// library is larger than the broker. Keys pass through a temporary store, whose random password
-/// travels in the environment.
+/// Runs the JDK's `keytool` to create keys and certificates: the JDK has no API for that, and the
+/// usual library is larger than the broker. Keys pass through a temporary store, whose random
+/// password is passed in the environment.
 final class Keytool {
 
   private static final long TIMEOUT_SECONDS = 120;

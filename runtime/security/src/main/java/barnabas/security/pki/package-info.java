@@ -1,4 +1,4 @@
-/// A certificate authority for clusters that have none, and for tests. Start at [Authority].
+/// A certificate authority for clusters that have none, and for tests. Start with [Authority].
 @NullMarked
 package barnabas.security.pki;
 

@@ -3,8 +3,8 @@ package barnabas.security.provider;
 import barnabas.auth.ClientExchange.Failed;
 import java.io.IOException;
 
-/// A provider has said no, and will say so again until somebody changes credentials or settings.
-/// Any other [IOException] is taken for an outage.
+/// Thrown when an identity provider rejects a request, and will keep doing so until credentials or
+/// settings change. Any other [IOException] is treated as an outage.
 public final class DeniedException extends IOException {
   public DeniedException(String reason) {
     super(reason);

@@ -7,9 +7,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// The thread that waits for one identity provider, so that a provider that hangs holds up nothing
-/// but the logins that need it. Tasks run one after the other. The thread ends when it is idle, so
-/// there is nothing to close. Shared by all loops.
+/// The thread for blocking calls to one identity provider, so that a hanging provider delays only
+/// the logins that need it. Tasks run sequentially. The thread ends when idle, so there is nothing
+/// to close. Shared by all loops.
 public final class ProviderThread {
   static final int WAITING_MAX = 256;
 
@@ -30,7 +30,7 @@ public final class ProviderThread {
   /// @param delayMs before the task may begin; 0 or less for none
   public <T> void run(Loop loop, long delayMs, Task<T> task, Outcome<T> outcome) {
     if (!places.tryAcquire()) {
-      outcome.failed(new IOException("too many logins wait for the identity provider"));
+      outcome.failed(new IOException("too many logins are waiting for the identity provider"));
       return;
     }
     var _ =
@@ -46,7 +46,7 @@ public final class ProviderThread {
     } catch (RuntimeException | LinkageError bug) {
       // Its message may quote a token.
       return () ->
-          outcome.failed(new IOException("the login met " + bug.getClass().getName(), bug));
+          outcome.failed(new IOException("the login threw " + bug.getClass().getName(), bug));
     } finally {
       places.release();
     }

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A client's token or ticket, fetched when a login needs it. Shared by all loops; only its own
-/// thread replaces the credential.
+/// Caches a client's token or ticket, and renews it when a login needs that. Shared by all loops;
+/// only its own thread replaces the credential.
 ///
-/// While a credential is valid, no login waits for a provider that is known to be down, and none
-/// fails because of it.
+/// While the credential is valid, no login waits for or fails because of a provider that is known
+/// to be down.
 public final class Renewed<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Renewed.class);
 
-  /// If logins have had no success for so long, the next has a new credential fetched in the
-  /// background: its key may have been withdrawn. A mechanism does not hear of refusals.
+  /// If no login has succeeded for this long, a new credential is fetched in the background, since
+  /// its key may have been revoked. A mechanism is not notified of rejections.
   private static final long DOUBT_MS = 5_000;
 
-  /// For so long a failure answers all logins.
+  /// After a failure, logins fail with the same error for this long.
   private static final long RETRY_PAUSE_MS = 1_000;
 
   private final String name;
@@ -97,13 +97,13 @@ public final class Renewed<T> {
       failure = null;
       unconfirmedSinceMs = null;
       if (last != null) {
-        LOG.info("got a new {} again", name);
+        LOG.info("obtained a new {} after earlier failures", name);
       }
       return grant.credential;
     } catch (IOException e) {
       failure = new Failure(e, clock.millis());
       if (last == null) {
-        LOG.warn("got no new {}: {}", name, e.getMessage());
+        LOG.warn("failed to obtain a new {}: {}", name, e.getMessage());
       }
       throw e;
     }
@@ -124,9 +124,9 @@ public final class Renewed<T> {
     return passedMs >= 0 && passedMs < durationMs;
   }
 
-  /// What a provider gives.
+  /// A credential from a provider, with its lifetime.
   ///
-  /// @param lifetimeMs from now on; 0 for a credential that serves one login
+  /// @param lifetimeMs from now; 0 for a credential that is used for one login
   public record Grant<T>(T credential, long lifetimeMs) {}
 
   private record Held<T>(Grant<T> grant, long sinceMs) {}

@@ -1,3 +1,4 @@
-/// What the mechanisms share that rely on an identity provider: an OAuth server, or a KDC.
+/// Code shared by the mechanisms that rely on an identity provider (an OAuth server or a KDC).
+/// Start with [Renewed].
 @org.jspecify.annotations.NullMarked
 package barnabas.security.provider;

@@ -2,19 +2,19 @@ package barnabas.security.tls;
 
 import java.nio.ByteBuffer;
 
-/// A thread's memory for encrypting and decrypting, used within one call. A connection keeps only a
-/// copy of what is left over, so an idle one has no buffer.
+/// Per-thread buffers for encryption and decryption, used within one call. A connection keeps only
+/// a copy of the leftover bytes, so an idle one has no buffer.
 ///
-/// It is on the heap, because the JDK's AES-GCM copies direct memory in pieces of 512 bytes.
+/// They are on the heap, because the JDK's AES-GCM copies direct memory in pieces of 512 bytes.
 ///
-/// @param incoming records from the socket
-/// @param outgoing records for the socket
-/// @param decrypted one record that its reader has no room for
+/// @param incoming TLS records from the socket
+/// @param outgoing TLS records for the socket
+/// @param decrypted one record that does not fit the reader's buffer
 record Buffers(ByteBuffer incoming, ByteBuffer outgoing, ByteBuffer decrypted) {
   static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  /// What one system call moves: the 128 KiB that a send queue gathers, and the room that an engine
-  /// wants to see before it writes another record.
+  /// The bytes per system call: the 128 KiB that a send queue gathers, plus the free space that an
+  /// engine requires before it writes another record.
   private static final int BATCH_BYTES = (128 << 10) + 2 * TlsRecords.BYTES_MAX;
 
   private static final ThreadLocal<Buffers> OWN =

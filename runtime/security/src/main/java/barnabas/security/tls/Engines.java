@@ -15,8 +15,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/// Makes the JDK's engines for one set of keys and trusted certificates. Immutable. Sessions are
-/// resumed only within it, so that none outlives the trust on which it was made.
+/// Creates `SSLEngine`s for one set of keys and trusted certificates. Immutable. Sessions are
+/// resumed only within one instance, so none outlives the trust store that it was verified with.
 final class Engines {
   private static final int SESSIONS_MAX = 256;
   private static final int SESSION_SECONDS = 3600;

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/// An [SSLContext] that passes each call to the newest of a series, for APIs that take only one.
+/// An [SSLContext] that delegates each call to the latest context, for APIs that accept only one.
 final class FollowingContext extends SSLContext {
 
   FollowingContext(Supplier<SSLContext> newest) {

@@ -10,19 +10,19 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/// A handshake as its loop sees it: waiting for the peer, for a place, and for the threads that
-/// compute. Owned by the socket's loop.
+/// Drives a TLS handshake on the socket's loop: waits for the peer, for a handshake slot, and for
+/// the threads that compute. Owned by that loop.
 ///
-/// Time is counted in ticks that have run. The peer is blamed only for those in which it was waited
-/// for.
+/// Timeouts count timer ticks that have actually run. Only ticks spent waiting for the peer count
+/// against the peer.
 final class Handshake implements Places.Applicant {
   private static final long TICK_MS = 1_000;
   private static final int PEER_TICKS_MAX = 10;
   private static final int PEER_TICKS_IN_A_CROWD_MAX = 3;
   private static final int TICKS_MAX = 30;
 
-  /// A socket that is closed while the peer still writes is reset, and the peer may then never read
-  /// the alert that tells it why. So the socket stays for a moment.
+  /// Closing a socket while the peer still writes resets it, and the peer may then never read the
+  /// alert. So the socket stays open for this long.
   private static final long LINGER_MS = 1_000;
 
   private final NewSocket socket;
@@ -59,7 +59,7 @@ final class Handshake implements Places.Applicant {
     compute(() -> new Negotiation(socket, end.newEngine()).advance());
   }
 
-  /// The peer's time begins anew: until now it was in nobody's way.
+  /// The peer's timeout restarts, since it has not held a slot until now.
   private void askForPlace() {
     peerTicks = 0;
     pool.places().ask(this);
@@ -149,7 +149,7 @@ final class Handshake implements Places.Applicant {
     pool.places().leave(this);
   }
 
-  /// The server's or the client's end. It hears one outcome, on the loop.
+  /// The server or client side of a handshake. It gets exactly one outcome, on the loop.
   interface End {
     /// Called off the loop; may block.
     SSLEngine newEngine();
@@ -159,7 +159,7 @@ final class Handshake implements Places.Applicant {
     /// One end does not accept the other.
     void refused(String reason);
 
-    /// The peer or the time has gone. Another try may succeed.
+    /// The peer disconnected, or the handshake timed out. A retry may succeed.
     void aborted(String reason);
 
     /// The peer hung up without sending a byte.

@@ -5,11 +5,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Where the handshakes of one listener are computed, or those that one network dials. A crowd in
-/// one pool does not hold up another, such as the controller's.
+/// The slots and threads for the handshakes of one listener, or for one network's outgoing
+/// connections. A flood in one pool does not delay another, such as the controller's.
 ///
-/// @param threads at most half as many as there are cores, and none while there is nothing to do.
-///   Their queue has one task at most for each handshake that was given a place
+/// @param threads at most half the number of cores, and none while idle. Their queue has at most
+///     one task for each handshake with a slot
 record HandshakePool(Places places, Executor threads) {
   static final int PLACES = 128;
   private static final long IDLE_SECONDS = 2;

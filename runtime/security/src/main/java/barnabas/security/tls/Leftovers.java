@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/// Bounds the heap that half-read and half-sent records take. Shared by all loops.
+/// Limits the heap used by partly read and partly sent TLS records. Shared by all loops.
 ///
-/// Beyond the limit, the connections that have not moved for the longest time are closed. So peers
-/// that stop in the middle of a record cannot take the memory from those that go on.
+/// Above the limit, the connections that have made no progress for longest are closed. So peers
+/// that stall in the middle of a record cannot starve the others of memory.
 final class Leftovers {
   static final Leftovers OF_PROCESS = new Leftovers(Runtime.getRuntime().maxMemory() / 6);
 
@@ -26,7 +26,7 @@ final class Leftovers {
     return scarce;
   }
 
-  /// Notes that a connection has moved, and how much it holds now.
+  /// Records that a connection has made progress, and how many bytes it holds now.
   synchronized void note(Holder holder, int heldBytes) {
     bytes += heldBytes - Objects.requireNonNullElse(holders.remove(holder), 0);
     if (heldBytes > 0) {

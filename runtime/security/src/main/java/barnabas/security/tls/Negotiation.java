@@ -13,8 +13,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/// The costly part of a handshake: the engine, with the reading and writing for it. Owned by the
-/// thread that runs its next step, which is never a loop.
+/// The CPU-intensive part of a handshake: runs the `SSLEngine` and does its socket I/O. Owned by
+/// the thread that runs its next step, which is never a loop.
 final class Negotiation {
   /// All that a peer may send in a handshake. The engine keeps it until the end.
   private static final int RECEIVED_BYTES_MAX = 64 << 10;
@@ -35,7 +35,7 @@ final class Negotiation {
     this.writer = new TlsWriter(engine, socket.channel());
   }
 
-  /// Goes on as far as that is possible without waiting for the peer.
+  /// Advances as far as possible without waiting for the peer.
   Step advance() {
     ByteBuffer records = Buffers.ofThread().incoming().clear();
     Buffers.move(unread, records);
@@ -135,17 +135,19 @@ final class Negotiation {
     return peer;
   }
 
-  /// How far a handshake has come.
+  /// The state of a handshake after a step.
   sealed interface Step {
-    /// It goes on when the socket is ready for that operation of a [SelectionKey].
+    /// The handshake continues when the socket is ready for that [SelectionKey] operation.
     record Waits(Negotiation negotiation, int operation) implements Step {}
 
     record Done(TlsTransport transport) implements Step {}
 
-    /// By either end.
+    /// One side rejected the handshake.
     record Refused(String reason) implements Step {}
 
-    /// @param heard whether the peer had sent anything
+    /// The peer closed the connection.
+    ///
+    /// @param heard whether it had sent anything
     record HungUp(boolean heard) implements Step {}
   }
 }

@@ -4,10 +4,10 @@ import barnabas.auth.FairQueue;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/// Bounds the handshakes that are under way. Shared by all loops.
+/// Limits the number of concurrent TLS handshakes. Shared by all loops.
 ///
-/// The others wait without an engine, and their bytes stay in the socket. Hosts take turns, so that
-/// a crowd from one of them does not keep the others waiting.
+/// The others wait without an engine, and their bytes stay in the socket. Hosts are served
+/// round-robin, so that a flood from one does not block the others.
 final class Places {
   private final int count;
   private final Set<Applicant> admitted = new LinkedHashSet<>();
@@ -43,7 +43,7 @@ final class Places {
     next.admitted();
   }
 
-  /// Its methods are called on any thread.
+  /// A handshake that needs a slot. Its methods are called on any thread.
   interface Applicant {
     String host();
 

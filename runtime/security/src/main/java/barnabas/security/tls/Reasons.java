@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Says in an operator's words why TLS has failed.
+/// Translates TLS exceptions into messages for the operator.
 final class Reasons {
   private static final int LENGTH_MAX = 300;
   private static final Pattern RECEIVED_ALERT = Pattern.compile("Received fatal alert: (\\w+)");
@@ -80,7 +80,7 @@ final class Reasons {
           "does not accept our certificate";
       case "protocol_version" -> "speaks none of our versions of TLS";
       case "handshake_failure" -> "requires a certificate that it trusts, or other cipher suites";
-      default -> "has given up";
+      default -> "has aborted the handshake";
     };
   }
 }

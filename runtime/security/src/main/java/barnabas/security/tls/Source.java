@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A setting that has keys or certificates: as PEM text, or in the file that it names.
+/// A setting that provides keys or certificates, either as PEM text or as a file name.
 record Source(String key, String value) {
   private static final int FILE_BYTES_MAX = 4 << 20;
 
@@ -55,7 +55,7 @@ record Source(String key, String value) {
     return isFile() ? key + ": " + value : key;
   }
 
-  /// What a source had when it was read.
+  /// The content of a source when it was read.
   ///
   /// @param text one character for each byte
   record Content(Source source, String text) {

@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Keys or trusted certificates, in the form that the JDK takes.
+/// A key store or trust store, loaded for the JDK.
 ///
-/// @param entries null if the settings name none
-/// @param certificates all that are in it; a key's own comes before those of its issuers
+/// @param entries null if none is configured
+/// @param certificates all of its certificates; a key's own comes before those of its issuers
 record Store(@Nullable KeyStore entries, List<X509Certificate> certificates) {
   private static final Store NONE = new Store(null, List.of());
   private static final int JKS_MAGIC = 0xfeedfeed;

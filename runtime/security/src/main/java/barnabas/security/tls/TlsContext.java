@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The key, the trusted certificates and the settings of a listener or a client. Usable on any
-/// thread.
+/// The key, trusted certificates and TLS settings of a listener or client. Thread-safe.
 ///
-/// It follows its files: a handshake reads them first, unless that was done within the last second.
-/// Connections that are open keep what they began with.
+/// Its files are reloaded before a handshake, at most once per second. Open connections are not
+/// affected.
 public final class TlsContext {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
   private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
@@ -87,8 +86,8 @@ public final class TlsContext {
     return settings.requiresClientCertificate();
   }
 
-  /// Says that this end dials nodes with the same settings. If they require a certificate, its own
-  /// must serve a client, now and after each renewal.
+  /// Marks this context as also used for connecting to nodes with the same settings. If they
+  /// require a certificate, its own must allow client authentication, now and after each renewal.
   ///
   /// @throws IllegalArgumentException if it does not
   public synchronized void useBetweenNodes() {
@@ -96,11 +95,11 @@ public final class TlsContext {
     requireUsage(keys.store());
   }
 
-  /// Checks a change that somebody requests (KIP-226). A stored one is not checked again: a restart
-  /// applies several changes in one step.
+  /// Checks a requested change (KIP-226). A stored one is not checked again: a restart applies
+  /// several changes in one step.
   ///
   /// @throws IllegalArgumentException if the new certificate is not valid now, or a node with this
-  ///   context and one with the other could not connect to each other
+  ///     context and one with the other could not connect to each other
   public synchronized void checkReplacement(TlsContext next) {
     if (dialsNodes) {
       next.useBetweenNodes();

@@ -9,9 +9,10 @@ import barnabas.world.Network;
 import java.nio.channels.SelectionKey;
 import javax.net.ssl.SSLEngine;
 
-/// The server's end of a listener's handshakes. Shared by its loops.
+/// The server side of a listener's TLS handshakes. Shared by its loops.
 final class TlsListener implements Opening {
-  /// Broken files and expiring certificates are told also while nobody connects.
+  /// The files are also checked at this interval, so that problems are logged even without new
+  /// connections.
   private static final long REFRESH_MS = 60_000;
 
   private final TlsContext context;

@@ -11,9 +11,9 @@ import java.nio.channels.SelectionKey;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 
-/// TLS over TCP, for one listener or client. Shared by all loops.
+/// A [Network] with TLS over TCP, for one listener or client. Shared by all loops.
 ///
-/// Handlers hear `opened` after the handshake, and see only what was decrypted.
+/// Handlers get `opened` after the handshake, and see only decrypted data.
 public final class TlsNetwork implements Network {
   /// The heap that a process should have for each connection that it accepts. An idle one takes a
   /// quarter of it, most of that in the JDK's engine.

@@ -9,9 +9,9 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 
-/// Decrypts what arrives after the handshake. Owned by the connection's loop.
+/// Decrypts incoming data after the handshake. Owned by the connection's loop.
 ///
-/// It takes from the socket as much as its caller has room for, or else one record. So between two
+/// It reads from the socket as much as fits the caller's buffer, or else one record. So between
 /// calls it holds at most [TlsRecords#BYTES_MAX].
 final class TlsReader {
   /// Bytes of records without data in a row. A client has only key updates to send that way, a
@@ -32,7 +32,7 @@ final class TlsReader {
   private int overheadBytes;
   private boolean ended;
 
-  /// @param early what came behind the handshake's last message
+  /// @param early the bytes that followed the handshake's last message
   TlsReader(SSLEngine engine, SocketChannel channel, TlsWriter writer, ByteBuffer early) {
     this.engine = engine;
     this.channel = channel;

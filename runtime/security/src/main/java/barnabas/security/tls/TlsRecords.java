@@ -3,7 +3,7 @@ package barnabas.security.tls;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLException;
 
-/// TLS records as they look from outside (RFC 8446, 5.1): a type, a version, a length, the content.
+/// Parses the framing of TLS records (RFC 8446, 5.1): a type, a version, a length and the content.
 final class TlsRecords {
   private static final int HEADER_BYTES = 5;
   private static final int LENGTH_AT = 3;

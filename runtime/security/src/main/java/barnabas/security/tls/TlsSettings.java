@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Kafka's `ssl.*` keys of one listener or client. Immutable.
+/// Kafka's `ssl.*` settings of one listener or client. Immutable.
 ///
-/// What is wrong with them is thrown as [IllegalArgumentException], whose message begins with the
-/// key and contains no secret.
+/// Invalid settings cause an [IllegalArgumentException] whose message begins with the key and
+/// contains no secret.
 final class TlsSettings {
   static final String KEYSTORE = "ssl.keystore.location";
   static final String KEYSTORE_PASSWORD = "ssl.keystore.password";

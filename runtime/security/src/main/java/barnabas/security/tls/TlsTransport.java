@@ -12,11 +12,12 @@ import java.nio.channels.WritableByteChannel;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// TLS after the handshake. Owned by the connection's loop.
+/// The [Transport] of a TLS connection after its handshake. Owned by the connection's loop.
 final class TlsTransport implements Transport, Leftovers.Holder {
   private static final Warnings EVICTIONS = new Warnings();
   private static final String EVICTED =
-      "stalled within a TLS record while memory for those ran out; a larger heap allows more";
+      "stalled in the middle of a TLS record while TLS buffer memory was exhausted; a"
+          + " larger heap raises the limit";
 
   private final NewSocket socket;
   private final TlsReader reader;
@@ -26,7 +27,7 @@ final class TlsTransport implements Transport, Leftovers.Holder {
   private boolean holding;
   private boolean dataHeard;
 
-  /// @param excessBytes what a stranger's bloated handshake may have left in the engine
+  /// @param excessBytes the memory that an oversized handshake may have left in the engine
   TlsTransport(
       NewSocket socket,
       TlsReader reader,

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 
-/// Encrypts, and sends many records with one system call. Owned by whoever has the engine.
+/// Encrypts outgoing data, and sends several records per system call. Owned by the engine's owner.
 final class TlsWriter {
   private static final ByteBuffer[] NO_DATA = {};
 
@@ -43,7 +43,7 @@ final class TlsWriter {
     return taken;
   }
 
-  /// Puts what the engine itself has to say behind the unsent bytes.
+  /// Appends the engine's own messages to the unsent bytes.
   void queueOwnMessages() throws SSLException {
     ByteBuffer records = Buffers.ofThread().outgoing().clear();
     while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && !engine.isOutboundDone()) {
@@ -55,7 +55,7 @@ final class TlsWriter {
     }
     int bytes = unsent.remaining() + records.position();
     if (bytes > UNSENT_BYTES_MAX) {
-      throw new SSLException("the peer does not read what it asks for");
+      throw new SSLException("the peer sends TLS messages but does not read the responses");
     }
     if (records.position() > 0) {
       unsent = ByteBuffer.allocate(bytes).put(unsent.duplicate()).put(records.flip()).flip();

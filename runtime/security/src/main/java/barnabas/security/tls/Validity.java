@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// What there is to say about the dates of certificates.
+/// Checks and describes the validity periods of certificates.
 final class Validity {
   private static final Duration NOTICE = Duration.ofDays(30);
 

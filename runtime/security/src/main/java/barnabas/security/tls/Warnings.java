@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Warnings that strangers can cause, of which only a few are logged. Usable on any thread.
+/// A rate-limited log for warnings that unauthenticated peers can cause. Thread-safe.
 final class Warnings {
   private static final Logger LOG = LoggerFactory.getLogger(TlsNetwork.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -26,7 +26,7 @@ final class Warnings {
       return;
     }
     lines++;
-    LOG.warn("{}{}", line, leftOut == 0 ? "" : " (" + leftOut + " such lines were left out)");
+    LOG.warn("{}{}", line, leftOut == 0 ? "" : " (" + leftOut + " similar warnings were suppressed)");
     leftOut = 0;
   }
 }

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A store that follows its files. Owned by whoever holds its [TlsContext]'s lock.
+/// A key store or trust store that is reloaded when its files change. Guarded by its [TlsContext]'s
+/// lock.
 ///
-/// Contents are compared, not times or names. So it makes no difference whether a file is
-/// overwritten, moved into place, or reached through a symbolic link that was swapped.
+/// It compares contents, not timestamps or names. So it does not matter whether a file is
+/// overwritten, moved into place, or reached through a swapped symbolic link.
 final class WatchedStore {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
 
@@ -35,9 +36,9 @@ final class WatchedStore {
     return store;
   }
 
-  /// Reads the files, and takes them if they have changed and are sound.
+  /// Reads the files, and uses them if they have changed and are valid.
   ///
-  /// @param taker gets the new store, and may refuse it by an [IllegalArgumentException]
+  /// @param taker gets the new store, and may reject it with an [IllegalArgumentException]
   void refresh(Consumer<Store> taker) {
     try {
       List<Source.Content> found = read();
@@ -56,7 +57,7 @@ final class WatchedStore {
     } catch (IllegalArgumentException e) {
       if (!Objects.equals(e.getMessage(), toldFault)) {
         toldFault = e.getMessage();
-        LOG.warn("{}: keeps the certificates that it has, because of {}", name, toldFault);
+        LOG.warn("{}: keeping the current certificates, because the reload failed: {}", name, toldFault);
       }
     }
   }

@@ -1,4 +1,4 @@
-/// TLS beneath the connections of `world`, with the JDK's engine. `TlsContext` has the settings and
-/// certificates, `TlsNetwork` listens and connects with them.
+/// TLS for the connections of `world`, using the JDK's `SSLEngine`. Start with [TlsContext], which
+/// holds the settings and certificates; [TlsNetwork] listens and connects with them.
 @org.jspecify.annotations.NullMarked
 package barnabas.security.tls;

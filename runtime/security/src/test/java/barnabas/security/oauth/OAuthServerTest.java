@@ -95,7 +95,7 @@ class OAuthServerTest {
     var byPublicKey = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims().build());
     byPublicKey.sign(new MACSigner(FIRST.toECPublicKey().getEncoded()));
 
-    assertRefused(new PlainJWT(claims().build()).serialize(), "no signed JWT");
+    assertRefused(new PlainJWT(claims().build()).serialize(), "not a signed JWT");
     assertRefused(byPublicKey.serialize(), "but HS256");
     assertRefused(signed(SECOND, claims()), "has no ES256 key 'second'");
     assertRefused(signed(Issuer.key("first"), claims()), "signature is not");
@@ -194,9 +194,9 @@ class OAuthServerTest {
   @CsvSource({
     "503, x, 1, status 503",
     "302, x, 1, status 302",
-    "200, null, 1, no JSON Web Key Set",
-    "200, {}, 1, no JSON Web Key Set",
-    "200, {\"keys\":[{\"kty\":\"EC\"}]}, 1, no JSON Web Key Set",
+    "200, null, 1, not a JSON Web Key Set",
+    "200, {}, 1, not a JSON Web Key Set",
+    "200, {\"keys\":[{\"kty\":\"EC\"}]}, 1, not a JSON Web Key Set",
     "200, x, 1100000, more than"
   })
   void duringAnOutageKnownKeysStayAndOthersAreToTryAgain(

@@ -74,7 +74,7 @@ class RenewedTest {
       loop.turn();
     }
 
-    assertThat(beyond).startsWith("too many logins wait");
+    assertThat(beyond).startsWith("too many logins are waiting");
     assertThat(got).containsOnly("t1");
   }
 
