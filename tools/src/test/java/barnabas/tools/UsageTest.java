@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/// What every command does alike: help with examples, one line and exit code 2 for wrong arguments,
-/// one line and exit code 1 soon when there is no broker.
+/// Tests the behaviour that all commands share: help with examples, one line and exit code 2 for
+/// wrong arguments, and promptly one line and exit code 1 without a broker.
 class UsageTest {
 
   static Stream<String> commands() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which settings are safe, and what is said of the others. Nothing here listens or dials.
+/// Tests which security settings are safe, and the messages for the others. No sockets are opened.
 class SecuritySettingsTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final String SAFE =
