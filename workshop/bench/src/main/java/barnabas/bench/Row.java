@@ -30,7 +30,7 @@ interface Row {
         new StartRow(),
         new ProduceRow("one connection, 100 B", 1, 1, 1, 1, 100),
         new ProduceRow("50 connections, 100 B", 50, 1, 1, 1, 100),
-        new ProduceRow("one connection, 15 KiB, five under way", 1, 5, 1, 15, 1015),
+        new ProduceRow("one connection, 15 KiB, five in flight", 1, 5, 1, 15, 1015),
         new ProduceRow("four connections, 15 KiB to each of six partitions", 4, 1, 6, 15, 1015),
         new ProduceRow("four connections, 900 KiB", 4, 1, 1, 900, 1015),
         new FetchRow("fetch 16 KiB, eight connections", 8, 1, 16 << 10),
