@@ -2,22 +2,22 @@ package barnabas.sql.engine;
 
 import java.util.List;
 
-/// A planned query: an intake, and then stages in a row. An engine plans one for each thread, with
-/// `barnabas.sql.plan.Jobs.plan`.
+/// A planned query: an [Intake] followed by a pipeline of [Stage]s. An engine plans one per thread,
+/// with `barnabas.sql.plan.Jobs.plan`.
 public interface Dataflow extends AutoCloseable {
 
-  /// How many stages there are, from none up.
+  /// The number of stages, possibly 0.
   int stageCount();
 
   Stage stage(int index);
 
-  /// Reads the partitions whose number leaves `reader` when it is divided by `readers`.
+  /// Creates the reader of the partitions whose number modulo `readers` equals `reader`.
   ///
-  /// @param positions of [Intake#positions], of any readers. Other partitions are read from their
-  ///   start
+  /// @param positions from [Intake#positions] of any readers. Other partitions are read from their
+  /// start
   Intake intake(int reader, int readers, List<String> positions);
 
-  /// Lets go of table views.
+  /// Releases the table views.
   @Override
   void close();
 }

@@ -3,40 +3,40 @@ package barnabas.sql.engine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Runs jobs. Any thread may call it, and no method waits for a job. Calls for one id take effect
-/// in their order.
+/// Runs jobs. Thread-safe, and no method waits for a job. Calls for the same id take effect in
+/// order.
 public interface Engine extends AutoCloseable {
 
-  /// Runs a job until it is stopped. A persistent one goes on from its last checkpoint, also after
-  /// any failure. A job that is known is left alone.
+  /// Runs a job until it is stopped. A persistent job resumes from its last checkpoint, also after
+  /// any failure. Does nothing if the job is already known.
   void start(Job job, Listener listener);
 
-  /// Ends a job and keeps its checkpoint.
+  /// Stops a job and keeps its checkpoint.
   ///
-  /// @return completes when it writes no more
+  /// @return completes when the job has stopped writing
   CompletableFuture<Void> stop(String id);
 
-  /// Ends a job, if it runs, and deletes its checkpoints.
+  /// Stops a job, if it is running, and deletes its checkpoints.
   ///
-  /// @return completes when it writes no more
+  /// @return completes when the job has stopped writing
   CompletableFuture<Void> remove(String id);
 
   @Override
   void close();
 
-  /// Hears of one job, on any thread. No method may block.
+  /// Receives one job's events, on any thread. No method may block.
   interface Listener {
-    /// All its tasks run.
+    /// All of the job's tasks are running.
     void running();
 
-    /// It does not run. A persistent job is tried again, any other has ended.
+    /// The job is not running. A persistent job is retried; any other has ended.
     ///
-    /// @param reason one line for a person
+    /// @param reason a human-readable line
     void failed(String reason);
 
-    /// Of a job that is not persistent.
+    /// Delivers results of a job that is not persistent.
     ///
-    /// @return completes when the listener can take more
+    /// @return completes when the listener can accept more
     CompletableFuture<Void> results(List<Result> results);
   }
 }

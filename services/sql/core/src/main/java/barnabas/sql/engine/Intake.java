@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Reads a query's topics, oldest record first. Owned by one thread, which it blocks only while a
-/// table view catches up.
+/// Reads a query's input topics in timestamp order. Owned by one thread, which it blocks only while
+/// a table view catches up.
 public interface Intake extends AutoCloseable {
 
   /// Processes some records.
@@ -24,7 +24,7 @@ public interface Intake extends AutoCloseable {
   /// Whether all that was there a moment ago has been read.
   boolean isIdle();
 
-  /// How far it has come, for a checkpoint: one text for each of its partitions.
+  /// The read positions for a checkpoint, one string per partition.
   List<String> positions();
 
   /// The next offset of each of its partitions.

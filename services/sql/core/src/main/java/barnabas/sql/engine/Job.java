@@ -3,14 +3,14 @@ package barnabas.sql.engine;
 import java.io.Serializable;
 import java.util.List;
 
-/// A query, as text from which any process plans the same [Dataflow].
+/// A query in text form, from which any process can plan the same [Dataflow].
 ///
-/// @param id of letters, digits and `_`; never used again for another query
-/// @param statements definitions of the streams and tables that it uses, and then the query
-/// @param persistent whether it writes to a topic, or else gives rows to its client
-/// @param starts where it begins if it has no checkpoint, as [Intake#positions] gives them
-/// @param upstream of a join: the id and the topic of each query that fills its topics, each behind
-///   those that it reads from
+/// @param id letters, digits and `_`; never reused for another query
+/// @param statements the definitions of the streams and tables that it uses, followed by the query
+/// @param persistent whether it writes to a topic, or else returns rows to its client
+/// @param starts the start positions if it has no checkpoint, in the form of [Intake#positions]
+/// @param upstream for a join: the id and topic of each query that writes its inputs, in dependency
+/// order
 public record Job(
     String id,
     List<String> statements,
@@ -18,7 +18,7 @@ public record Job(
     List<String> starts,
     List<String> upstream)
     implements Serializable {
-  /// One that waits for no other.
+  /// A job without upstream queries.
   public Job(String id, List<String> statements, boolean persistent, List<String> starts) {
     this(id, statements, persistent, starts, List.of());
   }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Record headers as a value that [Packed] takes: a list of pairs of key and value.
+/// Converts record headers to and from a value that [Packed] can encode: a list of key-value pairs.
 public final class PackedHeaders {
   private PackedHeaders() {}
 

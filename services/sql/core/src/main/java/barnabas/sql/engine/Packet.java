@@ -1,15 +1,15 @@
 package barnabas.sql.engine;
 
-/// What travels from an [Intake] through the stages of a [Dataflow].
+/// The unit of data that flows from an [Intake] through the stages of a [Dataflow].
 ///
-/// @param stage the one that it is for; earlier ones pass it on. After the last it is [#DONE]
-/// @param key packets with equal keys share a stage's state; empty if it is done
-/// @param payload if it is done, a [Result]
+/// @param stage the target stage; earlier stages forward the packet. [#DONE] after the last stage
+/// @param key packets with equal keys share a stage's state; empty if the packet is done
+/// @param payload a [Result] if the packet is done
 @SuppressWarnings("ArrayRecordComponent")
 public record Packet(int stage, byte[] key, byte[] payload) {
   public static final int DONE = Integer.MAX_VALUE;
 
-  /// Takes packets.
+  /// Receives packets.
   public interface Output {
     void accept(Packet packet);
   }

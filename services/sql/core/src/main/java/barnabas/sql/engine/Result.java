@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What comes out of a query.
+/// An output of a query: a row, a record to write, or a processing error.
 public sealed interface Result {
 
   /// A row for a client.
@@ -21,10 +21,10 @@ public sealed interface Result {
   /// @param dead whether it is a dead letter, or else a row
   record Write(ProducerRecord record, boolean dead) implements Result {}
 
-  /// A record that did not count as it should.
+  /// A record that was skipped or only partly processed.
   ///
-  /// @param offset -1 if a stage has lost track of the record; topic and partition are then empty
-  ///   and -1
+  /// @param offset -1 if a stage no longer knows the source record; the topic is then empty and the
+  /// partition -1
   record Problem(Kind kind, String topic, int partition, long offset, String reason)
       implements Result {
     /// Reasons are stored, and may quote a value.
@@ -37,7 +37,7 @@ public sealed interface Result {
               : reason;
     }
 
-    /// What became of the record.
+    /// How the record was affected.
     public enum Kind {
       /// It was skipped, because it does not have the format or the columns.
       UNREADABLE,

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Collects results in a row, each as its length in four bytes and then [Result#bytes]. Owned by
-/// one thread.
+/// A batch of encoded results, each a four-byte length followed by [Result#bytes]. Owned by one
+/// thread.
 public final class ResultBatch {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
@@ -23,7 +23,7 @@ public final class ResultBatch {
     return buffer.position();
   }
 
-  /// Gives all that was added, and is empty again.
+  /// Returns the batch's bytes and clears it.
   public byte[] take() {
     byte[] taken = Arrays.copyOf(buffer.array(), buffer.position());
     buffer = ByteBuffer.allocate(0);

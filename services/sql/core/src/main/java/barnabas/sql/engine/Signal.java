@@ -9,16 +9,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One line between the SQL server and its Flink process, on the standard input and output of that.
-/// Settings go this way too, so no secret is in a list of processes.
+/// A one-line message between the SQL server and its Flink process, sent over that process's
+/// standard input and output. Settings are passed this way too, so that no secret appears in a
+/// process list.
 ///
-/// @param ticket the server's number for one `START`, `STOP` or `REMOVE`; 0 if it is about none
-/// @param fields values that [Packed] takes
+/// @param ticket the server's id for one `START`, `STOP` or `REMOVE`; 0 if the message concerns
+/// none
+/// @param fields values that [Packed] can encode
 public record Signal(Kind kind, long ticket, List<?> fields) {
-  /// Tells a signal from what a JVM or a native library prints.
+  /// Distinguishes a signal from output of the JVM or a native library.
   public static final String MARK = "barnabas:";
 
-  /// Each kind, with its fields.
+  /// The message types, each with its fields.
   public enum Kind {
     /// To the process, first of all: directory, settings of the client, settings of Flink.
     BEGIN,

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a query has given so far.
+/// A query's counts of output rows and processing errors.
 ///
-/// @param latest the newest problems, oldest first
+/// @param latest the most recent errors, oldest first
 public record Tally(
     long rows, long unreadable, long failed, long dropped, List<Result.Problem> latest) {
   /// A compacted topic. A persistent query writes its tally there with each of its transactions,

@@ -3,19 +3,19 @@ package barnabas.sql.expression;
 import barnabas.sql.type.SqlRefusal;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// One query's part of the memory that the queries of all clients share: a quarter of the heap.
+/// One query's share of the memory budget for all client queries, which is a quarter of the heap.
 /// Owned by one thread at a time.
 public final class Allowance implements AutoCloseable {
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
   private static final AtomicLong ALL_BYTES = new AtomicLong();
 
-  /// So much is never refused, lest large queries starve small ones.
+  /// This much is always granted, so that large queries cannot starve small ones.
   private static final long FREE_BYTES = 1 << 20;
 
   private final String what;
   private long bytes;
 
-  /// @param what takes it, for the refusal
+  /// @param what names the consumer of the memory in error messages
   public Allowance(String what) {
     this.what = what;
   }
@@ -28,7 +28,7 @@ public final class Allowance implements AutoCloseable {
     if (more > 0 && (bytes > BYTES_MAX || shared)) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "%s may take %d MiB, and all queries together twice that. Ask for less, or raise -Xmx in sql.jvm.options."
+          "%s can use at most %d MiB, and all queries together twice that. Narrow the query, or raise -Xmx in sql.jvm.options."
               .formatted(what, BYTES_MAX >> 20));
     }
   }

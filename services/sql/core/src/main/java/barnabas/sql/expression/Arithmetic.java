@@ -12,7 +12,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.function.BinaryOperator;
 
-/// `+ - * / %`. An integer that overflows is a failure, not a wrong number.
+/// Compiles the arithmetic operators `+ - * / %`. Integer overflow is an error, not a wrap-around.
 final class Arithmetic {
   private static final int QUOTIENT_SCALE_MIN = 6;
 
@@ -72,7 +72,7 @@ final class Arithmetic {
   private static String joined(String one, String other) {
     if ((long) one.length() + other.length() > Values.TEXT_LENGTH_MAX) {
       throw SqlRefusal.limit(
-          "Joined texts may have " + Values.TEXT_LENGTH_MAX + " characters at most.");
+          "A concatenated string can have at most " + Values.TEXT_LENGTH_MAX + " characters.");
     }
     return one + other;
   }

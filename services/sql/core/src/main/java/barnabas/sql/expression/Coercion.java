@@ -19,8 +19,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// ksqlDB's rules for literals: a number or a truth value can be a STRING, and a text in quotes can
-/// be what it spells.
+/// ksqlDB's coercion rules for literals: a number or boolean can become a STRING, and a string
+/// literal can be parsed as another type.
 public final class Coercion {
   /// On either side of the point. A number with more is a DOUBLE.
   private static final int DIGITS_MAX = 100;

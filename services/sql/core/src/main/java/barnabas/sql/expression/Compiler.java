@@ -25,12 +25,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the types of an expression, and turns it into closures.
+/// Type-checks an expression and compiles it into closures.
 ///
-/// @param language in version 1, a part that fails makes the whole expression NULL. A stored query
-///   evaluates old rows again to take them back, and must get the values that it got then
-/// @param parameters of the lambdas around it
-/// @param work of those lambdas; null outside of any
+/// @param language in version 1, a failing subexpression makes the whole expression NULL. A stored
+/// query re-evaluates old rows to retract them, and must get the same values as before
+/// @param parameters the parameters of the enclosing lambdas
+/// @param work the budget of those lambdas; null outside of any
 public record Compiler(
     Scope scope, Language language, Map<String, Typed> parameters, @Nullable Work work) {
   /// Functions whose arguments are a list of one type.
@@ -107,8 +107,10 @@ public record Compiler(
       throw SqlRefusal.invalid(
           call.function()
               + (definition.kind() == Definition.Kind.TABLE
-                  ? " is a table function. It can only stand behind SELECT, in a query without GROUP BY, and not in another one."
-                  : " is an aggregate. It can only stand behind SELECT or HAVING, and not in another one."));
+                  ? " is a table function. It is allowed only in the SELECT list of a query"
+                      + " without GROUP BY, and cannot be nested."
+                  : " is an aggregate. It is allowed only in SELECT or HAVING, and cannot be"
+                      + " nested."));
     }
     List<Typed> given = compile(call.arguments());
     if (OF_ALIKE.contains(call.function())) {

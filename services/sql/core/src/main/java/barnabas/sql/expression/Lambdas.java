@@ -170,6 +170,6 @@ final class Lambdas {
     return SqlRefusal.invalid(
         call.function()
             + " does not take these arguments."
-            + (known == null ? "" : " It has " + String.join("; ", known.signatures()) + "."));
+            + (known == null ? "" : " It accepts: " + String.join("; ", known.signatures()) + "."));
   }
 }

@@ -3,7 +3,7 @@ package barnabas.sql.expression;
 import barnabas.sql.type.Evaluation;
 import barnabas.sql.type.SqlRefusal;
 
-/// Matches LIKE's patterns in linear time, and remembers the last one. Owned by one thread.
+/// Matches LIKE patterns in linear time, caching the last compiled pattern. Owned by one thread.
 final class Like {
   /// Its compiled form takes about 100 bytes for each character.
   private static final int PATTERN_LENGTH_MAX = 32_768;
@@ -20,7 +20,7 @@ final class Like {
   boolean matches(String text, String wanted) {
     if (wanted.length() > PATTERN_LENGTH_MAX) {
       throw SqlRefusal.limit(
-          "A pattern of LIKE may have " + PATTERN_LENGTH_MAX + " characters at most.");
+          "A LIKE pattern can have at most " + PATTERN_LENGTH_MAX + " characters.");
     } else if (!wanted.equals(pattern)) {
       compiled = com.google.re2j.Pattern.compile(regex(wanted), com.google.re2j.Pattern.DOTALL);
       pattern = wanted;

@@ -84,7 +84,7 @@ record Operators(Compiler compiler, List<Expression> operands) {
     Typed left = both.get(0);
     Typed right = both.get(1);
     if (ordering && !Types.isOrdered(left.type())) {
-      throw SqlRefusal.invalid("Values of " + left.type() + " have no order.");
+      throw SqlRefusal.invalid("Values of " + left.type() + " cannot be ordered.");
     }
     return new Typed(
         Simple.BOOLEAN,

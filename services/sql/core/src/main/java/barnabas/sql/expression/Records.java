@@ -33,10 +33,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the records of a stream or table into rows, and back. Any thread may use it.
+/// Converts between the records of a stream or table and rows. Thread-safe.
 ///
-/// A row has the columns, then [#PSEUDO_COLUMNS], and with a window [#WINDOW_COLUMNS]. A window
-/// lies behind the key's bytes as Kafka Streams puts it: its start, or for a session its end and
+/// A row has the declared columns, then [#PSEUDO_COLUMNS] and, if windowed, [#WINDOW_COLUMNS]. As
+/// in Kafka Streams, the window follows the key's bytes: its start or, for a session, its end and
 /// start.
 public final class Records {
   public static final List<Field> PSEUDO_COLUMNS =
@@ -57,7 +57,7 @@ public final class Records {
   private final int[] valueIndexes;
   private final int timeIndex;
 
-  /// A record that was looked at.
+  /// A decoded record.
   ///
   /// @param row null for a record without a value, or with a problem
   @SuppressWarnings("ArrayRecordComponent")

@@ -11,15 +11,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What an expression can refer to, and where in a row that is.
+/// The columns and values that an expression can refer to, with their positions in a row.
 ///
-/// @param slots one for each value of a row
-/// @param ungrouped behind a GROUP BY, the scope before it, whose columns only [Slot#meaning]s
-///   reach
+/// @param slots one per value of a row
+/// @param ungrouped after a GROUP BY, the scope before it, whose columns are reachable only through
+/// [Slot#meaning]s
 public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
   public static final Scope EMPTY = new Scope(List.of(), null);
 
-  /// Which columns `*` takes.
+  /// The role of a column, which determines whether `*` includes it.
   public enum Role {
     KEY,
     WINDOW,
@@ -102,7 +102,7 @@ public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
     return exact != null ? exact : find(name, String::equalsIgnoreCase);
   }
 
-  /// Behind a GROUP BY, the bound of its window that a name such as `t.WINDOWSTART` means.
+  /// After a GROUP BY, the bound of its window that a name such as `t.WINDOWSTART` means.
   public @Nullable Slot qualifiedBound(Name name) {
     return ungrouped != null
             && !name.source().isEmpty()
@@ -136,7 +136,7 @@ public record Scope(List<Slot> slots, @Nullable Scope ungrouped) {
         "Column '"
             + shown
             + "' cannot be resolved."
-            + (names.isEmpty() ? "" : " There are " + String.join(", ", names) + "."));
+            + (names.isEmpty() ? "" : " Available columns: " + String.join(", ", names) + "."));
   }
 
   public boolean isJoin() {

@@ -27,7 +27,7 @@ public record Source(
     @Nullable String deadLetters,
     Language language) {
 
-  /// Where in a record a column is.
+  /// The part of a record that holds a column.
   public enum Place {
     KEY,
     VALUE,

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Shows any bytes as one STRING, for topics whose format nobody has declared.
+/// A codec that shows arbitrary bytes as one STRING, for topics without a declared format.
 public final class Texts implements Codec {
   public static final Format FORMAT = new Format("TEXT", ',', false);
 
@@ -56,7 +56,7 @@ public final class Texts implements Codec {
     return values[0] instanceof String text ? UTF_8.encode(text) : null;
   }
 
-  /// @param times behind the key: its start, or its end and its start
+  /// @param times the number of timestamps after the key: its start, or its end and its start
   private static @Nullable String windowedKey(ByteBuffer bytes, int times) {
     int length = bytes.limit() - times * Long.BYTES;
     if (length <= 0) {

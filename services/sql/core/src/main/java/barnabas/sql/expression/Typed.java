@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// An expression that is checked and can be evaluated. Used by one thread at a time.
+/// A type-checked, compiled expression. Used by one thread at a time.
 public record Typed(SqlType type, Evaluator evaluator) {
 
-  /// Throws a `RuntimeException` for a row that it has no value for.
+  /// Evaluates the expression on a row. Throws a `RuntimeException` if the evaluation fails.
   public interface Evaluator {
     @Nullable Object of(@Nullable Object[] row);
   }
@@ -138,7 +138,7 @@ public record Typed(SqlType type, Evaluator evaluator) {
   public interface Failures {
     void add(String reason);
 
-    /// A part has failed, and the expression has a value all the same.
+    /// A subexpression has failed, but the expression still has a value.
     default void addPartial(String reason) {
       add(reason);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What values take of the heap, roughly.
+/// Estimates the heap size of values.
 public final class Weights {
   private static final int OVERHEAD_BYTES = 32;
 

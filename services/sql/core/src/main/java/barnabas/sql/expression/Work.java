@@ -3,8 +3,8 @@ package barnabas.sql.expression;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
 
-/// What a call with a lambda, and all lambdas in it, have spent. Owned by the thread that evaluates
-/// the call.
+/// The budget of a call with a lambda, including all nested lambdas. Owned by the thread that
+/// evaluates the call.
 final class Work {
   /// Of the parts of one value that an expression builds, by [Values#size].
   private static final int BUILT_BYTES_MAX = 16 << 20;
@@ -22,12 +22,12 @@ final class Work {
   static long requireSmall(long bytes) {
     if (bytes > BUILT_BYTES_MAX) {
       throw SqlRefusal.limit(
-          "An expression may put together " + BUILT_BYTES_MAX + " bytes at most.");
+          "An expression can build a value of at most " + BUILT_BYTES_MAX + " bytes.");
     }
     return bytes;
   }
 
-  /// The outermost call, with which the count begins anew.
+  /// Wraps the outermost call, which resets the step count.
   Typed outermost(Typed call) {
     return new Typed(
         call.type(),
@@ -46,7 +46,7 @@ final class Work {
         bytes -> {
           steps += bytes / Values.VALUE_BYTES;
           if (steps > STEPS_MAX) {
-            throw SqlRefusal.limit("Lambdas may take " + STEPS_MAX + " steps for a row at most.");
+            throw SqlRefusal.limit("Lambdas can take at most " + STEPS_MAX + " steps per row.");
           }
         });
   }

@@ -3,7 +3,7 @@ package barnabas.sql.format;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes the columns of a key or of a value. Any thread may use it.
+/// Serializes and deserializes the columns of a record's key or value. Thread-safe.
 public interface Codec {
   /// Leaves the buffer's position alone. The values share no memory with it.
   ///

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The formats that Barnabas reads and writes.
+/// Creates the [Codec] for each supported format.
 public final class Codecs {
   private Codecs() {}
 
@@ -32,7 +32,7 @@ public final class Codecs {
           columns.isEmpty() ? none : new KafkaCodec(columns, key || language == Language.V1);
       case "NONE" -> {
         if (!columns.isEmpty()) {
-          throw Scalars.cannotHold("NONE", columns.getFirst(), "It has no columns.");
+          throw Scalars.cannotHold("NONE", columns.getFirst(), "It supports no columns.");
         }
         yield none;
       }
@@ -44,7 +44,7 @@ public final class Codecs {
                   + " is not supported: it needs a schema registry, which Barnabas doesn't have yet.");
       default ->
           throw SqlRefusal.invalid(
-              "Unknown format: " + format.name() + ". There are JSON, DELIMITED, KAFKA and NONE.");
+              "Unknown format: " + format.name() + ". Supported formats are JSON, DELIMITED, KAFKA and NONE.");
     };
   }
 
@@ -53,7 +53,8 @@ public final class Codecs {
     return new JsonCodec(columns, true, true);
   }
 
-  /// @param text is written. A value is never null, because that would be no row
+  /// @param text the constant to write. A record's value is never null, because that would be a
+  /// tombstone
   private record NoColumns(@Nullable String text) implements Codec {
     @Override
     public @Nullable Object[] read(ByteBuffer bytes) {

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// One line of RFC 4180, in UTF-8. An empty field is null, and `""` is the empty STRING or BYTES.
+/// The DELIMITED format: one line of RFC 4180 CSV in UTF-8. An empty field is null, and `""` is the
+/// empty STRING or BYTES.
 final class DelimitedCodec implements Codec {
   private static final char BYTE_ORDER_MARK = 0xFEFF;
 
@@ -32,7 +33,7 @@ final class DelimitedCodec implements Codec {
     }
     for (Field column : columns) {
       if (!Scalars.isScalar(column.type())) {
-        throw Scalars.cannotHold("DELIMITED", column, "It has no ARRAY, MAP or STRUCT.");
+        throw Scalars.cannotHold("DELIMITED", column, "It does not support ARRAY, MAP or STRUCT.");
       }
     }
   }
@@ -98,7 +99,7 @@ final class DelimitedCodec implements Codec {
     if (quote < 0) {
       throw SqlRefusal.invalid("The closing quote is missing.");
     } else if (quote + 1 < line.length() && line.charAt(quote + 1) != delimiter) {
-      throw SqlRefusal.invalid("Found text behind the closing quote.");
+      throw SqlRefusal.invalid("Found text after the closing quote.");
     }
     return quote + 1;
   }
@@ -123,8 +124,8 @@ final class DelimitedCodec implements Codec {
     return quoted ? '"' + text.replace("\"", "\"\"") + '"' : text;
   }
 
-  /// The further fields that ksqlDB quotes, by its library commons-csv. Keys must have the same
-  /// bytes to be in the same partition.
+  /// The additional cases in which ksqlDB, through commons-csv, quotes a field. Keys need identical
+  /// bytes to land in the same partition.
   private static boolean hasQuotedEdge(String text, boolean first) {
     char start = text.charAt(0);
     boolean alphanumeric = start < 0x80 && Character.isLetterOrDigit(start);

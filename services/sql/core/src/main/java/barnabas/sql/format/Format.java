@@ -1,8 +1,8 @@
 package barnabas.sql.format;
 
-/// A format with its options.
+/// A serialization format with its options.
 ///
 /// @param name in upper case, such as `JSON`
-/// @param delimiter of DELIMITED
-/// @param wrapped whether a single column stands in a JSON object, or alone
+/// @param delimiter used by DELIMITED
+/// @param wrapped whether a single column is wrapped in a JSON object
 public record Format(String name, char delimiter, boolean wrapped) {}

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// The additional rules for reading JSON whose columns were guessed. A declared BIGINT drops a
-/// fraction, as in ksqlDB, and a DECIMAL rounds. A guessed one refuses the record.
+/// The stricter rules for reading JSON into inferred columns. A declared BIGINT drops a fraction,
+/// as in ksqlDB, and a declared DECIMAL rounds; an inferred column rejects the record instead.
 final class GuessedValues {
-  /// A code such as `"01234"`, `"+4930"` or `"12E4"` is no number.
+  /// A code such as `"01234"`, `"+4930"` or `"12E4"` is not treated as a number.
   private static final Pattern PLAIN_NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?");
 
-  /// Positions of a field in upper case, which an unquoted name means, and of the same name in
-  /// another letter case. The second stands in where a record lacks the first.
+  /// The indexes of an upper-case field, which an unquoted name refers to, and of the same name in
+  /// a different case. The second is used when a record lacks the first.
   record Fallback(int upper, int other) {}
 
   private GuessedValues() {}
@@ -46,7 +46,7 @@ final class GuessedValues {
             };
     if (!exact) {
       throw SqlRefusal.invalid(
-          "It is %s, but the topic's samples showed a %s. Give its type with CREATE STREAM."
+          "The value is %s, but the type inferred from the topic's samples is %s. Declare the type with CREATE STREAM."
               .formatted(Scalars.shown(text), type));
     }
   }

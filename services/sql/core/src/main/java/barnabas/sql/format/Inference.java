@@ -19,10 +19,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Guesses columns from JSON values. Each gets a type that holds all its values without loss. Names
-/// are in upper case, unless one object has a name in several letter cases. Owned by one thread.
+/// Infers columns from JSON values. Each column gets a type that holds all its values without loss.
+/// Names are upper-cased, unless one object has the same name in different cases. Owned by one
+/// thread.
 public final class Inference {
-  /// Before a name in [Numeric] that is a struct's field.
+  /// The prefix of a struct field's name in [Numeric].
   public static final String FIELD_PREFIX = "->";
 
   private static final int COLUMNS_MAX = 1_000;
@@ -33,7 +34,8 @@ public final class Inference {
   /// Deeper values are STRINGs.
   private static final int DEPTH_MAX = 10;
 
-  /// Of the columns as SQL, which must fit into a statement. Their fields may take as many again.
+  /// The limit on the columns' SQL text, which must fit into a statement. Nested fields have a
+  /// separate limit of the same size.
   private static final int LETTERS_MAX = 150_000;
 
   private static final int TYPE_LETTERS = 24;
@@ -56,7 +58,7 @@ public final class Inference {
     this.computed = computed;
   }
 
-  /// Takes a record's value, which may be any bytes.
+  /// Adds a record's value, which may be any bytes.
   public void add(ByteBuffer value) {
     sampledCount += sampling ? 1 : 0;
     if (tree(value) instanceof JsonTree.Members object) {
@@ -77,10 +79,10 @@ public final class Inference {
     return 2 * sampledObjectCount >= sampledCount ? row.fields(reserved, numeric) : List.of();
   }
 
-  /// Fields with numbers and other values that get a numeric type, by their names in upper case.
-  /// The other values then are unreadable.
+  /// The fields with mixed values that should get a numeric type, by upper-case name. Their
+  /// non-numeric values become unreadable.
   ///
-  /// @param ifMajority only if at least half of the values are numbers
+  /// @param ifMajority these only if at least half of the values are numbers
   public record Numeric(Set<String> always, Set<String> ifMajority) {
     public static final Numeric NONE = new Numeric(Set.of(), Set.of());
   }
@@ -132,7 +134,7 @@ public final class Inference {
     }
   }
 
-  /// The values at one place in the records.
+  /// The statistics of the values seen at one path in the records.
   private final class Shape {
     private final int depth;
     private final String name;

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Values as JSON, and what can be told of JSON without a type.
+/// Writes SQL values as JSON, and parses JSON without a SQL type.
 public final class Json {
   private static final int DEPTH_MAX = 200;
   private static final int DOCUMENT_BYTES_MAX = 64 << 20;
@@ -111,7 +111,7 @@ public final class Json {
   static JsonParser parser(ByteBuffer bytes) throws IOException {
     if (bytes.remaining() > DOCUMENT_BYTES_MAX) {
       throw new SqlRefusal(
-          SqlRefusal.Kind.LIMIT, "JSON may have " + DOCUMENT_BYTES_MAX + " bytes at most.");
+          SqlRefusal.Kind.LIMIT, "A JSON value can have at most " + DOCUMENT_BYTES_MAX + " bytes.");
     }
     return bytes.hasArray()
         ? FACTORY.createParser(
@@ -121,7 +121,7 @@ public final class Json {
 
   static void end(JsonParser in) throws IOException {
     if (in.nextToken() != null) {
-      throw SqlRefusal.invalid("Invalid JSON: there is more behind the first value.");
+      throw SqlRefusal.invalid("Invalid JSON: unexpected content after the first value.");
     }
   }
 

@@ -18,7 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Columns as the fields of a JSON object, or one column as a JSON value alone.
+/// The JSON format: columns as the fields of an object, or a single unwrapped column as a bare
+/// value.
 final class JsonCodec implements Codec {
   private final List<Field> columns;
   private final boolean wrapped;

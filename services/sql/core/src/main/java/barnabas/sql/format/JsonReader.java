@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON as values of one type. Any thread may use it.
+/// Reads JSON as values of one SQL type. Thread-safe.
 final class JsonReader {
-  /// Of the names in records, how many are remembered with the field that they mean.
+  /// The limit on cached mappings from JSON names to fields.
   private static final int NAMES_MAX = 1_000;
 
   private static final int NAME_LETTERS_MAX = 200;
@@ -88,9 +88,9 @@ final class JsonReader {
     };
   }
 
-  /// Reads an object as a struct. A name in the same case wins over one in another.
+  /// Reads an object as a struct. An exact name match takes precedence over a case-insensitive one.
   ///
-  /// @param what a refusal calls a field
+  /// @param what the term for a field in error messages
   @Nullable Object[] fields(JsonParser in, String what, Budget budget) throws IOException {
     budget.take(parts.length);
     @Nullable Object[] values = new Object[parts.length];
@@ -220,9 +220,9 @@ final class JsonReader {
     }
   }
 
-  /// Counts the values of one record as [Values#size] does. Two bytes of JSON can stand for a
-  /// struct of thousands of fields, so the record's size is no bound. Owned by the thread that
-  /// reads.
+  /// Limits the number of values in one record, counted as [Values#size] does. The record's size is
+  /// not a bound, since two bytes of JSON can expand to a struct of thousands of fields. Owned by
+  /// the reading thread.
   static final class Budget {
     private static final int VALUES_MAX = Evaluation.ROW_BYTES_MAX / Values.VALUE_BYTES;
 
@@ -232,7 +232,7 @@ final class JsonReader {
       values += count;
       if (values > VALUES_MAX) {
         throw SqlRefusal.limit(
-            "A record may have " + VALUES_MAX + " fields and elements, missing fields included.");
+            "A record can have at most " + VALUES_MAX + " fields and elements, including missing fields.");
       }
     }
   }

@@ -7,10 +7,10 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 
-/// A JSON value that has no type of SQL. Numbers keep their digits.
+/// A parsed JSON value without a SQL type. Numbers keep their original digits.
 public sealed interface JsonTree {
 
-  /// Without blanks.
+  /// The value as compact JSON.
   default String json() {
     var text = new StringWriter();
     try (JsonGenerator out = Json.FACTORY.createGenerator(text)) {

@@ -11,24 +11,25 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One column, as the serializers of Kafka's Java client write it: big-endian, or UTF-8.
+/// The KAFKA format: one column, encoded like the serializers of Kafka's Java client, as big-endian
+/// or UTF-8.
 final class KafkaCodec implements Codec {
   private static final List<SqlType> TYPES =
       List.of(Simple.INTEGER, Simple.BIGINT, Simple.DOUBLE, Simple.STRING, Simple.BYTES);
 
   private final Field column;
 
-  /// Streams often declare a binary key that they never use as a STRING. So in a key, bytes that
-  /// are not UTF-8 become U+FFFD, as in ksqlDB. So they do everywhere in language version 1.
+  /// Whether invalid UTF-8 becomes U+FFFD, as in ksqlDB. True for keys, because streams often
+  /// declare an unused binary key as a STRING, and everywhere in language version 1.
   private final boolean lenient;
 
   KafkaCodec(List<Field> columns, boolean lenient) {
     this.lenient = lenient;
     column = columns.getFirst();
     if (columns.size() > 1) {
-      throw Scalars.cannotHold("KAFKA", columns.get(1), "It has one column only. JSON has more.");
+      throw Scalars.cannotHold("KAFKA", columns.get(1), "It supports only one column. Use JSON for more.");
     } else if (!TYPES.contains(column.type())) {
-      throw Scalars.cannotHold("KAFKA", column, "It has INT, BIGINT, DOUBLE, STRING and BYTES.");
+      throw Scalars.cannotHold("KAFKA", column, "It supports only INT, BIGINT, DOUBLE, STRING and BYTES.");
     }
   }
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.math.BigDecimal;
 import java.math.MathContext;
 
-/// Finds a type that holds all digits of some JSON numbers. Owned by one thread.
+/// Finds a numeric type that holds a set of JSON numbers without loss. Owned by one thread.
 final class NumberRange {
   /// A DOUBLE keeps every number of this many digits.
   private static final int EXACT_DIGITS = 15;

@@ -15,8 +15,8 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 
-/// What the formats share about values without parts. In a record, a TIMESTAMP is milliseconds
-/// since 1970, a DATE is days since then, and a TIME is milliseconds since midnight.
+/// Conversions of scalar values that all formats share. In a record, a TIMESTAMP is milliseconds
+/// since the epoch, a DATE is days since the epoch, and a TIME is milliseconds since midnight.
 final class Scalars {
   private static final long DAY_MS = 86_400_000;
   private static final char REPLACEMENT_CHARACTER = 0xFFFD;

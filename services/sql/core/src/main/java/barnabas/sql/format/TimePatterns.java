@@ -22,7 +22,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Times in the patterns of `DateTimeFormatter`, with English names in any case.
+/// Parses and formats times with `DateTimeFormatter` patterns. Names are English and
+/// case-insensitive.
 public final class TimePatterns {
   private static final int CACHED_MAX = 256;
   private static final int PATTERN_LETTERS_MAX = 200;
@@ -30,10 +31,10 @@ public final class TimePatterns {
 
   private TimePatterns() {}
 
-  /// What the pattern lacks is taken from 1970-01-01T00:00. A zone in the text wins over `zone`.
+  /// Missing fields default to 1970-01-01T00:00. A zone in the text takes precedence over `zone`.
   ///
-  /// @return whole milliseconds
-  /// @throws SqlRefusal if the pattern is none, or the text does not fit it
+  /// @return the time, truncated to milliseconds
+  /// @throws SqlRefusal if the pattern is invalid or the text does not match it
   public static Instant parse(String text, String pattern, ZoneId zone) {
     try {
       TemporalAccessor parsed = formatter(pattern).parse(text);
@@ -73,7 +74,7 @@ public final class TimePatterns {
 
   /// The formatter of a pattern.
   ///
-  /// @throws SqlRefusal if the pattern is none
+  /// @throws SqlRefusal if the pattern is invalid
   public static DateTimeFormatter formatter(String pattern) {
     DateTimeFormatter formatter = CACHE.get(pattern);
     if (formatter == null) {
@@ -90,7 +91,7 @@ public final class TimePatterns {
     if (pattern.length() > PATTERN_LETTERS_MAX) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "A time pattern may have " + PATTERN_LETTERS_MAX + " characters at most.");
+          "A time pattern can have at most " + PATTERN_LETTERS_MAX + " characters.");
     }
     try {
       return new DateTimeFormatterBuilder()
@@ -98,7 +99,7 @@ public final class TimePatterns {
           .appendPattern(pattern)
           .toFormatter(Locale.US);
     } catch (IllegalArgumentException e) {
-      throw SqlRefusal.invalid("'" + pattern + "' is no time pattern. " + e.getMessage() + ".");
+      throw SqlRefusal.invalid("'" + pattern + "' is not a valid time pattern. " + e.getMessage() + ".");
     }
   }
 
@@ -136,6 +137,6 @@ public final class TimePatterns {
 
   private static SqlRefusal misfit(String text, String pattern) {
     return SqlRefusal.invalid(
-        "'" + Scalars.shown(text) + "' is no time of the pattern '" + pattern + "'.");
+        "'" + Scalars.shown(text) + "' does not match the time pattern '" + pattern + "'.");
   }
 }

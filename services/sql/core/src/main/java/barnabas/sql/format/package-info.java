@@ -1,3 +1,5 @@
-/// Keys and values of records as columns, in ksqlDB's formats.
+/// ksqlDB's serialization formats, which convert record keys and values to and from columns.
+///
+/// Start with [Codecs].
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.format;

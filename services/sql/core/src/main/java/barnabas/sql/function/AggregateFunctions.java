@@ -1,6 +1,6 @@
 package barnabas.sql.function;
 
-/// Functions of the rows of a group.
+/// The built-in aggregate functions.
 final class AggregateFunctions {
   static final Catalog CATALOG = new Catalog("AGGREGATE");
 

@@ -3,8 +3,8 @@ package barnabas.sql.function;
 import barnabas.sql.type.SqlType;
 import org.jspecify.annotations.Nullable;
 
-/// An argument of a call, as the planner knows it. A unit of time, as in `TIMESTAMPADD(DAYS, …)`,
-/// is the constant STRING `DAYS`: in the plural, and in upper case.
+/// An argument of a function call at planning time. A time unit, as in `TIMESTAMPADD(DAYS, …)`, is
+/// passed as the constant STRING `DAYS`: plural and upper case.
 ///
-/// @param constant its value if it is a literal, else null
+/// @param constant its value if it is a literal, otherwise null
 public record Argument(SqlType type, @Nullable Object constant) {}

@@ -4,9 +4,9 @@ import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import java.util.List;
 
-/// A signature with the types of one call.
+/// A function signature resolved to the types of one call.
 ///
-/// @param type of the result
+/// @param type the result type
 record Binding(String name, List<Argument> arguments, List<SqlType> parameters, SqlType type) {
 
   Binding giving(SqlType result) {

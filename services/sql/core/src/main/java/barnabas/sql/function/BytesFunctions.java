@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Functions between BYTES and other types.
+/// The built-in functions that convert between BYTES and other types.
 final class BytesFunctions {
   static final Catalog CATALOG = new Catalog("BYTES");
 
@@ -67,7 +67,7 @@ final class BytesFunctions {
       return Encoding.valueOf(name.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException _) {
       throw SqlRefusal.invalid(
-          "'" + name + "' is no encoding. There are hex, utf8, ascii and base64.");
+          "'" + name + "' is not a valid encoding. Use hex, utf8, ascii or base64.");
     }
   }
 
@@ -91,7 +91,7 @@ final class BytesFunctions {
         case BASE64 -> Base64.getDecoder().decode(text.replace("\r", "").replace("\n", ""));
       };
     } catch (IllegalArgumentException _) {
-      throw call.refusal("The text is not in " + call.text(1) + ".");
+      throw call.refusal("The text is not valid " + call.text(1) + ".");
     }
   }
 

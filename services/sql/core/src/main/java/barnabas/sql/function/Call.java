@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The values of one call, as a body reads them. BYTES read as a text of one character for each
-/// byte, so that one body serves them and STRING.
+/// The argument values of one function call, with typed accessors. BYTES can be read as text with
+/// one character per byte, so that one implementation serves both BYTES and STRING.
 final class Call {
-  /// Of a STRING or BYTES that a function makes longer.
+  /// The maximum length of a STRING or BYTES that a function extends.
   static final int TEXT_LENGTH_MAX = Values.TEXT_LENGTH_MAX;
 
-  /// Of an ARRAY that a function makes from less, and of the rows of CUBE_EXPLODE.
+  /// The maximum size of a generated ARRAY, and the maximum rows of CUBE_EXPLODE.
   static final int ELEMENTS_MAX = 100_000;
 
   /// The heap that a short text in a list takes.
@@ -75,7 +75,7 @@ final class Call {
     return has(index) ? text(index) : otherwise;
   }
 
-  /// Makes a STRING or BYTES of a text, as the first argument is.
+  /// Converts text to STRING or BYTES, matching the type of the first argument.
   Object likeFirst(String text) {
     return type(0) == Simple.BYTES ? ByteBuffer.wrap(text.getBytes(ISO_8859_1)) : text;
   }
@@ -143,7 +143,7 @@ final class Call {
     if (size > max) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "The result of " + binding.name() + " may have " + max + " " + unit + " at most.");
+          "The result of " + binding.name() + " can have at most " + max + " " + unit + ".");
     }
   }
 }

@@ -8,7 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that one class defines. Owned by that class's initialiser, and only read later.
+/// The functions of one category, by name. Written only by the static initializer of the class that
+/// defines them.
 final class Catalog {
   private final Map<String, Entry> entries = new LinkedHashMap<>();
   private final String category;

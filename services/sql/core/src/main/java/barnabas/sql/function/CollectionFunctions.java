@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of arrays and maps, and those that make rows of them.
+/// The built-in array and map functions, including the table functions that expand them into rows.
 final class CollectionFunctions {
   static final Catalog CATALOG = new Catalog("ARRAY");
 
@@ -60,7 +60,7 @@ final class CollectionFunctions {
   }
 
   private static void arrays(Catalog c) {
-    c.scalar("ARRAY_CONCAT", "One array behind the other. NULL only if both are.")
+    c.scalar("ARRAY_CONCAT", "The two arrays concatenated. NULL only if both are.")
         .lenient(TWO_ARRAYS, a -> a.has(0) || a.has(1) ? both(a) : null);
     c.scalar("ARRAY_DISTINCT", "Each element once, in order of first appearance.")
         .strict("(array ARRAY<T>) -> ARRAY<T>", a -> distinct(a.list(0)));

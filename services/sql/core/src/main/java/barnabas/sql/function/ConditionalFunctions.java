@@ -4,7 +4,7 @@ import barnabas.sql.function.Definition.Kind;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that give one of their arguments.
+/// The built-in functions that return one of their arguments, such as COALESCE.
 final class ConditionalFunctions {
   static final Catalog CATALOG = new Catalog("CONDITIONAL");
 

@@ -2,13 +2,13 @@ package barnabas.sql.function;
 
 import java.util.List;
 
-/// A function as `SHOW FUNCTIONS` and `DESCRIBE FUNCTION` tell of it.
+/// A function's description for `SHOW FUNCTIONS` and `DESCRIBE FUNCTION`.
 ///
 /// @param category as ksqlDB names it, such as `MATHEMATICAL`
 /// @param signatures such as `ABS(value DOUBLE) -> DOUBLE`
 public record Definition(
     String name, Kind kind, String category, String description, List<String> signatures) {
-  /// What it makes of rows.
+  /// The kind of function.
   public enum Kind {
     SCALAR,
     AGGREGATE,

@@ -5,9 +5,8 @@ import barnabas.sql.type.Values;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Counts distinct values in 16 KiB at most. The state is bytes: the sorted 64-bit hashes while
-/// they take less than that, and then the registers of a HyperLogLog (Flajolet and others, 2007),
-/// whose standard error is 0.8%.
+/// COUNT_DISTINCT, in at most 16 KiB of state. The state holds sorted 64-bit hashes while they fit,
+/// and then the registers of a HyperLogLog (Flajolet et al., 2007) with a standard error of 0.8%.
 final class DistinctCount extends Fold {
   private static final int INDEX_BITS = 14;
   private static final int REGISTERS = 1 << INDEX_BITS;

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A function with its forms, of which a call takes the first that fits. Owned by the initialiser
-/// of its [Catalog], and only read later. [Signature] has the notation.
+/// A function and its overloads; a call uses the first overload that matches. Written only by the
+/// initializer of its [Catalog]. [Signature] describes the notation.
 final class Entry {
   private final String name;
   private final Kind kind;
@@ -78,7 +78,7 @@ final class Entry {
 
   Aggregate aggregate(List<Argument> arguments) {
     if (kind != Kind.AGGREGATE) {
-      throw SqlRefusal.invalid(name + " is no aggregate function.");
+      throw SqlRefusal.invalid(name + " is not an aggregate function.");
     }
     for (Form form : forms) {
       Binding binding = Signature.bind(name, form.signature(), arguments);
@@ -98,7 +98,7 @@ final class Entry {
             .formatted(name, given, accepted, Signature.legend(accepted)));
   }
 
-  /// What a scalar function or a table function computes.
+  /// The implementation of a scalar or table function.
   interface Body {
     @Nullable Object apply(Call call);
   }

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The part of [Moments] from which a row can be taken back without a trace.
+/// The exact sums behind [Moments], which let a row be retracted without rounding error.
 ///
-/// @param takenBack whether one ever was
-/// @param notFinite how many rows have a NaN or an infinity
-/// @param sums over the other rows: of x and x * x, and with two columns of y, y * y and x * y
+/// @param takenBack whether a row was ever retracted
+/// @param notFinite the number of rows with a NaN or an infinity
+/// @param sums over the other rows: of x and x * x and, with two columns, of y, y * y and x * y
 record ExactMoments(boolean takenBack, long notFinite, List<Dyadic> sums) {
   private static final int X = 0;
   private static final int XX = 1;

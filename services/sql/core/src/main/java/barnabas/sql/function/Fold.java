@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate with the types of its binding. It keeps nothing but what the state holds.
+/// The base class of aggregates, which takes its types from a [Binding]. All mutable data is in the
+/// state.
 abstract class Fold implements Aggregate {
-  /// Of the values that one state holds.
+  /// The maximum number of values in one state.
   static final int VALUES_MAX = 1_000;
 
   private final Binding binding;

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All functions, by name. A category is set up when a search first reaches it, because that counts
-/// towards the time to a query's first row.
+/// The registry of all built-in functions. Each category is initialized on first use, which
+/// shortens the time to a query's first row.
 public final class Functions {
   private Functions() {}
 
@@ -68,7 +68,8 @@ public final class Functions {
     return null;
   }
 
-  /// Each has parts of names for which it is searched first. They only save time.
+  /// The function categories. Each has name fragments for which it is searched first, purely as an
+  /// optimization.
   private enum Category {
     AGGREGATE("COUNT"),
     CONDITIONAL("NULL"),

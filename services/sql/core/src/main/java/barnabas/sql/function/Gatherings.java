@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates that gather values, and ignore those beyond [Fold#VALUES_MAX]. The state is the
+/// The aggregates that collect values, ignoring those beyond [Fold#VALUES_MAX]. The state is the
 /// result.
 final class Gatherings {
   private Gatherings() {}
 
-  /// Values in the order of their arrival.
+  /// Collects values in arrival order.
   static sealed class Listed extends Fold {
     private final boolean distinct;
 
@@ -43,7 +43,7 @@ final class Gatherings {
     }
   }
 
-  /// With repetitions, so that one can be taken back.
+  /// COLLECT_LIST, which keeps duplicates and can therefore retract a value.
   static final class All extends Listed implements Aggregate.Reversible {
     All(Binding binding) {
       super(binding, false);
@@ -57,7 +57,7 @@ final class Gatherings {
     }
   }
 
-  /// A count for each value but null.
+  /// HISTOGRAM: a count for each non-null value.
   static final class Histogram extends Fold implements Aggregate.Reversible {
     Histogram(Binding binding) {
       super(binding);

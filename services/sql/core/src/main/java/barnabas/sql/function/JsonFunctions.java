@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of JSON in a STRING.
+/// The built-in functions on JSON text.
 final class JsonFunctions {
   static final Catalog CATALOG = new Catalog("JSON");
 
@@ -22,7 +22,7 @@ final class JsonFunctions {
     Catalog c = CATALOG;
     c.scalar(
             "EXTRACTJSONFIELD",
-            "The value at a path such as '$.a.b[0]', as text. Text behind the JSON is ignored.")
+            "The value at a path such as '$.a.b[0]', as text. Text after the JSON is ignored.")
         .strict("(json STRING, path STRING) -> STRING", JsonFunctions::extract);
     c.scalar("IS_JSON_STRING", "Whether the text is JSON. False for NULL.")
         .lenient("(json STRING) -> BOOLEAN", a -> treeOrNull(a) != null);
@@ -85,7 +85,7 @@ final class JsonFunctions {
       start = end;
     }
     if (!valid) {
-      throw SqlRefusal.invalid("'" + path + "' is no JSON path, as '$.a.b[0]' is.");
+      throw SqlRefusal.invalid("'" + path + "' is not a valid JSON path, such as '$.a.b[0]'.");
     }
     return steps;
   }

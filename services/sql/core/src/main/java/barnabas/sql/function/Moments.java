@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The standard deviation of one column, or the correlation of two. The state begins with the
-/// count, both means, and the sums of products of distances from them (Chan, Golub and LeVeque,
-/// 1979), which stay exact where sums of squares cancel out. A row is taken back as a sample of -1
-/// rows. That leaves traces in these numbers, so from then on the result is that of the
-/// [ExactMoments] behind them.
+/// The standard deviation of one column, or the correlation of two. The state starts with the
+/// count, both means, and the sums of products of deviations (Chan, Golub and LeVeque, 1979), which
+/// avoid the cancellation in sums of squares. A row is retracted as a sample of size -1. That
+/// leaves rounding errors, so after a retraction the result comes from the [ExactMoments] that
+/// follow in the state.
 final class Moments extends Fold implements Aggregate.Reversible {
   static final int COUNT = 0;
   static final int MEAN_X = 1;

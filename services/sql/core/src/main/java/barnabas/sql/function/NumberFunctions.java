@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of numbers.
+/// The built-in mathematical functions.
 final class NumberFunctions {
   static final Catalog CATALOG = new Catalog("MATHEMATICAL");
 
@@ -43,7 +43,8 @@ final class NumberFunctions {
         .strict("(x NUMBER) -> NUMBER", floor);
     Entry.Body round = a -> round(a, a.real(0) < 0 ? RoundingMode.HALF_DOWN : RoundingMode.HALF_UP);
     c.scalar(
-            "ROUND", "Rounds to places behind the point, or before it if negative. A half goes up.")
+            "ROUND", "Rounds to places after the decimal point, or before it if negative. Halves"
+                + " round up.")
         .strict("(x DECIMAL) -> WHOLE", round)
         .strict("(x NUMBER) -> BIGINT", round)
         .strict("(x DECIMAL, places INTEGER) -> ROUNDED", round)
@@ -154,7 +155,7 @@ final class NumberFunctions {
         };
     for (int i = 0; i < 4; i++) {
       if (Math.abs(call.real(i)) > (i % 2 == 0 ? 90 : 180)) {
-        throw call.refusal("A latitude lies from -90 to 90, and a longitude from -180 to 180.");
+        throw call.refusal("Latitude must be between -90 and 90, and longitude between -180 and 180.");
       }
     }
     double north = Math.sin(Math.toRadians(call.real(2) - call.real(0)) / 2);

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An order of values in which null comes last.
+/// A sort order for SQL values, with nulls last.
 enum Order implements Comparator<@Nullable Object> {
   ASCENDING,
   DESCENDING;

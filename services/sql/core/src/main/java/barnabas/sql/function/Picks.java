@@ -11,11 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates that keep the values that come first in some order.
+/// The aggregates that keep the first values in some order: MIN, MAX, TOPK and the BY_OFFSET
+/// functions.
 final class Picks {
   private Picks() {}
 
-  /// The state is the value.
+  /// MIN or MAX. The state is the value.
   static final class Extreme extends Fold {
     private final Order order;
 
@@ -41,7 +42,7 @@ final class Picks {
     }
   }
 
-  /// The state is the result: values or structs, the greatest first.
+  /// TOPK or TOPKDISTINCT. The state is the result: values or structs, the greatest first.
   static final class Top extends Fold {
     private final int columns;
     private final int size;
@@ -106,7 +107,8 @@ final class Picks {
     }
   }
 
-  /// The state is pairs of sequence and value, the earliest first.
+  /// EARLIEST_BY_OFFSET or LATEST_BY_OFFSET. The state is pairs of sequence and value, the earliest
+  /// first.
   static final class ByOffset extends Fold {
     private final boolean latest;
     private final boolean several;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Functions with regular expressions.
+/// The built-in regular expression functions.
 final class RegexFunctions {
   static final Catalog CATALOG = new Catalog("REGULAR EXPRESSION");
 

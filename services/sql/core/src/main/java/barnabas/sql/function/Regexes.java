@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Compiled regular expressions of RE2, which match in linear time. Any thread may use them.
+/// Compiles and caches RE2 regular expressions, which match in linear time. Thread-safe.
 final class Regexes {
   private static final int CACHED_MAX = 256;
   private static final int LETTERS_MAX = 1_000;
@@ -46,14 +46,14 @@ final class Regexes {
     if (regex.length() > LETTERS_MAX || isTooLarge(regex)) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "A regular expression may have %d characters, and %d with its repetitions written out."
+          "A regular expression can have at most %d characters, and %d with its repetitions expanded."
               .formatted(LETTERS_MAX, EXPANDED_MAX));
     }
     try {
       return Pattern.compile(regex);
     } catch (PatternSyntaxException e) {
       throw SqlRefusal.invalid(
-          "'%s' is no regular expression of RE2, which has no lookaround and no backreferences: %s."
+          "'%s' is not a valid RE2 regular expression (RE2 has no lookaround or backreferences): %s."
               .formatted(regex, e.getDescription()));
     }
   }

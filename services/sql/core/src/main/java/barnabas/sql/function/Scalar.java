@@ -4,13 +4,15 @@ import barnabas.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A function that is bound to the types of one call. Used by one thread at a time.
+/// A scalar or table function bound to the argument types of one call. Used by one thread at a
+/// time.
 ///
-/// @param parameters what the caller casts the arguments to, one for each
-/// @param type of the result. A table function gives a `List` of such values, one for each row
+/// @param parameters the types to which the caller casts the arguments
+/// @param type the result type. A table function returns a `List` of such values, one per row
 public record Scalar(List<SqlType> parameters, SqlType type, Body body) {
 
-  /// Throws a `RuntimeException` for values that it can't take. The caller reports its message.
+  /// The function's implementation. Throws a `RuntimeException` for invalid values; the caller
+  /// reports its message.
   public interface Body {
     @Nullable Object apply(@Nullable Object[] arguments);
   }

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Fits the arguments of a call to a signature such as `(array ARRAY<T>, [order STRING]) -> T`.
+/// Matches a call's arguments against a signature such as `(array ARRAY<T>, [order STRING]) -> T`.
 /// Owned by the thread that binds the call.
 ///
-/// Brackets mark parameters that may be left out, and `...` one that stands for any number. `T`,
-/// `K`, `V`, `NUMBER`, `ORDERED`, `TEXT` and `DECIMAL` each stand for one type throughout a call,
-/// and `ANY` for one of its own. A result may be `ROUNDED` or `WHOLE`: the `DECIMAL` with a digit
-/// more, with its fraction or without.
+/// Brackets mark optional parameters, and `...` a variadic one. `T`, `K`, `V`, `NUMBER`, `ORDERED`,
+/// `TEXT` and `DECIMAL` are type variables, each bound once per call; each `ANY` is independent. A
+/// result may be `ROUNDED` or `WHOLE`: the `DECIMAL` with one more digit, with or without its
+/// fraction.
 final class Signature {
   private static final List<String> VARIABLES =
       List.of("T", "K", "V", "NUMBER", "ORDERED", "TEXT", "DECIMAL");

@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// ATTR: the value that all rows of a group have.
+/// ATTR: the value that all rows of a group share.
 ///
-/// A table takes rows back, but a count for each distinct value would grow without bound. So the
-/// state has the count of rows, the sum of their packed values as integers, and the sum of these
-/// values' hashes. If all are equal, the mean is the value, and has the mean hash.
+/// Table aggregations retract rows, but a count per distinct value would grow without bound. The
+/// state therefore holds the row count, the sum of the packed values as integers, and the sum of
+/// their hashes. If all values are equal, the mean is that value and its hash equals the mean hash.
 final class SoleValue extends Fold implements Aggregate.Reversible {
   SoleValue(Binding binding) {
     super(binding);

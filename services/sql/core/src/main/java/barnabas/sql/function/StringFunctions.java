@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of text. Positions count from 1, in UTF-16 code units or in bytes.
+/// The built-in string functions. Positions start at 1, and count UTF-16 code units or bytes.
 final class StringFunctions {
   static final Catalog CATALOG = new Catalog("STRING");
 
@@ -215,7 +215,7 @@ final class StringFunctions {
     return map;
   }
 
-  /// Cuts the text at a count from one end, and masks what lies before the cut or behind it.
+  /// Cuts the text at a count from one end, and masks what lies before the cut or after it.
   private static @Nullable String maskedSide(Call call, boolean fromLeft, boolean before) {
     if (!call.has(0) || !call.has(1)) {
       return null;

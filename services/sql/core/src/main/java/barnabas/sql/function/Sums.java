@@ -10,7 +10,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates that add.
+/// The aggregates that add: COUNT, SUM, SUM_LIST and AVG.
 final class Sums {
   private Sums() {}
 
@@ -22,7 +22,7 @@ final class Sums {
     return new OfDoubles(binding, true);
   }
 
-  /// The state is the count.
+  /// COUNT. The state is the count.
   static final class Count extends Fold implements Aggregate.Reversible {
     Count(Binding binding) {
       super(binding);
@@ -57,7 +57,7 @@ final class Sums {
     }
   }
 
-  /// Adds the elements of arrays. The state is that of SUM.
+  /// SUM_LIST, which adds the elements of arrays. The state is the same as for SUM.
   static final class OfElements extends Fold implements Aggregate.Reversible {
     private final Aggregate.Reversible sum;
 
@@ -96,8 +96,8 @@ final class Sums {
     }
   }
 
-  /// The state is the sum, as a long or a decimal of any size. Only the result can overflow, so it
-  /// is right again when later rows bring the sum back.
+  /// SUM of integers or decimals. The state is a long or an unbounded decimal, so only the result
+  /// can overflow, and it recovers when later rows bring the sum back into range.
   private static final class Exact extends Fold implements Aggregate.Reversible {
     Exact(Binding binding) {
       super(binding);
@@ -153,7 +153,7 @@ final class Sums {
     }
   }
 
-  /// The state is that of a [DoubleSum].
+  /// SUM or AVG of doubles. The state is a [DoubleSum].
   private static final class OfDoubles extends Fold implements Aggregate.Reversible {
     private final boolean mean;
 

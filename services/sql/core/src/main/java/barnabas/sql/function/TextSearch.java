@@ -2,8 +2,8 @@ package barnabas.sql.function;
 
 import java.util.function.IntPredicate;
 
-/// Finds a part in texts in linear time (Knuth, Morris and Pratt, 1977). `String.indexOf` may take
-/// the product of both lengths. Any thread may use it.
+/// Substring search in linear time (Knuth, Morris and Pratt, 1977); `String.indexOf` can take the
+/// product of both lengths. Thread-safe.
 final class TextSearch {
   /// The JDK's search is faster for parts up to this length.
   private static final int SHORT_LENGTH_MAX = 16;

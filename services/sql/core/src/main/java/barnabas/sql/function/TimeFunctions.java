@@ -13,7 +13,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.TemporalAccessor;
 import java.util.Map;
 
-/// Functions of dates and times. Without a zone they are in UTC, on every machine.
+/// The built-in date and time functions. Without an explicit zone they use UTC, on every machine.
 final class TimeFunctions {
   static final Catalog CATALOG = new Catalog("DATE / TIME");
 
@@ -37,7 +37,7 @@ final class TimeFunctions {
     try {
       return ZoneId.of(OFFSETS.getOrDefault(name, name), ZoneId.SHORT_IDS);
     } catch (DateTimeException _) {
-      throw SqlRefusal.invalid("'" + name + "' is no time zone, as 'UTC' or 'Europe/Paris' is.");
+      throw SqlRefusal.invalid("'" + name + "' is not a valid time zone, such as 'UTC' or 'Europe/Paris'.");
     }
   }
 
@@ -52,7 +52,7 @@ final class TimeFunctions {
       default ->
           throw SqlRefusal.invalid(
               name
-                  + " is no unit of time. There are MILLISECONDS, SECONDS, MINUTES, HOURS and DAYS.");
+                  + " is not a valid time unit. Use MILLISECONDS, SECONDS, MINUTES, HOURS or DAYS.");
     };
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that take URLs apart. They give null for a text that is none.
+/// The built-in functions that parse URLs. They return null for an invalid URL.
 final class UrlFunctions {
   static final Catalog CATALOG = new Catalog("URL");
 

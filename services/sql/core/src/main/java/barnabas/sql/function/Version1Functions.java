@@ -2,19 +2,19 @@ package barnabas.sql.function;
 
 import barnabas.sql.format.TimePatterns;
 
-/// The functions that give NULL or fail in language version 1 where later versions give a value. A
-/// stored aggregate evaluates a table's old row again to take it back, and must not take back a row
-/// that it has never counted.
+/// The language version 1 variants of functions that return NULL or fail where later versions
+/// return a value. A stored aggregation re-evaluates a table's old row to retract it, and must not
+/// retract a row that it never counted.
 final class Version1Functions {
   static final Catalog CATALOG = new Catalog("OTHER");
 
   static {
     Catalog c = CATALOG;
-    c.scalar("PARSE_DATE", "The date in a text, with nothing behind it.")
+    c.scalar("PARSE_DATE", "The date in a text, with nothing after it.")
         .strict(
             "(text STRING, pattern STRING) -> DATE",
             a -> TimePatterns.parseLocal(a.text(0), a.text(1)).toLocalDate());
-    c.scalar("EXTRACTJSONFIELD", "The value at a path, with nothing behind the JSON.")
+    c.scalar("EXTRACTJSONFIELD", "The value at a path, with nothing after the JSON.")
         .strict(
             "(json STRING, path STRING) -> STRING",
             a -> JsonFunctions.valueAt(JsonFunctions.tree(a), a.text(1)));

@@ -1,3 +1,5 @@
-/// ksqlDB's functions. The same code serves pull queries and queries on Flink.
+/// ksqlDB's built-in functions. The same code serves pull queries and queries on Flink.
+///
+/// Start with [Functions].
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.function;

@@ -7,12 +7,13 @@ import barnabas.sql.engine.Stage;
 import barnabas.sql.type.Packed;
 import org.jspecify.annotations.Nullable;
 
-/// GROUP BY without a window. Slot: the empty list, with the group.
+/// The stage for GROUP BY without a window. Its one state slot, named by the empty list, holds the
+/// group.
 record Aggregation(Groups groups) implements Stage {
   private static final byte[] SLOT = Packed.of();
 
-  /// An event from the right takes a table's row back. Its values are the old arguments, and the
-  /// new ones if the row stays in its group.
+  /// An event from the right retracts a table's row. Its values are the old arguments, and the new
+  /// ones if the row stays in its group.
   @Override
   public void process(Packet packet, State state, Packet.Output out) {
     Event.Sent sent = Event.Sent.of(packet);

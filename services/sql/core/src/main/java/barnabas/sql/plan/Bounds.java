@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a WHERE says of single columns, so that less must be read. It may allow more than WHERE
-/// does, which is checked on each row anyway.
+/// The per-column constraints extracted from a WHERE clause, used to read less data. They may admit
+/// more rows than the clause, which is still checked on each row.
 final class Bounds {
   private static final int KEYS_MAX = 10_000;
   private static final Map<Operator, Operator> MIRRORED =

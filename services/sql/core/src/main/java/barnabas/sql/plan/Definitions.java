@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks a statement that the catalogue stores, and chooses its language version: the newest that
-/// accepts it. So a statement that an earlier release accepted stays accepted, with a warning.
+/// Validates a statement for the catalogue, and chooses the newest language version that accepts
+/// it. A statement that an earlier release accepted therefore stays valid, with a warning.
 ///
 /// @param text a CREATE or an INSERT INTO with a query, or an EXPLAIN of one
-/// @param types of CREATE TYPE
+/// @param types the types defined by CREATE TYPE
 /// @param newest the newest version that the cluster may store
 public record Definitions(String text, Map<String, SqlType> types, Language newest) {
   private static final String FINALIZE =
@@ -110,7 +110,7 @@ public record Definitions(String text, Map<String, SqlType> types, Language newe
         return check
             .apply(Language.V1)
             .withWarning(
-                "The statement runs in language version 1, because version 2 refuses it: "
+                "The statement runs in language version 1, because version 2 rejects it: "
                     + refusal.getMessage());
       } catch (SqlRefusal inV1) {
         throw before == null ? refusal : inV1;

@@ -12,12 +12,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A row of a stream, or a change of a table, on its way through a query.
+/// A stream row or table change that is passing through a query.
 ///
-/// @param key the values of the key's columns, and then the start and end of its window, if it has
-///   one; empty for a record without a key
-/// @param values laid out as its `Scope` says; null if a table's row is gone, and for a stream's
-///   record with a null value
+/// @param key the key columns' values, followed by the window's start and end if it has one; empty
+/// for a record without a key
+/// @param values laid out according to its `Scope`; null for a table's tombstone and for a stream
+/// record with a null value
 /// @param timeMs ROWTIME
 @SuppressWarnings("ArrayRecordComponent")
 record Event(
@@ -40,14 +40,14 @@ record Event(
     }
   }
 
-  /// Takes events, and gives what becomes of them.
+  /// A stateless step that transforms events.
   interface Step {
     void accept(Event event, Packet.Output out);
   }
 
-  /// An event as a stage gets it.
+  /// An event as a stage receives it.
   ///
-  /// @param right whether it is from the right side of a join, or takes a row back
+  /// @param right whether it comes from the right side of a join, or is a retraction
   record Sent(Event event, boolean right) {
     static Sent of(Packet packet) {
       @Nullable Object[] all = Packed.values(packet.payload());

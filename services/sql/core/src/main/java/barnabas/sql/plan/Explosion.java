@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The table functions of a query, which make several rows of one. Their results stand side by
-/// side, and shorter ones are filled with NULL.
+/// Evaluates a query's table functions, which expand one row into several. Their results are
+/// zipped, and shorter ones are padded with NULL.
 final class Explosion {
   private final List<Typed> functions = new ArrayList<>();
   private final Scope scope;

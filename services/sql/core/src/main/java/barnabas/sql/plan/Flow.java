@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of a query, as its planners add them. Owned by one thread.
+/// The builder to which planners add a query's inputs and stages. Owned by one thread.
 final class Flow {
   private final List<Input> inputs = new ArrayList<>();
   private final List<Stage> stages = new ArrayList<>();
@@ -23,9 +23,9 @@ final class Flow {
   private final List<Lookup> lookups = new ArrayList<>();
   private @Nullable Topics topics;
 
-  /// A topic that is read, and where its rows go.
+  /// An input topic and the step that receives its rows.
   ///
-  /// @param tombstones whether records with a null value go there too
+  /// @param tombstones whether records with a null value are passed on too
   record Input(Records records, Event.Step next, boolean tombstones) {}
 
   Relation read(Source source, String alias) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Plans the GROUP BY of a query that runs on.
+/// Plans the GROUP BY of a push or persistent query.
 final class GroupPlanner {
   private final Flow flow;
   private final Relation input;
@@ -70,7 +70,7 @@ final class GroupPlanner {
     if (input.table()) {
       grouping.requireReversible();
       int stage =
-          flow.add(new TableStages.Previous(this::regroup), "remember each row, to take it back");
+          flow.add(new TableStages.Previous(this::regroup), "store each row for later retraction");
       input.end().leadTo((event, out) -> out.accept(event.to(stage, event.key(), false)));
       aggregation = flow.add(new Aggregation(groups), "aggregate");
       return result;
@@ -93,11 +93,11 @@ final class GroupPlanner {
   private int addWindows(Select.Window window) {
     if (window.sizeMs() == 0 || window.advanceMs() == 0 || window.advanceMs() > window.sizeMs()) {
       throw SqlRefusal.invalid(
-          "A window must be longer than 0, and advance by more than 0 and at most its size.");
+          "A window's size must be positive, and its advance positive and at most its size.");
     } else if (window.sizeMs() / window.advanceMs() > TimeWindows.OVERLAP_MAX) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "A row may lie in at most " + TimeWindows.OVERLAP_MAX + " windows.");
+          "A row can belong to at most " + TimeWindows.OVERLAP_MAX + " windows.");
     } else if (window.retentionMs() >= 0
         && window.retentionMs() < window.sizeMs() + Math.max(0, window.graceMs())) {
       throw SqlRefusal.invalid(

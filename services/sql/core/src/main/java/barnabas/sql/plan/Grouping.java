@@ -22,8 +22,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// GROUP BY and the aggregates of a query. A group's row has the keys, the aggregates, ROWTIME, and
-/// with a window its start and end.
+/// The compiled GROUP BY and aggregates of a query. A group's row has the keys, the aggregates,
+/// ROWTIME and, if windowed, the window's start and end.
 final class Grouping {
   /// A group is read and written whole for each of its rows, so a larger one would stall Flink, and
   /// then fill its heap.
@@ -171,7 +171,7 @@ final class Grouping {
       return timeMs;
     }
 
-    /// @param key with the window behind it, if there is one
+    /// @param key with the window after it, if there is one
     @Nullable Object[] row(List<@Nullable Object> key, Typed.Failures failures) {
       List<@Nullable Object> row = new ArrayList<>(key.subList(0, keys.size()));
       for (int i = 0; i < states.length; i++) {

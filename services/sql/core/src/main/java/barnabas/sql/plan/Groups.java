@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the stages that aggregate have in common: HAVING, and when a group's row is given. Their
-/// events have the group as their key, and the arguments of the aggregates as their values.
+/// The logic that all aggregating stages share: HAVING, and when to emit a group's row. Their
+/// events have the group as key and the aggregates' arguments as values.
 ///
-/// @param changes whether each change is given, or else a window's last row
+/// @param changes whether every change is emitted, or only a window's final row
 record Groups(Grouping grouping, Typed having, boolean changes, Event.Step next) {
   private static final Typed.Failures TOLD_BEFORE = _ -> {};
 
-  /// Whether a group's row was given, so that it needs a tombstone when it goes.
+  /// Whether a group's row was emitted, so that its removal needs a tombstone.
   boolean isShown(Grouping.Group group, List<@Nullable Object> key) {
     return changes && group.count() > 0 && having.holds(group.row(key, TOLD_BEFORE), TOLD_BEFORE);
   }

@@ -27,9 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Guesses the columns of a topic that nobody has declared, for one query. It samples both ends of
-/// the topic, and then reads the records that the query will read, within a limit. Owned by one
-/// thread.
+/// Infers the columns of an undeclared topic, for one query. It samples both ends of the topic, and
+/// then scans the records that the query will read, up to a limit. Owned by one thread.
 public final class GuessedSource {
   /// Records at each end of a topic.
   private static final int SAMPLES = 500;

@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the records of `INSERT INTO … VALUES`.
+/// Builds the records for `INSERT INTO … VALUES`.
 public final class Inserts {
   private static final Column ROWTIME =
       new Column("ROWTIME", SqlType.Simple.BIGINT, Place.HEADER, null);
@@ -191,8 +191,7 @@ public final class Inserts {
         });
   }
 
-  /// A DECIMAL takes any number that it has room for, a time takes a text, and a STRUCT may lack
-  /// fields.
+  /// A DECIMAL accepts any number that fits, a time accepts a string, and a STRUCT may omit fields.
   private static boolean fits(SqlType from, SqlType to) {
     return Types.widens(from, to)
         || switch (to) {

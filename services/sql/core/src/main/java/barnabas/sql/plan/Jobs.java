@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Turns a query into a [Job], and that into a [Dataflow]. The statements of a job are a CREATE
-/// TYPE for each type that it names, a CREATE for each source and for the sink, and the query.
+/// Converts a query into a [Job], and a job into a [Dataflow]. A job's statements are a CREATE TYPE
+/// for each named type, a CREATE for each source and for the sink, and the query.
 public final class Jobs {
   private Jobs() {}
 

@@ -65,7 +65,7 @@ final class JoinPlanner {
     String alias = join.right().alias();
     if (left.scope().slots().stream().anyMatch(slot -> slot.source().equals(alias))) {
       throw SqlRefusal.invalid(
-          "The name " + alias + " stands twice in the join. Give one an alias.");
+          "The name " + alias + " appears twice in the join. Give one an alias.");
     } else if (left.window() != null || source.window() != null) {
       throw SqlRefusal.unsupported("A join of a windowed stream or table");
     }
@@ -73,14 +73,14 @@ final class JoinPlanner {
     if (!(join.on() instanceof Operation(Expression.Operator operator, List<Expression> sides))
         || operator != Expression.Operator.EQUAL) {
       throw SqlRefusal.invalid(
-          "ON needs one equality, as in a.id = b.id. Further conditions belong behind WHERE.");
+          "ON needs one equality, as in a.id = b.id. Put further conditions in WHERE.");
     }
     int rightSide = isRight(sides.get(0)) ? 0 : 1;
     leftOn = sides.get(1 - rightSide);
     rightOn = sides.get(rightSide);
     if (isRight(leftOn) || !isRight(rightOn)) {
       throw SqlRefusal.invalid(
-          "One side of ON must refer to " + alias + ", and the other to what stands before it.");
+          "One side of ON must refer to " + alias + ", and the other to an earlier source.");
     }
     Typed one = new Compiler(left.scope(), language).compile(leftOn);
     Typed other = new Compiler(rightScope, language).compile(rightOn);

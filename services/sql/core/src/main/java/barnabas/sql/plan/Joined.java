@@ -3,8 +3,8 @@ package barnabas.sql.plan;
 import barnabas.sql.engine.Packet;
 import org.jspecify.annotations.Nullable;
 
-/// What all joins have in common: which rows they give. A joined row has the left values, the right
-/// ones, and the key.
+/// The logic that all joins share: which rows to emit. A joined row has the left values, the right
+/// values and the key.
 record Joined(
     int leftWidth, int rightWidth, boolean keepsLeft, boolean keepsRight, Event.Step next) {
 

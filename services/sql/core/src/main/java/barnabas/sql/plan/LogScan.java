@@ -18,9 +18,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a stream up to where it ended at the start. Offsets, partitions and a lowest ROWTIME go to
-/// the log's indexes. The log has none for keys, so the partitions in which Kafka's Java client
-/// would have put them are only read first: other clients choose others.
+/// Scans a stream up to the end offsets at the start of the query. Constraints on offsets,
+/// partitions and a minimum ROWTIME use the log's indexes. A key constraint only moves the
+/// partitions that Kafka's Java client would choose to the front, because other clients partition
+/// differently.
 final class LogScan implements Scan {
   private static final int STEP_RECORDS_MAX = 1_000;
 

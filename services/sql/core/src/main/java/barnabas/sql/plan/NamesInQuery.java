@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The names of the columns and fields that a query uses, in upper case.
+/// The upper-case names of the columns and fields that a query uses.
 ///
-/// @param computed those whose type matters: all but the ones that are only shown, cast, counted,
-///   grouped by or tested for equality with something other than a number
-/// @param numeric always: names that are compared or combined with a number. By majority: names
-///   that are put in order
+/// @param computed the names whose type matters: all except those that are only selected, cast,
+/// counted, grouped by, or tested for equality with a non-number
+/// @param numeric `always` has the names compared or combined with a number; `ifMajority` has the
+/// names that are ordered
 record NamesInQuery(Set<String> all, Set<String> computed, Numeric numeric, boolean star) {
   private static final Set<Operator> ON_NUMBERS =
       Set.of(

@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Plans a query that runs on: joins, WHERE, GROUP BY or PARTITION BY, and SELECT, in this order.
-/// Planning touches no network.
+/// Plans a push or persistent query: joins, WHERE, GROUP BY or PARTITION BY, and SELECT, in this
+/// order. Planning does no network I/O.
 public final class Planner {
   private static final long DAY_MS = 86_400_000;
 
@@ -75,7 +75,7 @@ public final class Planner {
       int stage =
           flow.add(
               new TableStages.Presence(quiet.end()),
-              "leave out tombstones of rows that were never given");
+              "drop tombstones of rows that were never emitted");
       relation.end().leadTo((event, out) -> out.accept(event.to(stage, event.key(), false)));
       relation = quiet;
     }
@@ -188,7 +188,7 @@ public final class Planner {
                 + Field.quoted(name)
                 + " must include the key column "
                 + key.name()
-                + " in its projection. Add it behind SELECT.");
+                + " in its projection. Add it to the SELECT list.");
       }
       sink.add(new Source.Column(columns.get(index).name(), key.type(), Source.Place.KEY, null));
     }
@@ -358,16 +358,16 @@ public final class Planner {
                     .forEach(row -> next.end().accept(event.with(row), out));
               }
             });
-    flow.tell("make several rows of one");
+    flow.tell("expand each row with table functions");
     relation = next;
   }
 
   private static void requireContinuous(Select select, boolean persistent) {
     if (select.from() == null) {
-      throw SqlRefusal.invalid("A query that runs on needs FROM.");
+      throw SqlRefusal.invalid("A push or persistent query needs FROM.");
     } else if (select.distinct() || !select.orderBy().isEmpty()) {
       throw SqlRefusal.unsupported(
-          (select.distinct() ? "DISTINCT" : "ORDER BY") + " in a query that runs on");
+          (select.distinct() ? "DISTINCT" : "ORDER BY") + " in a push or persistent query");
     } else if (persistent && select.limit() >= 0) {
       throw SqlRefusal.invalid("A persistent query can't have LIMIT.");
     } else if (select.window() != null && !Grouping.isIn(select)) {
@@ -375,10 +375,11 @@ public final class Planner {
     } else if (select.emit() == Select.Emit.FINAL && select.window() == null) {
       throw SqlRefusal.invalid("EMIT FINAL needs WINDOW.");
     } else if (Grouping.isIn(select) && !select.partitionBy().isEmpty()) {
-      throw SqlRefusal.invalid("A query has GROUP BY or PARTITION BY, not both.");
+      throw SqlRefusal.invalid("A query can have GROUP BY or PARTITION BY, but not both.");
     } else if (persistent && Grouping.isIn(select) && select.groupBy().isEmpty()) {
       throw SqlRefusal.invalid(
-          "A table needs a key: add GROUP BY. For one row of all, select and group by a constant.");
+          "A table needs a key: add GROUP BY. To aggregate all rows into one, select and"
+              + " group by a constant.");
     }
   }
 }

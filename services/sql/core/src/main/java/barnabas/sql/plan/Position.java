@@ -2,7 +2,7 @@ package barnabas.sql.plan;
 
 import barnabas.client.TopicPartition;
 
-/// How far a query has read a partition. Its text is what checkpoints and the catalogue store.
+/// A query's read position in one partition. Checkpoints and the catalogue store its string form.
 ///
 /// @param offset the next one to read
 /// @param streamTimeMs the highest ROWTIME so far; `Long.MIN_VALUE` at first

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What stands behind SELECT: the columns of a result, with the names that ksqlDB gives them.
+/// The SELECT list: the result's columns, named as ksqlDB names them.
 final class Projection {
   private final Scope scope;
   private final List<Expression> expressions = new ArrayList<>();

@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A query that ends by itself, on a table's view or on a part of a log. It needs no engine. Owned
-/// by one thread.
+/// A pull query: a finite query on a table's view or on a range of a log. It runs without an
+/// engine. Owned by one thread.
 public final class PullQuery {
   private static final int STEP_BYTES_MAX = 1 << 20;
 
@@ -94,7 +94,7 @@ public final class PullQuery {
     for (Select.Order order : select.orderBy()) {
       values.add(compiler.compile(projection.resolve(order.value(), true)));
       if (!Types.isOrdered(values.getLast().type())) {
-        throw SqlRefusal.invalid("Values of " + values.getLast().type() + " have no order.");
+        throw SqlRefusal.invalid("Values of " + values.getLast().type() + " cannot be ordered.");
       }
     }
     for (int i = 0; i < columns.size(); i++) {

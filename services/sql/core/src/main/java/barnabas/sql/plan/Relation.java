@@ -10,9 +10,10 @@ import barnabas.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A stream or table in the middle of a query, and the open end of the steps that give it.
+/// An intermediate stream or table in a query plan, with the output to which the next step
+/// attaches.
 ///
-/// @param noisy whether it may have tombstones of rows that it never had
+/// @param noisy whether it may contain tombstones for rows that it never contained
 record Relation(
     Scope scope,
     boolean table,
@@ -27,7 +28,7 @@ record Relation(
   /// @param meanings of the expressions that select it
   record Key(String name, SqlType type, List<Object> meanings) {}
 
-  /// Passes events on to a step that is planned later.
+  /// Forwards events to a step that is planned later.
   static final class Link implements Event.Step {
     private Event.@Nullable Step next;
 
@@ -56,7 +57,7 @@ record Relation(
         Scope.of(source, alias), source.table(), keys, source.window(), false, new Link());
   }
 
-  /// The same rows behind a further step.
+  /// The same rows after a further step.
   Relation behind(Scope next, boolean nowNoisy) {
     return new Relation(next, table, keys, window, nowNoisy, new Link());
   }

@@ -3,9 +3,9 @@ package barnabas.sql.plan;
 import barnabas.sql.engine.Result;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a pull query reads. Owned by one thread.
+/// The row source of a pull query. Owned by one thread.
 public interface Scan extends AutoCloseable {
-  /// Takes what a scan finds.
+  /// Receives the rows of a scan.
   interface Rows {
     /// @return whether it wants more
     boolean add(@Nullable Object[] row);

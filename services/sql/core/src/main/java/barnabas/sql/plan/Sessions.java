@@ -9,10 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// GROUP BY in sessions. A session goes from its first row's time to its last one's, and a row
-/// within the gap of several joins them. Slots: a [Timeline], with each session's end as the time
-/// and its start as the tag; and each start, with its group. Sessions don't overlap, so their
-/// starts are in order too.
+/// The stage for GROUP BY in session windows. A session spans the times of its first and last row,
+/// and a row within the gap of several sessions merges them. State slots: a [Timeline] with each
+/// session's end as the time and its start as the tag, and one slot per start that holds the group.
+/// Sessions do not overlap, so their starts are ordered too.
 record Sessions(Groups groups, long gapMs, long graceMs) implements Stage {
   private static final String ENDS = "ends";
 

@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a [Source] of a CREATE statement, and a statement of a source.
+/// Converts between CREATE statements and [Source]s.
 public final class Sources {
   private static final Set<String> PROPERTIES =
       Set.of(
@@ -67,12 +67,13 @@ public final class Sources {
         throw SqlRefusal.unsupported("The property " + key + ", which needs a schema registry,");
       } else if (key.equals("KEY")) {
         throw SqlRefusal.invalid(
-            "The property KEY is of KSQL 5. Write KEY or PRIMARY KEY behind the column's type.");
+            "The property KEY is KSQL 5 syntax. Write KEY or PRIMARY KEY after the column's"
+                + " type.");
       } else if (!PROPERTIES.contains(key)) {
         throw SqlRefusal.invalid(
             "Invalid config variable in the WITH clause: "
                 + key
-                + ". There are "
+                + ". Valid properties: "
                 + new TreeSet<>(PROPERTIES)
                 + ".");
       }
@@ -80,7 +81,7 @@ public final class Sources {
     if (properties.containsKey("FORMAT")
         && (properties.containsKey("KEY_FORMAT") || properties.containsKey("VALUE_FORMAT"))) {
       throw SqlRefusal.invalid(
-          "FORMAT stands for both KEY_FORMAT and VALUE_FORMAT. Give either it or them.");
+          "FORMAT sets both KEY_FORMAT and VALUE_FORMAT, and cannot be combined with them.");
     }
   }
 
@@ -158,7 +159,7 @@ public final class Sources {
     return restored((Statement.Create) Parser.parseStored(text, Map.of()));
   }
 
-  /// A topic that nobody has declared: its key as text, and the fields of its JSON or else its
+  /// The source for an undeclared topic: its key as text, and the fields of its JSON or else its
   /// value as text.
   static Source ofTopic(String topic, List<Field> fields) {
     List<Column> columns =
@@ -268,7 +269,7 @@ public final class Sources {
     if (window != null && keyCount(columns) == 0) {
       throw SqlRefusal.invalid("A window needs a key column.");
     } else if (topic.equals(deadLetters)) {
-      throw SqlRefusal.invalid("DEAD_LETTER_TOPIC must be another topic than KAFKA_TOPIC.");
+      throw SqlRefusal.invalid("DEAD_LETTER_TOPIC must differ from KAFKA_TOPIC.");
     }
     if (!flag("WRAP_SINGLE_VALUE")) {
       value = new Format(value.name(), value.delimiter(), false);
@@ -345,7 +346,7 @@ public final class Sources {
     String size = properties.get("WINDOW_SIZE");
     if (size == null ? !type.matches("|SESSION") : !type.matches("TUMBLING|HOPPING")) {
       throw SqlRefusal.invalid(
-          "WINDOW_TYPE is SESSION without a WINDOW_SIZE, or TUMBLING or HOPPING with one.");
+          "WINDOW_TYPE must be SESSION without a WINDOW_SIZE, or TUMBLING or HOPPING with one.");
     }
     return type.isEmpty()
         ? null

@@ -11,12 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Joins two streams within a span of time. Slots: each side's [Timeline], which has the times and
-/// numbers of its rows; and a side and a number, with the row's values and whether it needs no
-/// result of its own any more.
+/// The stage for a windowed stream-stream join. State slots: a [Timeline] per side with the times
+/// and numbers of its rows, and one slot per side and number that holds the row's values and
+/// whether it has already produced a result.
 ///
-/// @param eager whether a row without a partner is given at once, as in ksqlDB without GRACE
-///   PERIOD, or else when no partner can come
+/// @param eager whether an unmatched row is emitted immediately, as in ksqlDB without GRACE PERIOD,
+/// or only once no match can arrive
 record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, boolean eager)
     implements Stage {
   /// A key's rows that expire within this time share a timer.

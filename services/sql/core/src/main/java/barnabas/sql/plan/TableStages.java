@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The stages that keep the rows of tables. A stored row is a list of its time and its values.
+/// The stages that store table rows. A stored row is a list of its time and its values.
 final class TableStages {
   private static final byte[] ONLY = Packed.of();
 
   private TableStages() {}
 
-  /// Hears of a change with the row that it replaces.
+  /// Receives a change together with the row that it replaces.
   interface Change {
     void accept(@Nullable Object @Nullable [] before, Event event, Packet.Output out);
   }
 
-  /// Remembers each key's row. Slot: the empty list, with the row.
+  /// Stores each key's previous row, in the slot named by the empty list.
   record Previous(Change next) implements Stage {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {
@@ -33,7 +33,8 @@ final class TableStages {
     }
   }
 
-  /// Leaves out the tombstones of rows that were never given. Slot: the empty list, if one was.
+  /// Drops tombstones for rows that were never emitted. The slot named by the empty list exists if
+  /// one was.
   record Presence(Event.Step next) implements Stage {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {
@@ -48,7 +49,7 @@ final class TableStages {
     }
   }
 
-  /// Joins two tables by their keys. Slots: a side, with its row.
+  /// Joins two tables on their primary keys. Each side has one slot for its row.
   record KeyJoin(Joined joined) implements Stage {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {
@@ -61,11 +62,12 @@ final class TableStages {
     }
   }
 
-  /// Joins left rows with the right row that their foreign key names, which is this stage's key.
-  /// Slots: the empty list, with the right row; and each left key, with its row.
+  /// Joins left rows with the right row that their foreign key refers to. The stage is keyed by
+  /// that foreign key. The slot named by the empty list holds the right row, and one slot per left
+  /// key holds that left row.
   ///
-  /// It gives a tombstone for a left row that has moved to another foreign key. [ForeignKeyCheck]
-  /// needs the foreign key, so that stands behind the key of each event.
+  /// Emits a tombstone for a left row that has moved to another foreign key. [ForeignKeyCheck]
+  /// needs the foreign key, so it is appended to each event's key.
   record ForeignKeyJoin(Joined joined) implements Stage {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {
@@ -100,8 +102,9 @@ final class TableStages {
     }
   }
 
-  /// Results for a row's old and new foreign key may overtake each other. It keeps all that are not
-  /// yet taken back, and gives the last. Slot: the empty list, with the rows by foreign key.
+  /// Reconciles the results for a row's old and new foreign key, which may arrive out of order. It
+  /// keeps all results that are not yet retracted, and emits the latest. The slot named by the
+  /// empty list holds them by foreign key.
   record ForeignKeyCheck(Event.Step next) implements Stage {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {

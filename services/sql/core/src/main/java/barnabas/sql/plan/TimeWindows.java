@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// GROUP BY in tumbling or hopping windows, which begin at multiples of their advance. Slots: a
-/// window's start, with its group.
+/// The stage for GROUP BY in tumbling or hopping windows, which start at multiples of their
+/// advance. One state slot per window start holds the group.
 record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs) implements Stage {
   /// How many windows one row may lie in.
   static final int OVERLAP_MAX = 10_000;

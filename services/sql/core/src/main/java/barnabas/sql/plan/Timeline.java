@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Marks in the order of their times, as a B+ tree in a key's slots, which have no order of their
-/// own. A few marks take one slot, and none take none. Nodes are not merged but go when they are
-/// empty, since marks mostly leave oldest first. Owned by one call of a stage.
+/// A time-ordered index of marks, stored as a B+ tree in a key's unordered state slots. A few marks
+/// need one slot, and an empty index needs none. Nodes are deleted when empty and never merged,
+/// since marks are mostly removed oldest first. Owned by one call of a stage.
 ///
-/// Slots: its name and a node's number. The layout is in docs/format/sql.md.
+/// Each slot is named by the timeline's name and a node number. The layout is in
+/// docs/format/sql.md.
 final class Timeline {
   private static final int ENTRIES_MAX = 32;
   private static final int ENTRY_BYTES = 3 * Long.BYTES;

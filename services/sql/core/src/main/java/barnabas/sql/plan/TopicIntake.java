@@ -26,11 +26,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the inputs of a query, and keeps its clock. Owned by one thread.
+/// Reads a query's input topics and tracks its watermark. Owned by one thread.
 ///
-/// The watermark is the oldest stream time among the partitions that have a backlog or have just
-/// had records, or the newest of all if there are none. It lags one survey behind, because a
-/// producer's batches reach the partitions one after another.
+/// The watermark is the lowest stream time among the partitions that have a backlog or recent
+/// records, or the highest of all if there are none. It lags one end-offset check behind, because a
+/// producer's batches reach different partitions at different times.
 final class TopicIntake implements Intake {
   /// A record from further ahead of the wall clock moves no clock: it would close all windows for
   /// good.
@@ -195,7 +195,7 @@ final class TopicIntake implements Intake {
     Problem problem = read.problem();
     if (problem != null) {
       out.accept(Packet.done(problem));
-      // A dead letter gets no second one, lest it circle between two topics.
+      // A dead letter is not dead-lettered again, or it could cycle between two topics.
       if (source.deadLetters() != null
           && record.headers().stream().noneMatch(each -> each.key().startsWith(DEAD))) {
         out.accept(
@@ -220,8 +220,8 @@ final class TopicIntake implements Intake {
     }
   }
 
-  /// The record as it was, with the headers that Kafka Connect gives its dead letters. Its
-  /// timestamp is of now, lest retention delete it at once.
+  /// The original record, with the headers that Kafka Connect adds to its dead letters. It gets the
+  /// current timestamp, so that retention does not delete it at once.
   private static ProducerRecord deadLetter(String topic, Received record, Problem problem) {
     List<Header> headers = new ArrayList<>(record.headers());
     BiConsumer<String, Object> add =

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// What CREATE OR REPLACE may change.
+/// Checks that a CREATE OR REPLACE is compatible with the existing definition.
 public final class Upgrades {
   private Upgrades() {}
 
@@ -35,7 +35,7 @@ public final class Upgrades {
       throw SqlRefusal.invalid(
           "Cannot upgrade "
               + before.name()
-              + ": its topic, formats, window and SOURCE must stay. DROP it first.");
+              + ": its topic, formats, window and SOURCE cannot change. DROP it first.");
     } else if (before.language() != after.language()
         && before.keyFormat().name().equals("DELIMITED")
         && !before.fields(Source.Place.KEY).isEmpty()) {

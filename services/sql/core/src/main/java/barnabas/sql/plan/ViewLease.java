@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The use of a table's view. All queries of a process share one view for each table, which ends
+/// A lease on a table's view. All queries of a process share one view per table, which is closed
 /// with its last lease.
 public final class ViewLease implements AutoCloseable {
   /// Guarded by this class.

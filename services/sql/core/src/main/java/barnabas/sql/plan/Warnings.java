@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Warnings about definitions that are accepted.
 public final class Warnings {
-  private static final String REFUSED = "ksqlDB refuses this statement: ";
+  private static final String REFUSED = "ksqlDB would reject this statement: ";
 
   private Warnings() {}
 

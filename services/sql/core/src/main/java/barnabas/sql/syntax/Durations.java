@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Spans of time, such as `10 MINUTES`.
+/// Parses and formats durations, such as `10 MINUTES`.
 public final class Durations {
   private static final Map<String, Long> UNITS =
       Map.of(

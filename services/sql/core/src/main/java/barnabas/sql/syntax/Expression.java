@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A value that is computed from a row. Equal trees are equal.
+/// The syntax tree of an expression. Trees are compared structurally.
 public sealed interface Expression {
 
   /// A constant.
@@ -13,10 +13,10 @@ public sealed interface Expression {
 
   /// A column, or a parameter of a lambda.
   ///
-  /// @param source the name or alias before the dot; empty without one
+  /// @param source the name or alias before the dot; empty if there is none
   record Name(String source, String name) implements Expression {}
 
-  /// `struct->field`
+  /// A struct field access: `struct->field`.
   record FieldOf(Expression struct, String field) implements Expression {}
 
   /// A function with its arguments. `COUNT(*)` has none.
@@ -30,12 +30,12 @@ public sealed interface Expression {
 
   record Cast(Expression value, SqlType type) implements Expression {}
 
-  /// `STRUCT(name := value, …)`
+  /// A struct constructor: `STRUCT(name := value, …)`.
   record StructOf(List<String> names, List<Expression> values) implements Expression {}
 
   record Lambda(List<String> parameters, Expression body) implements Expression {}
 
-  /// What has a syntax of its own.
+  /// The operators and other constructs with their own syntax.
   enum Operator {
     /// Of two or more operands, as is AND.
     OR,
@@ -82,7 +82,7 @@ public sealed interface Expression {
     };
   }
 
-  /// Itself and all that is in it, outer ones first.
+  /// This expression and all its subexpressions, in pre-order.
   default List<Expression> tree() {
     List<Expression> all = new ArrayList<>(List.of(this));
     parts().forEach(part -> all.addAll(part.tree()));

@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads an expression. The methods stand in the order of precedence, the weakest first.
+/// A recursive-descent parser for expressions. The methods are ordered by precedence, the lowest
+/// first.
 record ExpressionParser(Tokens tokens, TypeParser types) {
   private static final Literal NULL = new Literal(null, Simple.NULL);
   private static final Map<String, Operator> COMPARISONS =
@@ -221,7 +222,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
     } else if (tokens.peek(1).kind() != Kind.STRING) {
       return null;
     } else if (tokens.sees("INTERVAL")) {
-      throw SqlRefusal.unsupported("INTERVAL, for which there are TIMESTAMPADD and TIMESTAMPSUB,");
+      throw SqlRefusal.unsupported("INTERVAL (use TIMESTAMPADD or TIMESTAMPSUB)");
     }
     if (TypeParser.builtIn(word) == null) {
       return null;

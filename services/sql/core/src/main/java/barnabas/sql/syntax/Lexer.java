@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Cuts text into tokens, and leaves blanks and comments out.
+/// Splits SQL text into tokens, skipping whitespace and comments.
 final class Lexer {
   private static final List<String> PAIRS =
       List.of("<=", ">=", "<>", "!=", "||", "->", "=>", ":=", "::");
@@ -58,7 +58,7 @@ final class Lexer {
       } else if (text.startsWith("/*", at)) {
         int end = text.indexOf("*/", at + 2);
         if (end < 0) {
-          throw fault(text, at, "the comment has no end.");
+          throw fault(text, at, "the comment is not closed.");
         }
         at = end + 2;
       } else {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads statements. Every fault is a [SqlRefusal].
+/// Parses SQL statements. Every error is a [SqlRefusal].
 public final class Parser {
   private static final Pattern VARIABLE = Pattern.compile("\\$(\\$)?\\{(\\w+)}");
   private static final int STATEMENT_LETTERS_MAX = 512 << 10;
@@ -86,7 +86,7 @@ public final class Parser {
     if (letters > STATEMENT_LETTERS_MAX) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "A statement has at most " + STATEMENT_LETTERS_MAX + " characters.");
+          "A statement can have at most " + STATEMENT_LETTERS_MAX + " characters.");
     }
   }
 
@@ -100,7 +100,7 @@ public final class Parser {
             && (tokens.peek(1).is("SOURCE") || tokens.peek(1).is("SINK")))
         || (tokens.sees("SHOW") && tokens.peek(2).is("CONNECTORS"))) {
       throw SqlRefusal.unsupported(
-          "Managing connectors by SQL, for which there is `barnabas connect`,");
+          "Managing connectors in SQL (use `barnabas connect`)");
     }
     String verb =
         tokens.acceptAny(
@@ -195,7 +195,7 @@ public final class Parser {
     boolean ifNotExists = tokens.accept("IF", "NOT", "EXISTS");
     String name = tokens.name();
     if (TypeParser.builtIn(name) != null) {
-      throw SqlRefusal.invalid(name + " is a type already.");
+      throw SqlRefusal.invalid(name + " is already a type.");
     }
     tokens.expect("AS");
     return new Statement.CreateType(name, types.type(), ifNotExists);

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A query.
+/// The syntax tree of a SELECT.
 ///
 /// @param from null for a row of constants
-/// @param limit -1 without one
+/// @param limit -1 if there is none
 public record Select(
     boolean distinct,
     List<Item> items,
@@ -25,44 +25,50 @@ public record Select(
     Language language)
     implements Statement {
 
-  /// Without EMIT, a query from a client ends by itself.
+  /// The EMIT clause. Without one, a client's query is a pull query.
   public enum Emit {
     NONE,
     CHANGES,
     FINAL
   }
 
-  /// What stands between two commas behind SELECT.
+  /// One item of the select list.
   public sealed interface Item {}
 
-  /// An expression.
+  /// An expression item.
   ///
-  /// @param asNumber if it ends in a name such as `2x`: the item with a number and an alias there,
-  ///   which counts if there is no such column
+  /// @param asNumber if it ends in a name such as `2x`: the alternative reading as a number with an
+  /// alias, used if there is no such column
   public record Single(Expression value, @Nullable String alias, @Nullable Single asNumber)
       implements Item {}
 
   /// `*`, or `source.*`.
   public record All(String source) implements Item {}
 
-  /// `struct->*`
+  /// All fields of a struct: `struct->*`.
   public record AllFields(Expression struct) implements Item {}
 
-  /// @param name of a stream or table, in upper case unless it was quoted
-  /// @param topic the same as it was typed
+  /// A source in FROM or JOIN.
+  ///
+  /// @param name the stream or table name, in upper case unless it was quoted
+  /// @param topic the same name as it was typed
   public record From(String name, String topic, String alias) {}
 
-  /// @param keepsLeft whether a left row without a partner gives a row: LEFT and FULL
+  /// A JOIN clause.
+  ///
+  /// @param keepsLeft whether an unmatched left row produces a row: true for LEFT and FULL
   public record Join(
       From right, boolean keepsLeft, boolean keepsRight, @Nullable Within within, Expression on) {}
 
-  /// How long before and after a left row its partner may be.
+  /// A WITHIN clause: how long before and after a left row its match may be.
   ///
   /// @param graceMs -1 without GRACE PERIOD
   public record Within(long beforeMs, long afterMs, long graceMs) {}
 
+  /// A WINDOW clause.
+  ///
   /// @param type TUMBLING, HOPPING or SESSION
-  /// @param sizeMs of a session, the gap
+  /// @param sizeMs for a session window, the gap
   /// @param retentionMs -1 without RETENTION
   /// @param graceMs -1 without GRACE PERIOD
   public record Window(String type, long sizeMs, long advanceMs, long retentionMs, long graceMs) {}

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a query.
+/// Parses a SELECT.
 record SelectParser(Tokens tokens, ExpressionParser expressions) {
   private static final int JOINS_MAX = 16;
 
@@ -91,7 +91,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
     if (tokens.sees("(")) {
       throw SqlRefusal.unsupported("A subquery");
     } else if (tokens.peek(0).text().equalsIgnoreCase("public") && tokens.peek(1).is(".")) {
-      // The only schema that PostgreSQL's clients are told of.
+      // The only schema that PostgreSQL clients see.
       tokens.take();
       tokens.take();
     }
@@ -99,7 +99,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
     String topic = tokens.topic();
     String name = kind == Token.Kind.WORD ? topic.toUpperCase(Locale.ROOT) : topic;
     if (tokens.sees("(")) {
-      throw SqlRefusal.unsupported("The function " + name + " behind FROM");
+      throw SqlRefusal.unsupported("The function " + name + " in FROM");
     }
     boolean foreign =
         tokens.sees("MATCH_RECOGNIZE", "(")
@@ -119,7 +119,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
       if (side == null && !tokens.sees("JOIN")) {
         return joins;
       } else if (joins.size() == JOINS_MAX) {
-        throw new SqlRefusal(SqlRefusal.Kind.LIMIT, "A query has at most " + JOINS_MAX + " joins.");
+        throw new SqlRefusal(SqlRefusal.Kind.LIMIT, "A query can have at most " + JOINS_MAX + " joins.");
       }
       tokens.accept("OUTER");
       tokens.expect("JOIN");

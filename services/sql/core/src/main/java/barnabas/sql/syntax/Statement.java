@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One statement. The keys of properties are in upper case.
+/// The syntax tree of a statement. Property keys are in upper case.
 public sealed interface Statement
     permits Select,
         Statement.Create,
@@ -39,7 +39,7 @@ public sealed interface Statement
       Language language)
       implements Statement {}
 
-  /// What CREATE does if the name is taken.
+  /// The behaviour of CREATE if the name already exists.
   enum Existing {
     REFUSE,
     REPLACE,
@@ -47,7 +47,7 @@ public sealed interface Statement
   }
 
   /// @param role empty, KEY, PRIMARY KEY, HEADERS or HEADER
-  /// @param header the key behind HEADER
+  /// @param header the key after HEADER
   record ColumnDefinition(String name, SqlType type, String role, @Nullable String header) {}
 
   record InsertSelect(String target, Map<String, String> properties, Select query)
@@ -69,7 +69,7 @@ public sealed interface Statement
   /// @param query null for all
   record Control(Verb verb, @Nullable String query) implements Statement {}
 
-  /// What can be done to a query.
+  /// The commands that control a query.
   enum Verb {
     TERMINATE,
     PAUSE,
@@ -79,7 +79,7 @@ public sealed interface Statement
   /// @param described whether it began with DESCRIBE
   record Show(Listing what, boolean extended, boolean described) implements Statement {}
 
-  /// What SHOW lists.
+  /// The kinds of object that SHOW can list.
   enum Listing {
     STREAMS,
     TABLES,
@@ -100,8 +100,8 @@ public sealed interface Statement
 
   record ExplainQuery(String id) implements Statement {}
 
-  /// @param interval every how manieth record is shown
-  /// @param limit -1 without one
+  /// @param interval every nth record is shown
+  /// @param limit -1 if there is none
   record Print(String topic, boolean fromBeginning, int interval, int limit) implements Statement {}
 
   /// SET and UNSET, or DEFINE and UNDEFINE.

@@ -1,10 +1,10 @@
 package barnabas.sql.syntax;
 
-/// A word, a literal or a sign of a statement.
+/// A word, literal or symbol of a statement.
 ///
-/// @param text a word in upper case; a quoted name or a string without its quotes
-/// @param start where it begins in the text
-/// @param end the index behind it
+/// @param text a word in upper case, or a quoted name or string without its quotes
+/// @param start its start index in the statement
+/// @param end the index after it
 record Token(Kind kind, String text, int start, int end) {
   enum Kind {
     WORD,

@@ -12,13 +12,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of one statement, and how far the parsers have read them.
+/// The tokens of one statement, and the parsers' position in them.
 final class Tokens {
   /// Everything that walks a statement does so by recursion.
   private static final int DEPTH_MAX = 200;
 
-  /// Of what a statement stands for without spelling it: named types, and operands that count
-  /// twice.
+  /// The limit on a statement's implicit size: named types, and operands that are duplicated in the
+  /// tree.
   private static final int EXPANSION_MAX = 1_000_000;
 
   /// Words that are names only in quotes.
@@ -110,7 +110,7 @@ final class Tokens {
     return token;
   }
 
-  /// Whether these words or signs come next.
+  /// Whether these words or symbols come next.
   boolean sees(String... words) {
     for (int i = 0; i < words.length; i++) {
       if (!peek(i).is(words[i])) {
@@ -120,7 +120,7 @@ final class Tokens {
     return true;
   }
 
-  /// Takes them if they come next.
+  /// Consumes these words or symbols if they come next.
   boolean accept(String... words) {
     boolean there = sees(words);
     at += there ? words.length : 0;
@@ -136,7 +136,7 @@ final class Tokens {
     }
   }
 
-  /// Takes one of these if it comes next.
+  /// Consumes one of these if it comes next.
   @Nullable String acceptAny(String... words) {
     for (String word : words) {
       if (accept(word)) {
@@ -222,7 +222,7 @@ final class Tokens {
 
   String string() {
     if (peek(0).kind() != Kind.STRING) {
-      throw expected("a text in 'single quotes'");
+      throw expected("a string in 'single quotes'");
     }
     return take().text();
   }
@@ -231,12 +231,12 @@ final class Tokens {
     if (peek(0).kind() != Kind.NUMBER
         || !peek(0).text().matches("\\d{1,10}")
         || Long.parseLong(peek(0).text()) > Integer.MAX_VALUE) {
-      throw expected("a whole number up to " + Integer.MAX_VALUE);
+      throw expected("an integer up to " + Integer.MAX_VALUE);
     }
     return Integer.parseInt(take().text());
   }
 
-  /// Things with commas between them.
+  /// Parses a comma-separated list.
   <T> List<T> list(Supplier<T> element) {
     List<T> list = new ArrayList<>();
     do {
@@ -245,7 +245,7 @@ final class Tokens {
     return List.copyOf(list);
   }
 
-  /// The same, or none, up to a closing sign.
+  /// Parses a possibly empty list up to a closing symbol.
   <T> List<T> listUntil(String closing, Supplier<T> element) {
     List<T> list = sees(closing) ? List.of() : list(element);
     expect(closing);
@@ -274,7 +274,7 @@ final class Tokens {
     expansion += size;
     if (expansion > EXPANSION_MAX) {
       throw SqlRefusal.limit(
-          "The statement is too large when its types, BETWEENs and CASEs are written out.");
+          "The statement is too large once its types, BETWEENs and CASEs are expanded.");
     }
   }
 

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a type. PostgreSQL's names for the same types are taken too.
+/// Parses a data type. PostgreSQL's names for the same types are accepted too.
 ///
-/// @param named those of CREATE TYPE
+/// @param named the types defined by CREATE TYPE
 record TypeParser(Tokens tokens, Map<String, SqlType> named) {
 
   SqlType type() {

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Follows whole topics without an end: it finds their new partitions, and notices when one is
-/// gone. Owned by one thread.
+/// Tails whole topics: discovers their new partitions, and detects their deletion. Owned by one
+/// thread.
 public final class Follower<T extends Merge.Timed> implements AutoCloseable {
   private static final long SURVEY_INTERVAL_NANOS = 500_000_000;
 
@@ -33,8 +33,8 @@ public final class Follower<T extends Merge.Timed> implements AutoCloseable {
   private final Merge<T> merge;
   private @Nullable CompletableFuture<SortedMap<String, Topics.Topic>> description;
 
-  /// The question for a topic that has just been deleted stays open for long, so no description
-  /// waits for it.
+  /// The pending end-offset request. It can hang for long if a topic was just deleted, so metadata
+  /// requests do not wait for it.
   private @Nullable CompletableFuture<SortedMap<TopicPartition, Long>> survey;
 
   private long surveyedNanos = System.nanoTime();

@@ -25,11 +25,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The records of several partitions in one sequence, oldest first. It waits for a partition that
-/// is known to have more, as Kafka Streams does, so the same records always give the same sequence.
-/// Only when its memory is used up does it go on without. Owned by one thread.
+/// Merges the records of several partitions in timestamp order. Like Kafka Streams, it waits for a
+/// partition that is known to have more records, so the same input always produces the same order.
+/// It stops waiting only when its memory is exhausted. Owned by one thread.
 ///
-/// @param <T> a record as its owner reads it
+/// @param <T> a record as decoded by the owner
 public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   /// A larger record is skipped. Parsed, a record may take many times its size.
   private static final int RECORD_BYTES_MAX =
@@ -62,7 +62,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
               .thenComparingInt(head -> head.lane.rank));
   private Poll poll;
 
-  /// Lanes that are empty and behind their end.
+  /// The number of lanes that are empty but have not reached their end.
   private int starving;
 
   private long heldBytes;
@@ -72,12 +72,12 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
   private long polledMs;
 
-  /// What has a place in time.
+  /// An element with a timestamp.
   public interface Timed {
     long timeMs();
   }
 
-  /// A record as it is.
+  /// An undecoded record.
   public record Plain(Received record) implements Timed {
     @Override
     public long timeMs() {
@@ -85,15 +85,15 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     }
   }
 
-  /// What it does at the ends that it knows of.
+  /// The behaviour on reaching the known end offsets.
   public enum Ending {
     STOPS,
-    /// It waits until it is told of later ones.
+    /// Waits until [Merge#expect] supplies later end offsets.
     WAITS,
     GOES_ON
   }
 
-  /// Offsets that had no record, up to but without `end`.
+  /// An offset range without records; `end` is exclusive.
   public record Gap(long start, long end) {}
 
   /// @param starts of equally old records, that of the earlier partition in this map comes first
@@ -204,7 +204,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
       if (System.nanoTime() - sinceNanos > SILENCE.toNanos()) {
         throw new SqlRefusal(
             SqlRefusal.Kind.UNAVAILABLE,
-            "The cluster has given no record for " + SILENCE.toSeconds() + " s.");
+            "The cluster has returned no record for " + SILENCE.toSeconds() + " s.");
       }
       Topics.awaitCancellably(available());
       next = next();
@@ -235,7 +235,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     return starving == 0 && heads.isEmpty();
   }
 
-  /// By the wall clock: all that it has given was in the log before.
+  /// The wall-clock time of the last poll. All returned records were in the log before it.
   public long polledMs() {
     return polledMs;
   }
@@ -357,8 +357,9 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     return bytes == null ? 0 : bytes.remaining();
   }
 
-  /// One poll. The consumer would go on fetching ahead for each partition, so it is paused if
-  /// nobody takes the records. Shared with the consumer's thread, and guarded by this object.
+  /// One poll of the consumer. If its records are not taken promptly, the partitions are paused so
+  /// that the consumer stops prefetching. Shared with the consumer's thread, and guarded by this
+  /// object.
   private final class Poll {
     private static final long SMALL_BYTES_MAX = 64 << 10;
     private static final long PATIENCE_MS = 50;
@@ -400,7 +401,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     }
   }
 
-  /// One partition, and what waits of it.
+  /// One partition and its buffered records.
   private static final class Lane {
     private final TopicPartition partition;
     private final int rank;

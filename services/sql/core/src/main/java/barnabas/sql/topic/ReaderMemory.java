@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// One reader's share of the heap that all readers of this process have for records: a quarter.
-/// Shared by the reader and its consumer's thread, and guarded by this object.
+/// One reader's share of the record buffer budget, which is a quarter of the heap for all readers
+/// of the process. Shared by the reader and its consumer's thread, and guarded by this object.
 final class ReaderMemory implements MemoryLimit, AutoCloseable {
   private static final long PROCESS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
   private static final AtomicLong PROCESS_BYTES = new AtomicLong();
@@ -20,7 +20,7 @@ final class ReaderMemory implements MemoryLimit, AutoCloseable {
   /// are never refused, and a wait fails nothing.
   static final Budget INTERNAL = new Budget(PROCESS_BYTES_MAX, 4 << 20, null, PROCESS_BYTES);
 
-  /// After so long without memory a reader gives up the order of its partitions.
+  /// After this long without memory, a reader stops enforcing the order across partitions.
   private static final long ORDER_WAIT_NANOS = 1_000_000_000;
 
   /// Larger records get half of the budget, because their readers make several copies of them.
@@ -37,8 +37,10 @@ final class ReaderMemory implements MemoryLimit, AutoCloseable {
   private long releasedNanos = System.nanoTime();
   private boolean closed;
 
-  /// @param guaranteedBytes a reader gets these also while others hold the whole budget
-  /// @param waitMax how long a reader waits for memory before it fails; null for ever
+  /// A memory budget shared by readers.
+  ///
+  /// @param guaranteedBytes a reader gets this much even while others hold the whole budget
+  /// @param waitMax how long a reader waits for memory before it fails; null to wait forever
   record Budget(
       long bytesMax, long guaranteedBytes, @Nullable Duration waitMax, AtomicLong usedBytes) {
     boolean isHalfUsed() {

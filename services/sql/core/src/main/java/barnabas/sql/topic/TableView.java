@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The newest value of each key of a topic, in memory. A thread of its own follows the topic; any
-/// thread may read. All views of a process share half of its heap.
+/// An in-memory materialization of a topic: the latest value of each key. A dedicated thread tails
+/// the topic, and any thread may read. All views of a process share half of its heap.
 public final class TableView implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TableView.class);
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 2;
@@ -54,7 +54,7 @@ public final class TableView implements AutoCloseable {
   /// Of its thread.
   private long bytes;
 
-  /// What a record does to the view.
+  /// A record's effect on the view.
   public sealed interface Change extends Merge.Timed {}
 
   /// @param value null to remove the key
@@ -180,12 +180,12 @@ public final class TableView implements AutoCloseable {
     } catch (SqlRefusal e) {
       // Once it is closed, the cluster's clients may be too.
       if (failure == null) {
-        LOG.warn("the view of topic {} has ended: {}", topic, e.getMessage());
+        LOG.warn("the view of topic {} has stopped: {}", topic, e.getMessage());
         failure = e;
       }
     } catch (RuntimeException e) {
       if (failure == null) {
-        LOG.error("the view of topic {} has ended by a bug", topic, e);
+        LOG.error("the view of topic {} has failed with an internal error", topic, e);
         failure = SqlRefusal.invalid("The view of the topic '" + topic + "' has failed: " + e);
       }
     } finally {

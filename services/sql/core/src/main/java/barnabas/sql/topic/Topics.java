@@ -22,7 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's topics and their offsets. Any thread may use it.
+/// Admin operations on the cluster's topics and offsets. Thread-safe.
 public final class Topics implements AutoCloseable {
   /// Of the feature `barnabas.version`.
   private static final int LANGUAGE_2_LEVEL = 4;
@@ -31,8 +31,10 @@ public final class Topics implements AutoCloseable {
   private final Admin admin;
   private final ReaderMemory.Budget budget;
 
-  /// @param id tells it from an earlier topic of the same name
-  /// @param replicas how many each partition has
+  /// A topic's metadata.
+  ///
+  /// @param id distinguishes it from an earlier topic of the same name
+  /// @param replicas the replica count of each partition
   public record Topic(String name, String id, List<Integer> replicas) {
     public List<TopicPartition> partitions() {
       return IntStream.range(0, replicas.size())
@@ -97,14 +99,14 @@ public final class Topics implements AutoCloseable {
       case Refused refused when refused.code().name().endsWith("AUTHORIZATION_FAILED") ->
           new SqlRefusal(
               SqlRefusal.Kind.FORBIDDEN,
-              "The SQL server's own user lacks a right: " + refused.getMessage());
+              "The SQL server's own user lacks a permission: " + refused.getMessage());
       case Refused refused when refused.code() == ErrorCode.SASL_AUTHENTICATION_FAILED ->
           new SqlRefusal(
               SqlRefusal.Kind.UNAVAILABLE,
-              "The SQL server's own login, that of sql.client.config, is refused: "
+              "Authentication of the SQL server's own user, set in sql.client.config, failed: "
                   + refused.getMessage());
       case Refused refused when !refused.code().retriable() ->
-          SqlRefusal.invalid("The broker refuses: " + refused.getMessage());
+          SqlRefusal.invalid("The broker rejected the request: " + refused.getMessage());
       default ->
           new SqlRefusal(
               SqlRefusal.Kind.UNAVAILABLE, "The cluster did not answer: " + failure.getMessage());

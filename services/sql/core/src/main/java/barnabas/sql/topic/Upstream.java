@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/// The persistent queries that fill the topics of a join. The join reads a record only when they
-/// have written all that was in their own topics before. Else it would miss partners that are on
-/// their way.
+/// The persistent queries that write a join's input topics. The join reads a record only after they
+/// have processed all of their own earlier input; otherwise it would miss matches that are still in
+/// flight.
 ///
-/// @param queries their ids, each behind those that it reads from
-/// @param merged topics of theirs that are read as far as they have been written by then
+/// @param queries their ids, in dependency order
+/// @param merged their output topics that are read up to the end offsets reached by then
 public record Upstream(List<String> queries, Set<String> merged) {
   public static final Upstream NONE = new Upstream(List.of(), Set.of());
 
@@ -33,9 +33,9 @@ public record Upstream(List<String> queries, Set<String> merged) {
         merges ? pairs.stream().map(List::getLast).collect(Collectors.toSet()) : Set.of());
   }
 
-  /// How far these partitions may be read.
+  /// The offsets up to which these partitions may be read.
   ///
-  /// @param wanted whether anybody still waits for the answer
+  /// @param wanted whether the caller is still waiting for the result
   CompletableFuture<SortedMap<TopicPartition, Long>> ends(
       Topics topics, List<TopicPartition> partitions, BooleanSupplier wanted) {
     return topics

@@ -26,9 +26,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What CAST does. Times without a zone are in UTC.
+/// Implements CAST. Times without a zone are in UTC.
 public final class Casts {
-  /// ISO 8601, cut off anywhere behind the year, with `T` or a blank before the time.
+  /// ISO 8601, truncated anywhere after the year, with `T` or a space before the time.
   private static final Pattern TIMESTAMP =
       Pattern.compile(
           "(\\d{4})(?:-(\\d\\d?)(?:-(\\d\\d?))?)?"
@@ -55,9 +55,9 @@ public final class Casts {
     };
   }
 
-  /// Needs types for which a cast [#exists].
+  /// Casts a value between types for which a cast [#exists].
   ///
-  /// @throws SqlRefusal if this value has no counterpart
+  /// @throws SqlRefusal if this value cannot be converted
   public static @Nullable Object cast(@Nullable Object value, SqlType from, SqlType to) {
     if (value == null || from.equals(to)) {
       return value;
@@ -83,9 +83,9 @@ public final class Casts {
     };
   }
 
-  /// The value of a type without parts that a text stands for.
+  /// Parses text as a value of a scalar type.
   ///
-  /// @throws SqlRefusal if it stands for none
+  /// @throws SqlRefusal if the text is not a valid value
   public static Object parse(String text, SqlType to) {
     String plain = text.strip();
     try {
@@ -106,7 +106,7 @@ public final class Casts {
     } catch (IllegalArgumentException | DateTimeException _) {
       String shown =
           text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
-      throw SqlRefusal.invalid("'" + shown + "' is no " + to + ".");
+      throw SqlRefusal.invalid("'" + shown + "' is not a valid " + to + ".");
     }
   }
 
@@ -139,7 +139,7 @@ public final class Casts {
     };
   }
 
-  /// Drops a fraction. A number that is too large is a failure, not another number.
+  /// Drops the fraction. Fails on overflow instead of wrapping around.
   private static long whole(Number number, int bits, SqlType to) {
     boolean fits =
         switch (number) {
@@ -154,7 +154,7 @@ public final class Casts {
     return number.longValue();
   }
 
-  /// Java would also take its own literals, such as `1d`.
+  /// Rejects Java's literal suffixes, such as in `1d`, which `Double.valueOf` would accept.
   private static Double real(String text) {
     if ("dDfF".indexOf(text.isEmpty() ? ' ' : text.charAt(text.length() - 1)) >= 0) {
       throw new IllegalArgumentException();

@@ -4,20 +4,21 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// The memory budget and the first failure of the row that a thread evaluates. An interrupt of the
-/// thread cancels the evaluation. Owned by that thread.
+/// The evaluation context of a thread's current row: its memory budget and first failure.
+/// Interrupting the thread cancels the evaluation. Owned by that thread.
 public final class Evaluation implements AutoCloseable {
-  /// Of a row's results and all intermediate values, by [Values#size].
+  /// The limit on a row's results and intermediate values, measured by [Values#size].
   public static final int ROW_BYTES_MAX = 32 << 20;
 
-  /// Larger rows take turns, so that many queries together can't exhaust the heap.
+  /// Larger rows need a permit, so that many concurrent queries cannot exhaust the heap.
   private static final int SMALL_ROW_BYTES_MAX = 256 << 10;
 
   private static final Semaphore LARGE_ROWS =
       new Semaphore(Math.clamp(Runtime.getRuntime().maxMemory() / 8 / ROW_BYTES_MAX, 2, 64), true);
 
-  /// Of the patterns of a row. A step is one character of a text against one part of a pattern. It
-  /// bounds a large row's turn where there is no deadline, and gives the same result in each run.
+  /// The limit on pattern matching per row. A step matches one character against one part of a
+  /// pattern. Unlike a deadline it is deterministic, and it bounds how long a large row holds its
+  /// permit.
   private static final long MATCH_STEPS_MAX = 1_000_000_000;
 
   private static final int UNCHECKED_LENGTH_MAX = 256;
@@ -86,7 +87,7 @@ public final class Evaluation implements AutoCloseable {
     long bytes = heldBytes + moreBytes;
     if (bytes > ROW_BYTES_MAX) {
       throw SqlRefusal.limit(
-          "The values of a row may take " + (ROW_BYTES_MAX >> 20) + " MiB at most.");
+          "The values of a row can take at most " + (ROW_BYTES_MAX >> 20) + " MiB.");
     } else if (bytes > SMALL_ROW_BYTES_MAX && !large && depth > 0) {
       try {
         LARGE_ROWS.acquire();
@@ -126,7 +127,7 @@ public final class Evaluation implements AutoCloseable {
     matchSteps += steps;
     if (matchSteps > MATCH_STEPS_MAX && depth > 0) {
       throw SqlRefusal.limit(
-          "LIKE and regular expressions may take " + MATCH_STEPS_MAX + " steps for a row at most.");
+          "LIKE and regular expressions can take at most " + MATCH_STEPS_MAX + " steps per row.");
     }
   }
 

@@ -10,17 +10,17 @@ import java.util.stream.IntStream;
 public record Field(String name, SqlType type) {
   private static final Pattern PLAIN = Pattern.compile("[A-Z_][A-Z0-9_]*");
 
-  /// A name as SQL takes it, whatever it holds.
+  /// Quotes a name so that it is a valid SQL identifier, whatever it contains.
   public static String quoted(String name) {
     return "`" + name.replace("`", "``") + "`";
   }
 
-  /// A name as a message shows it: in quotes only if its letters need them.
+  /// Formats a name for a message, quoted only if necessary.
   public static String shown(String name) {
     return PLAIN.matcher(name).matches() ? name : quoted(name);
   }
 
-  /// Finds a name as SQL does: one in other letter case counts if none is exact.
+  /// Looks up a name as SQL does: an exact match first, then a case-insensitive one.
   ///
   /// @return empty if there is neither
   public static <T> OptionalInt indexOf(String name, List<T> among, Function<T, String> naming) {

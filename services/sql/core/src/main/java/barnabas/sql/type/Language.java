@@ -4,7 +4,7 @@ package barnabas.sql.type;
 /// stored with its version, and keeps its column order, names and key bytes in later releases.
 /// docs/reference/sql-statements.md lists the differences.
 public enum Language {
-  /// Of release 0.2, which stored no version.
+  /// The language of release 0.2, which stored no version.
   V1(""),
   V2("/* language 2 */ ");
 
@@ -18,9 +18,9 @@ public enum Language {
     this.prefix = prefix;
   }
 
-  /// The version of a statement that [#stored] has given.
+  /// The version of a statement produced by [#stored].
   ///
-  /// @throws SqlRefusal if a later release has stored it
+  /// @throws SqlRefusal if a later release stored it
   public static Language of(String stored) {
     if (stored.startsWith(V2.prefix)) {
       return V2;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Values as bytes that need no type to be read: for state, and between processes. Equal values
-/// give equal bytes. The layout is in docs/format/sql.md.
+/// A self-describing binary encoding of SQL values, used for state and between processes. Equal
+/// values have equal encodings. The layout is in docs/format/sql.md.
 public final class Packed {
   private static final byte NULL = 0;
   private static final byte FALSE = 1;
@@ -44,12 +44,12 @@ public final class Packed {
     return Arrays.copyOf(packed.out.array(), packed.out.position());
   }
 
-  /// What [#of] was given. Lists and maps in it are new, and may be changed.
+  /// Decodes the result of [#of]. The returned lists and maps are new and mutable.
   public static @Nullable Object[] values(byte[] bytes) {
     return ((List<?>) requireNonNull(read(ByteBuffer.wrap(bytes)))).toArray();
   }
 
-  /// One of the values that is known to be there.
+  /// Returns a value that is known to be non-null.
   public static <T> T at(@Nullable Object[] values, int index, Class<T> type) {
     return type.cast(requireNonNull(values[index]));
   }
@@ -79,7 +79,7 @@ public final class Packed {
               write(each);
             });
       }
-      default -> throw new IllegalArgumentException("no value of SQL: " + value.getClass());
+      default -> throw new IllegalArgumentException("not a SQL value: " + value.getClass());
     }
   }
 
@@ -122,7 +122,7 @@ public final class Packed {
         }
         yield map;
       }
-      default -> throw new IllegalArgumentException("no value begins with " + tag);
+      default -> throw new IllegalArgumentException("unknown value tag " + tag);
     };
   }
 

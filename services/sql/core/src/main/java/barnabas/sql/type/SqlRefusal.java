@@ -1,20 +1,20 @@
 package barnabas.sql.type;
 
-/// Why a statement, or one value in a running query, can't be processed. The message is for the
-/// person who wrote the statement, and has no stack trace.
+/// An error in a statement, or in one value of a running query. The message is meant for the
+/// statement's author, and there is no stack trace.
 public final class SqlRefusal extends RuntimeException {
-  /// What protocols make their error codes of.
+  /// The error category, from which each protocol derives its error code.
   public enum Kind {
     SYNTAX,
     /// A stream, table, column, function, query or topic does not exist.
     UNKNOWN,
-    /// ksqlDB has it, and Barnabas does not.
+    /// A ksqlDB feature that Barnabas does not support.
     UNSUPPORTED,
     INVALID,
     FORBIDDEN,
-    /// A stated limit is reached.
+    /// A documented limit is exceeded.
     LIMIT,
-    /// It may work later.
+    /// A temporary failure; a retry may succeed.
     UNAVAILABLE
   }
 

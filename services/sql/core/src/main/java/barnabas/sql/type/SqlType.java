@@ -3,7 +3,8 @@ package barnabas.sql.type;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A type of ksqlDB. Its `toString` is SQL. Any value may be `null`, also inside of another.
+/// A ksqlDB data type. `toString` returns its SQL syntax. Any value may be `null`, including nested
+/// ones.
 public sealed interface SqlType {
 
   /// A type without parameters, with the class of its values.
@@ -20,7 +21,7 @@ public sealed interface SqlType {
     DOUBLE,
     /// `String`
     STRING,
-    /// A `ByteBuffer` whose position nobody moves.
+    /// A `ByteBuffer` whose position must not be changed.
     BYTES,
     /// An `Instant` of whole milliseconds.
     TIMESTAMP,
@@ -30,7 +31,7 @@ public sealed interface SqlType {
     TIME
   }
 
-  /// A `BigDecimal` of this scale.
+  /// A DECIMAL, whose values are `BigDecimal`s of this scale.
   record Decimal(int precision, int scale) implements SqlType {
     public static final int PRECISION_MAX = 1_000;
 
@@ -48,7 +49,7 @@ public sealed interface SqlType {
     }
   }
 
-  /// A `List`.
+  /// An ARRAY, whose values are `List`s.
   record ArrayOf(SqlType element) implements SqlType {
     @Override
     public String toString() {
@@ -56,7 +57,7 @@ public sealed interface SqlType {
     }
   }
 
-  /// A `Map` that keeps its order.
+  /// A MAP, whose values are insertion-ordered `Map`s.
   record MapOf(SqlType key, SqlType value) implements SqlType {
     @Override
     public String toString() {
@@ -64,7 +65,7 @@ public sealed interface SqlType {
     }
   }
 
-  /// A `List` with one value for each field.
+  /// A STRUCT, whose values are `List`s with one element per field.
   record Struct(List<Field> fields) implements SqlType {
     @Override
     public String toString() {

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which types become which without a CAST: INTEGER, BIGINT, DECIMAL, DOUBLE, in this order.
+/// The rules for implicit type widening: INTEGER to BIGINT to DECIMAL to DOUBLE.
 public final class Types {
   private static final int DEPTH_MAX = 50;
 
   /// Types are stored as text, which must fit into a statement.
   private static final int LETTERS_MAX = 250_000;
 
-  /// The most that one type takes in a text, without its parts and their names.
+  /// The maximum length of one type's text, excluding its nested types and field names.
   private static final int PART_LETTERS = 24;
 
   private Types() {}
@@ -33,9 +33,9 @@ public final class Types {
     return common(one, other, true);
   }
 
-  /// About the most characters that a type has when it is written out.
+  /// An approximate upper bound on the length of a type's text.
   ///
-  /// @throws SqlRefusal if it is too deep or too large
+  /// @throws SqlRefusal if the type is too deep or too large
   public static int requireBounded(SqlType type) {
     return letters(type, 0, 0);
   }
@@ -60,12 +60,12 @@ public final class Types {
   /// Stops at the bound, because shared parts can make a small object a huge type.
   private static int letters(SqlType type, int depth, int before) {
     if (depth > DEPTH_MAX) {
-      throw SqlRefusal.limit("A type has at most " + DEPTH_MAX + " levels.");
+      throw SqlRefusal.limit("A type can be nested at most " + DEPTH_MAX + " levels deep.");
     } else if (before > LETTERS_MAX) {
       throw SqlRefusal.limit(
-          "A type has at most about "
+          "A type can have at most about "
               + LETTERS_MAX / PART_LETTERS
-              + " parts when it is written out.");
+              + " parts when fully expanded.");
     }
     int sum = before + PART_LETTERS;
     return switch (type) {

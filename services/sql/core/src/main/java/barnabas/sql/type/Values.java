@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Order and text of values.
+/// Compares, measures and formats SQL values.
 public final class Values {
-  /// Of a STRING or BYTES that a function or an operator makes longer.
+  /// The maximum length of a STRING or BYTES that a function or operator extends.
   public static final int TEXT_LENGTH_MAX = 4 << 20;
 
   /// What [#size] counts for each value, besides its characters and its parts.
@@ -38,7 +38,7 @@ public final class Values {
     return ((Comparable<Object>) one).compareTo(other);
   }
 
-  /// About the bytes of a value. A part counts as often as it occurs.
+  /// The approximate size of a value in bytes. A shared part is counted at each occurrence.
   public static long size(@Nullable Object value) {
     return VALUE_BYTES
         + switch (value) {
@@ -65,7 +65,7 @@ public final class Values {
     return bytes;
   }
 
-  /// What `CAST(value AS STRING)` gives. BYTES are in Base64.
+  /// The result of `CAST(value AS STRING)`. BYTES are encoded in Base64.
   public static String text(@Nullable Object value, SqlType type) {
     return switch (value) {
       case null -> "null";

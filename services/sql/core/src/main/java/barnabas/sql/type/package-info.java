@@ -1,3 +1,6 @@
-/// SQL's types and their values. Everything here is immutable.
+/// SQL's data types and values: casts, comparison and a binary encoding. Types and values are
+/// immutable.
+///
+/// Start with [SqlType].
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.type;

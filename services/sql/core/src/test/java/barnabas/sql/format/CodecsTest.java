@@ -117,7 +117,7 @@ class CodecsTest {
     refuses(codec, "[1]", "Expected a JSON object, but found an array.");
     refuses(codec, "hello", "Invalid JSON: Unrecognized token 'hello'.");
     refuses(codec, "{\"a\":1", "Invalid JSON: Unexpected end-of-input");
-    refuses(codec, "{}{}", "more behind the first value");
+    refuses(codec, "{}{}", "content after the first value");
     refuses(codec, "", "empty");
     refuses(codec, "{\"c\":" + "[".repeat(10_000), "nesting depth");
   }
@@ -143,7 +143,7 @@ class CodecsTest {
     refuses(codec, "a,b", "Column C: Missing");
     refuses(codec, "a,b,1,", "more fields");
     refuses(codec, "a,\"b", "Column B: The closing quote");
-    refuses(codec, "a,b,c", "Column C: 'c' is no INTEGER.");
+    refuses(codec, "a,b,c", "Column C: 'c' is not a valid INTEGER.");
   }
 
   @Test

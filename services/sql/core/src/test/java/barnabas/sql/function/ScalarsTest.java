@@ -134,8 +134,8 @@ class ScalarsTest {
     refuses("at most", "REPLACE", large, "a", large);
     refuses("at most", "REGEXP_REPLACE", large, "a", large);
     refuses("at most", "CUBE_EXPLODE", Collections.nCopies(64, 1));
-    refuses("written out", "REGEXP_EXTRACT", "((a{1000}){1000}){1000}", "a");
-    refuses("written out", "REGEXP_EXTRACT", "(\\){1000}[)]){1000}", "a");
+    refuses("expanded", "REGEXP_EXTRACT", "((a{1000}){1000}){1000}", "a");
+    refuses("expanded", "REGEXP_EXTRACT", "(\\){1000}[)]){1000}", "a");
   }
 
   @Test
@@ -144,9 +144,9 @@ class ScalarsTest {
     refuses("does not accept", "COALESCE", 1, "a");
     refuses("Can't find", "NOTHING");
     refuses("aggregate", "SUM", 1);
-    refuses("no time zone", "FORMAT_TIMESTAMP", NULL, "yyyy", "Mars");
-    refuses("no regular expression", "REGEXP_EXTRACT", "(?=a)", NULL);
-    refuses("no JSON path", "EXTRACTJSONFIELD", NULL, "a");
+    refuses("not a valid time zone", "FORMAT_TIMESTAMP", NULL, "yyyy", "Mars");
+    refuses("not a valid RE2 regular expression", "REGEXP_EXTRACT", "(?=a)", NULL);
+    refuses("not a valid JSON path", "EXTRACTJSONFIELD", NULL, "a");
   }
 
   @Test
@@ -173,9 +173,9 @@ class ScalarsTest {
     gives("1", "EXTRACTJSONFIELD", "{\"a\":1} x", "$.a");
     gives("1", "EXTRACTJSONFIELD", "{\"a\":1}{\"a\":2}", "$.a");
     gives("false", "IS_JSON_STRING", "{\"a\":1} x");
-    refuses("no time of the pattern", "PARSE_DATE", "2027-01-311", "yyyy-MM-dd");
-    refuses("no time of the pattern", "PARSE_DATE", "31.01.2027", "yyyy-MM-dd");
-    refuses("no time of the pattern", "PARSE_TIMESTAMP", "2027-01-31 08:00", "yyyy-MM-dd");
+    refuses("does not match the time pattern", "PARSE_DATE", "2027-01-311", "yyyy-MM-dd");
+    refuses("does not match the time pattern", "PARSE_DATE", "31.01.2027", "yyyy-MM-dd");
+    refuses("does not match the time pattern", "PARSE_TIMESTAMP", "2027-01-31 08:00", "yyyy-MM-dd");
     refuses("Invalid JSON", "EXTRACTJSONFIELD", "{\"a\":1", "$.a");
   }
 

@@ -110,10 +110,10 @@ class EvaluationTest {
     }
 
     for (String items : List.of(columns, "1" + aggregates, nested)) {
-      assertThatThrownBy(() -> run("SELECT " + items)).hasMessageContaining("32 MiB at most");
+      assertThatThrownBy(() -> run("SELECT " + items)).hasMessageContaining("at most 32 MiB");
     }
     assertThatThrownBy(() -> run("SELECT SPLIT(" + LARGE + ", '')"))
-        .hasMessageContaining("32 MiB at most");
+        .hasMessageContaining("at most 32 MiB");
   }
 
   @Test
@@ -121,7 +121,7 @@ class EvaluationTest {
     String like = "LPAD('a', 100000, 'a') LIKE RPAD('%', 1000, 'b')";
     String many = String.join(", ", Collections.nCopies(11, like));
 
-    assertThatThrownBy(() -> run("SELECT " + many)).hasMessageContaining("steps for a row");
+    assertThatThrownBy(() -> run("SELECT " + many)).hasMessageContaining("steps per row");
     assertThat(value(like)).isEqualTo(false);
   }
 

@@ -105,14 +105,14 @@ class ExpressionsTest {
       TRANSFORM(GENERATE_SERIES(1, 2000), x => GENERATE_SERIES(1, 2000)) ¦ at most
       FILTER(GENERATE_SERIES(1, 2000), x => ARRAY_CONTAINS(GENERATE_SERIES(1, 99999), 0)) ¦ steps
       ENCODE(RPAD('a', 4000000, 'a'), 'utf8', 'hex') ¦ at most
-      CAST('x' AS INT) ¦ 'x' is no INTEGER
-      CAST('1d' AS DOUBLE) ¦ '1d' is no DOUBLE
+      CAST('x' AS INT) ¦ 'x' is not a valid INTEGER
+      CAST('1d' AS DOUBLE) ¦ '1d' is not a valid DOUBLE
       CAST(3000000000 AS INT) ¦ does not fit INTEGER
       CAST(1e19 AS BIGINT) ¦ does not fit BIGINT
       CAST(9223372036854775808 AS BIGINT) ¦ does not fit BIGINT
       CAST(0e0 / 0 AS INT) ¦ does not fit INTEGER
       CAST(99.99 AS DECIMAL(3, 1)) ¦ does not fit DECIMAL(3, 1)
-      CAST('2020-02-30' AS DATE) ¦ is no DATE
+      CAST('2020-02-30' AS DATE) ¦ is not a valid DATE
       """)
   void aValueThatCannotBeComputedIsNullAndIsTold(String text, String words) {
     List<String> reasons = new ArrayList<>();
@@ -131,9 +131,9 @@ class ExpressionsTest {
           """
       1 + 'a' ¦ Unsupported arithmetic types
       1 = TRUE ¦ both INTEGER and BOOLEAN
-      ARRAY[1] < ARRAY[2] ¦ no order
-      ARRAY[TRUE, 'maybe'] ¦ is no BOOLEAN
-      ARRAY[1, 'a'] ¦ is no INTEGER
+      ARRAY[1] < ARRAY[2] ¦ cannot be ordered
+      ARRAY[TRUE, 'maybe'] ¦ is not a valid BOOLEAN
+      ARRAY[1, 'a'] ¦ is not a valid INTEGER
       ARRAY[UCASE('a'), ABS(1)] ¦ both STRING and INTEGER
       NOT 1 ¦ NOT needs BOOLEAN
       CAST(TRUE AS INT) ¦ Cast of BOOLEAN to INTEGER
@@ -156,9 +156,9 @@ class ExpressionsTest {
       textBlock =
           """
       ARRAY[%s] ¦ 51 ¦ 50 levels
-      TRANSFORM(ARRAY[%s], x => STRUCT(a := x, b := x))[1] ¦ 15 ¦ written out
+      TRANSFORM(ARRAY[%s], x => STRUCT(a := x, b := x))[1] ¦ 15 ¦ expanded
       REDUCE(ARRAY[1], 0, (s, x) => %s) ¦ 22 ¦ too deeply
-      (%s BETWEEN NULL AND NULL) ¦ 21 ¦ written out
+      (%s BETWEEN NULL AND NULL) ¦ 21 ¦ expanded
       """)
   void whatGrowsWithEachLevelIsRefused(String level, int count, String words) {
     String text = "1";

@@ -74,7 +74,7 @@ class InsertsTest {
       (k, colour) VALUES ('a', 1) ¦ `COLOUR` does not exist
       (k, h) VALUES ('a', NULL) ¦ HEADER
       (k, price) VALUES ('a', 100) ¦ does not fit
-      (k, day) VALUES ('a', 'soon') ¦ is no DATE
+      (k, day) VALUES ('a', 'soon') ¦ is not a valid DATE
       (k, place) VALUES ('a', STRUCT(z := 1)) ¦ PLACE needs STRUCT
       (k, ROWTIME) VALUES ('a', -1) ¦ out of range
       """)
@@ -103,7 +103,7 @@ class InsertsTest {
     assertThat(records).extracting(each -> Texts.of(each.key())).containsExactly("2", "lena");
     assertThat(warnings).singleElement().asString().contains("[OWNER, NAME]", "declared order");
     assertThatThrownBy(() -> pets.of(values("('lena', 'rex')"), warnings::add))
-        .hasMessageContaining("'rex' is no INTEGER");
+        .hasMessageContaining("'rex' is not a valid INTEGER");
   }
 
   private static Inserts pets(String nameType, Language language) {

@@ -357,7 +357,7 @@ class LanguageTest {
     if (words == null) {
       assertThat(warnings).isEmpty();
     } else {
-      assertThat(warnings).singleElement().asString().contains("ksqlDB refuses", words);
+      assertThat(warnings).singleElement().asString().contains("ksqlDB would reject", words);
     }
   }
 

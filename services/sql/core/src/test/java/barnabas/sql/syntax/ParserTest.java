@@ -135,7 +135,7 @@ class ParserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ARRAY<t>, 50 levels", "'STRUCT<a t, b t>', written out"})
+  @CsvSource({"ARRAY<t>, 50 levels", "'STRUCT<a t, b t>', expanded"})
   void namedTypesCannotGrowWithoutBound(String next, String words) {
     assertThatThrownBy(
             () -> {

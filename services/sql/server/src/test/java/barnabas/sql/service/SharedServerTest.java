@@ -55,11 +55,11 @@ class SharedServerTest {
     for (String statement :
         List.of("CREATE TYPE %s AS INT", STREAM.formatted("%s", "n", "alice-1"))) {
       assertThatThrownBy(() -> run(alice, statement.formatted("x".repeat(250))))
-          .hasMessage("A name has at most 249 characters.");
+          .hasMessage("A name can have at most 249 characters.");
     }
     assertThatThrownBy(
             () -> IntStream.range(0, 200).forEach(i -> run(alice, "CREATE TYPE t" + i + wide)))
-        .hasMessageContaining("The definitions of one user may take");
+        .hasMessageContaining("The definitions of one user are limited to");
 
     run(admin, "CREATE TYPE other" + wide);
     run(alice, "DROP TYPE t0");

@@ -229,7 +229,7 @@ class SqlServiceTest {
     fault.remove();
     service.tidy();
 
-    assertThat(trouble).contains("lacks a right");
+    assertThat(trouble).contains("lacks a permission");
     assertThat(service.info().trouble()).isEmpty();
   }
 

@@ -78,7 +78,7 @@ class StoredLanguageTest {
       sql.restart();
       sql.run("INSERT INTO placed VALUES (7, 'rex', 3, 'lena')");
 
-      assertThat(altered.warnings()).singleElement().asString().contains("ksqlDB refuses");
+      assertThat(altered.warnings()).singleElement().asString().contains("ksqlDB would reject");
       assertThat(description(sql, "pets").statement()).startsWith("CREATE SOURCE STREAM");
       assertThat(description(sql, "pets").source().language()).isEqualTo(Language.V2);
       assertThat(sql.results("SELECT * FROM placed WHERE ROWOFFSET = 7"))

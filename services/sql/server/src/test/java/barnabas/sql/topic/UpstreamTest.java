@@ -46,7 +46,7 @@ class UpstreamTest {
 
     var ends = new Upstream(List.of("Q"), Set.of()).ends(topics, List.of(), () -> true);
 
-    assertThatThrownBy(() -> Topics.await(ends)).hasMessageStartingWith("The broker refuses");
+    assertThatThrownBy(() -> Topics.await(ends)).hasMessageStartingWith("The broker rejected");
   }
 
   @Test
