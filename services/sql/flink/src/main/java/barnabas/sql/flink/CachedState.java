@@ -14,16 +14,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// A stage's state, with the keys that were used last on the heap. Changes reach the store when
-/// their key has to make room, or with [#flush]. Owned by the task's thread.
+/// A write-back LRU cache for a stage's keyed state. Changes reach the store when their key is
+/// evicted, or on [#flush]. Owned by the task's thread.
 ///
-/// Each has room for [#SHARE_BYTES]. A busy one borrows more from what all in a JVM have together,
-/// and gives it back when nothing has happened between two checkpoints.
+/// Each cache gets [#SHARE_BYTES]. A busy one borrows more from a JVM-wide pool, and returns it
+/// when it was idle between two checkpoints.
 final class CachedState implements Stage.State {
   static final int SHARE_BYTES = 1 << 20;
   private static final Semaphore SHARES = new Semaphore(64);
 
-  /// What the objects around a key and around a slot take, roughly.
+  /// The approximate heap overhead of a key and of a slot.
   private static final int KEY_BYTES = 224;
 
   private static final int SLOT_BYTES = 112;
@@ -31,7 +31,7 @@ final class CachedState implements Stage.State {
   private final Store store;
   private final LinkedHashMap<String, Key> keys = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// The keys with changes, each once. One that had to make room since has none any more.
+  /// The dirty keys, each listed once. A key that was evicted since is no longer dirty.
   private final List<Key> changed = new ArrayList<>();
 
   private Key current = new Key("");
@@ -45,7 +45,7 @@ final class CachedState implements Stage.State {
     this.store = store;
   }
 
-  /// Makes a key the one in hand.
+  /// Makes a key the current one.
   void turnTo(String name) {
     used = true;
     makeRoom();
@@ -61,7 +61,7 @@ final class CachedState implements Stage.State {
     watermarkMs = Math.max(watermarkMs, timeMs);
   }
 
-  /// A timer of the key in hand is gone.
+  /// Notes that a timer of the current key has fired.
   void woken() {
     current.wakes = false;
   }
@@ -83,7 +83,7 @@ final class CachedState implements Stage.State {
     used = false;
   }
 
-  /// Forgets all, written or not.
+  /// Drops all cached state, including unwritten changes.
   void release() {
     keys.clear();
     changed.clear();
@@ -238,7 +238,7 @@ final class CachedState implements Stage.State {
     }
   }
 
-  /// What is in checkpoints.
+  /// The checkpointed state behind the cache.
   interface Store {
     byte @Nullable [] get(String key, String slot) throws Exception;
 

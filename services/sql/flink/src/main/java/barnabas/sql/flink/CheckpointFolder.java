@@ -26,8 +26,8 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
-/// The checkpoints of one job, as Flink lays them out: `chk-N/_metadata` is there once checkpoint N
-/// is complete, and names files beside it and in `shared`.
+/// The checkpoint folder of one job, in Flink's layout: `chk-N/_metadata` exists once checkpoint N
+/// is complete, and refers to files next to it and in `shared`.
 record CheckpointFolder(Path path) {
   static final String METADATA = "_metadata";
   private static final Pattern ID = Pattern.compile("\\w+");
@@ -42,8 +42,8 @@ record CheckpointFolder(Path path) {
     String root = configuration.get(CheckpointingOptions.CHECKPOINTS_DIRECTORY);
     if (root == null) {
       throw new IllegalArgumentException(
-          "with rest.address, execution.checkpointing.dir must name a folder that both the Flink"
-              + " cluster and this machine see");
+          "with rest.address, execution.checkpointing.dir must be a folder that both the"
+              + " Flink cluster and this machine can access");
     }
     URI uri = new org.apache.flink.core.fs.Path(root).toUri();
     if (uri.getScheme() != null && !uri.getScheme().equals("file")) {
@@ -51,7 +51,7 @@ record CheckpointFolder(Path path) {
           "execution.checkpointing.dir must be a folder of a mounted file system");
     }
     if (!ID.matcher(id).matches()) {
-      throw new IllegalArgumentException("a query's id has only letters, digits and _");
+      throw new IllegalArgumentException("a query id may contain only letters, digits and _");
     }
     return new CheckpointFolder(Path.of(uri.getPath(), id).toAbsolutePath());
   }

@@ -9,8 +9,8 @@ import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 
-/// Hands the results of a job that is not persistent to its [Desk], and waits while that is full.
-/// Owned by the task's thread; a job has one.
+/// The sink of a non-persistent job: hands results to the job's [Desk], and blocks while that is
+/// full. Owned by the task's thread; a job has exactly one.
 final class ClientSink extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {
   private static final int BATCH_BYTES = 128 << 10;

@@ -5,8 +5,8 @@ import barnabas.application.Cluster;
 import java.util.HashMap;
 import java.util.Map;
 
-/// One [Cluster] for all in this JVM that have the same settings. Shared by all threads; each
-/// [#open] needs one [#close].
+/// A reference-counted [Cluster], shared by all users in this JVM that have the same settings.
+/// Thread-safe; each [#open] needs one [#close].
 final class Clients implements AutoCloseable {
   private static final Map<Map<String, String>, Clients> OPEN = new HashMap<>();
 

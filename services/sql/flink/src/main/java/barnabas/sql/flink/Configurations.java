@@ -7,7 +7,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.CoreOptions;
 import org.apache.flink.configuration.RestOptions;
 
-/// Our configuration of Flink, with the operator's laid over it.
+/// Builds Flink's configuration: our defaults, overridden by the operator's settings.
 final class Configurations {
   /// Each query takes as many as its parallelism.
   private static final int SLOTS = 50;

@@ -22,25 +22,26 @@ import org.apache.flink.streaming.api.operators.collect.CollectCoordinationRespo
 import org.apache.flink.util.SerializedValue;
 import org.jspecify.annotations.Nullable;
 
-/// Where a job's sink and its [Run] meet. It lives beside Flink's master of the job, so both reach
-/// it in the same way in one JVM and on a cluster. Shared by that master's thread and timers.
+/// The Flink operator coordinator through which a job's sink and its [Run] communicate. It runs in
+/// the job's JobMaster, so both reach it the same way locally and on a cluster. Shared by the
+/// JobMaster's thread and timers.
 ///
-/// For a persistent job it starts checkpoints when there is something to keep. For another it holds
+/// For a persistent job it triggers checkpoints when there is new data. For other jobs it buffers
 /// one batch of results.
 final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
-  /// A request is answered after this at the latest, well before Flink gives it up.
+  /// The longest that a request waits for its reply, well below Flink's timeout.
   private static final long WAIT_MS = 2_000;
 
   private static final long RETRY_MS = 20;
 
-  /// A job for a client ends when nobody has looked after it for so long, or twice that.
+  /// A client's job is failed after one to two such intervals without a poll.
   private static final long FORSAKEN_MS = 30_000;
 
   private final Context context;
   private final boolean persistent;
   private final long intervalNanos;
 
-  /// Completes when there is something new to see or room for an offer.
+  /// Completes when the state changes or an offer can be accepted.
   private CompletableFuture<Boolean> change = new CompletableFuture<>();
 
   private boolean running;
@@ -221,7 +222,9 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
     return CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// @param interval the least between the starts of two checkpoints
+  /// Creates the coordinator.
+  ///
+  /// @param interval the minimum time between the starts of two checkpoints
   record Maker(OperatorID operator, boolean persistent, Duration interval) implements Provider {
     @Override
     public OperatorID getOperatorId() {
@@ -236,26 +239,28 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
 
   sealed interface Request extends CoordinationRequest {}
 
-  /// From a run. The reply says whether the job runs, and may have the next batch.
+  /// A poll from the [Run]. The reply says whether the job is running, and may carry the next
+  /// batch.
   ///
-  /// @param running what the run believes
-  /// @param number of the last batch that it has got
-  /// @param hungry whether it takes a batch, and waits for news
+  /// @param running the run's last known state
+  /// @param number the number of the last batch that it received
+  /// @param hungry whether it can accept a batch, and waits for a change
   record Look(boolean running, long number, boolean hungry) implements Request {}
 
-  /// From a sink. The reply says whether the batch was taken.
+  /// A batch from the sink. The reply says whether it was accepted.
   @SuppressWarnings("ArrayRecordComponent")
   record Offer(byte[] batch) implements Request {}
 
-  /// From the sink of a job for a client: all readers have begun.
+  /// Sent by the sink of a client's job once all readers have started.
   record Begun() implements Request {}
 
-  /// From the sink of a persistent job: something has happened since the last checkpoint.
+  /// A checkpoint request from a persistent job's sink, which has new data.
   ///
-  /// @param urgent whether so much waits that the interval does not count
+  /// @param urgent whether so much is buffered that the interval is ignored
   record Checkpoint(boolean urgent) implements Request {}
 
-  /// It travels in a class of Flink's, because a cluster reads replies without a job's jars.
+  /// The reply to a request. It is wrapped in a Flink class, because a cluster deserializes replies
+  /// without the job's jars.
   ///
   /// @param batch a [ResultBatch], or empty
   @SuppressWarnings("ArrayRecordComponent")

@@ -15,9 +15,9 @@ import org.apache.flink.core.fs.local.LocalDataOutputStream;
 import org.apache.flink.core.fs.local.LocalFileSystem;
 import org.apache.flink.core.fs.local.LocalRecoverableWriter;
 
-/// Flink's `file:` scheme, but what it has written survives a loss of power. Results are committed
-/// to topics once a checkpoint is complete, so that checkpoint must not be lost afterwards. Flink
-/// finds this class as a service.
+/// A replacement for Flink's `file:` file system that syncs what it writes. Results are committed
+/// to topics once a checkpoint is complete, so that checkpoint must survive a power failure. Flink
+/// loads this class as a service.
 public final class DurableFiles implements FileSystemFactory {
   @Override
   public String getScheme() {

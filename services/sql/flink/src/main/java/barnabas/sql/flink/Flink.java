@@ -12,9 +12,9 @@ import org.apache.flink.runtime.jobmaster.JobResult;
 import org.apache.flink.runtime.operators.coordination.CoordinationResponse;
 import org.jspecify.annotations.Nullable;
 
-/// A Flink cluster, in this JVM or elsewhere. Any thread may call it.
+/// A client for a Flink cluster, embedded or remote. Thread-safe.
 interface Flink {
-  /// Why no further job fits beside so many, or null.
+  /// Why no further job can start while this many are running; null if one can.
   @Nullable String lackOfRoom(int jobs);
 
   /// The job of that name that has not ended, if there is one.
@@ -34,7 +34,7 @@ interface Flink {
 
   CompletableFuture<?> cancel(JobID job);
 
-  /// False, or no answer, if only a new process helps.
+  /// Whether the cluster is healthy. False, or no result, means that the process must be restarted.
   CompletableFuture<Boolean> isSound();
 
   static Optional<JobID> alive(Collection<JobStatusMessage> jobs, String name) {

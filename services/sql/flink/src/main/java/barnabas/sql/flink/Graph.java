@@ -23,10 +23,10 @@ import org.apache.flink.streaming.api.operators.OneInputStreamOperatorFactory;
 import org.apache.flink.streaming.api.operators.StreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
 
-/// Builds what Flink runs for a job: intake, stages and sink in a row. The uids and the count of
-/// key groups tie a checkpoint to its operators, and must never change.
+/// Builds a job's Flink graph: the intake, the stages and the sink in sequence. The uids and the
+/// number of key groups bind a checkpoint to its operators, and must never change.
 ///
-/// At parallelism 1 nothing has to be shuffled. All is one task then, on one thread.
+/// At parallelism 1 there is no shuffle, and the whole job is one task on one thread.
 final class Graph {
   static final String SINK = "sink";
   private static final int KEY_GROUPS = 128;

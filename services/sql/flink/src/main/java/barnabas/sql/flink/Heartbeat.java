@@ -7,8 +7,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Tells the SQL server each second that this process lives, and ends it if Flink does not or its
-/// heap is exhausted. Owned by a thread of its own.
+/// Sends the SQL server a heartbeat every second, and halts this process if Flink is unhealthy or
+/// the heap is exhausted. Owned by a dedicated thread.
 final class Heartbeat {
   private static final int UNSOUND_SECONDS_MAX = 20;
 
@@ -45,7 +45,7 @@ final class Heartbeat {
     unsoundSeconds = sound.getNow(false) ? 0 : unsoundSeconds + 1;
     refusals = !sound.isDone() ? refusals : unsoundSeconds == 0 ? 0 : refusals + 1;
     if (refusals > UNSOUND_SECONDS_MAX || unsoundSeconds > UNANSWERED_SECONDS_MAX) {
-      Main.giveUp(new IllegalStateException("Flink does not answer, or has lost its task manager"));
+      Main.giveUp(new IllegalStateException("Flink is not responding, or has lost its task manager"));
     }
     if (sound.isDone() && cluster.isDone()) {
       sound = cluster.thenCompose(Flink::isSound).exceptionally(_ -> false);

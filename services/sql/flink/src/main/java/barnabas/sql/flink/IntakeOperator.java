@@ -100,7 +100,8 @@ final class IntakeOperator extends AbstractStreamOperator<Packet>
     }
   }
 
-  /// Once the task has ended, its mailbox throws. That stays in a future which nobody reads.
+  /// Once the task has ended, its mailbox throws. The exception stays in a future that is never
+  /// read.
   private void advanceSoon() {
     mailbox.execute(this::advance, "advance");
   }

@@ -18,12 +18,13 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One writer's write-ahead log. Owned by the task's thread.
+/// The write-ahead log of one sink writer, which provides exactly-once output. Owned by the task's
+/// thread.
 ///
-/// Results are numbered. They wait in checkpoints, and are written once one is complete, in a
-/// transaction with the [Marker] that counts them. After a restart the marker says which of those
-/// in the checkpoint are still to be written. No transaction has to outlive its process, so an
-/// outage of any length loses nothing.
+/// Results are numbered and stored in checkpoints. Once a checkpoint is complete, they are written
+/// in a transaction together with the [Marker] that counts them. After a restart, the marker shows
+/// which of the checkpoint's results are still unwritten. No transaction has to outlive its
+/// process, so an outage of any length loses nothing.
 final class Ledger {
   /// Smaller results are not worth reading twice. If a topic refuses them, [#write] finds them.
   private static final int MEASURED_BYTES_MIN = 16 << 10;
@@ -33,7 +34,7 @@ final class Ledger {
   private final String writer;
   private final Spool spool;
 
-  /// Behind the last result that is no longer in the spool.
+  /// The position after the last result that has left the spool.
   private Marker marker = Marker.NONE;
 
   Ledger(String writer, Path folder) {
@@ -82,9 +83,10 @@ final class Ledger {
     spool.snapshot(checkpointId, out);
   }
 
-  /// Fences earlier lives of this writer, and writes what they have left of a checkpoint.
+  /// Fences earlier instances of this writer, and writes the checkpoint's results that they left
+  /// unwritten.
   ///
-  /// @throws IllegalStateException if they have written more than is in it
+  /// @throws IllegalStateException if they have written more than the checkpoint contains
   void recover(long checkpointId, Topics topics) throws IOException, InterruptedException {
     Marker found = topics.takeOver();
     if (found == null) {
@@ -93,9 +95,9 @@ final class Ledger {
     while (marker.count() < found.count()) {
       if (!spool.has(checkpointId)) {
         throw new IllegalStateException(
-            ("its checkpoint is missing or too old: it has written %d results, and knows of %d."
-                    + " To go on would write some twice. Restore the folder with its checkpoints,"
-                    + " or terminate the query and create it again")
+            ("its checkpoint is missing or too old: it has written %d results, but the"
+                + " checkpoint covers only %d. Continuing would write duplicates. Restore the"
+                + " checkpoint folder, or terminate the query and create it again")
                 .formatted(found.count(), marker.count()));
       }
       List<Result> results = next();
@@ -144,7 +146,7 @@ final class Ledger {
                 counts.rows(), counts.unreadable(), counts.failed(), counts.dropped(), latest));
   }
 
-  /// A broker refuses whole batches, so a record that it will never take is found by halving.
+  /// A broker rejects whole batches, so a permanently invalid record is found by bisection.
   private void write(List<Result> results, Topics topics) throws InterruptedException {
     List<Culprit> culprits = new ArrayList<>();
     int done = 0;
@@ -169,7 +171,7 @@ final class Ledger {
         culprits.removeIf(Culprit::isAlone);
         culprits.add(new Culprit(records.getFirst(), refusal));
       } else if (records.isEmpty()) {
-        throw new IllegalStateException("its tally can't be written: " + refusal.reason());
+        throw new IllegalStateException("its progress record can't be written: " + refusal.reason());
       } else {
         step = part.size() / 2;
       }
@@ -189,7 +191,7 @@ final class Ledger {
 
   private static Result dropped(ProducerRecord record, String why) {
     String key = record.key() == null ? "" : " (key " + shown(record.key()) + ")";
-    String reason = "topic " + record.topic() + " refuses it: " + why + key;
+    String reason = "topic " + record.topic() + " rejects it: " + why + key;
     return new Result.Problem(Result.Problem.Kind.DROPPED, "", -1, -1, reason);
   }
 
@@ -203,9 +205,9 @@ final class Ledger {
         + (start.length < key.remaining() ? "..." : "");
   }
 
-  /// Where a writer's transactions go. Each method throws if the brokers fail.
+  /// The target of a writer's transactions. Each method throws if the brokers fail.
   interface Topics {
-    /// Ends the transaction of the writer's earlier life, which can begin no other.
+    /// Fences the writer's earlier instance, and ends its open transaction.
     ///
     /// @return the last marker, unless there is none or it has expired
     @Nullable Marker takeOver() throws InterruptedException;
@@ -223,7 +225,7 @@ final class Ledger {
         throws InterruptedException;
   }
 
-  /// A record that was refused. Others like it are not tried.
+  /// A record that the broker rejected. Similar records are dropped without another attempt.
   private record Culprit(ProducerRecord record, Refusal refusal) {
     boolean isAlone() {
       return !isTooLarge() && !lacksKey();

@@ -40,7 +40,7 @@ import org.apache.flink.shaded.netty4.io.netty.channel.ChannelInboundHandler;
 import org.apache.flink.util.SerializedValue;
 import org.jspecify.annotations.Nullable;
 
-/// Flink in this JVM. Once it has started it listens on no port. Any thread may call it.
+/// A Flink cluster embedded in this JVM. It listens on no port once it has started. Thread-safe.
 @SuppressWarnings("try")
 final class LocalFlink implements Flink {
   private static final int ENDED_JOBS_MAX = 100;
@@ -62,7 +62,7 @@ final class LocalFlink implements Flink {
   public @Nullable String lackOfRoom(int jobs) {
     return jobs < jobsMax
         ? null
-        : "there is room for %d queries, and so many run: end one, or raise Flink's %s"
+        : "the limit of %d running queries is reached: end one, or raise Flink's %s"
             .formatted(jobsMax, TaskManagerOptions.NUM_TASK_SLOTS.key());
   }
 
@@ -111,7 +111,7 @@ final class LocalFlink implements Flink {
         : CompletableFuture.completedFuture(false);
   }
 
-  /// A cluster without REST handlers, and with a bound on what it remembers of ended jobs.
+  /// A mini cluster without REST handlers, and with a bounded history of finished jobs.
   private static final class Closed extends MiniCluster {
     private final Endpoints endpoints = new Endpoints();
 
@@ -155,7 +155,8 @@ final class LocalFlink implements Flink {
     }
   }
 
-  /// Flink insists on a port for REST and on one for blobs, which jobs without jars never use.
+  /// Creates the REST and blob ports that Flink requires, so that they can be closed: jobs without
+  /// jars never use them.
   private static final class Endpoints implements RestEndpointFactory<DispatcherGateway> {
     private final List<AutoCloseable> ports = new ArrayList<>();
 

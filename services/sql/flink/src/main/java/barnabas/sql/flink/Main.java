@@ -25,12 +25,12 @@ import org.rocksdb.NativeLibraryLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The Flink process. It takes [Signal]s on its standard input, answers on its standard output and
-/// logs to its standard error. It halts as soon as its input ends, however that happens.
+/// The entry point of the Flink process. It reads [Signal]s from standard input, replies on
+/// standard output and logs to standard error. It halts as soon as its input ends, for any reason.
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
 
-  /// Kept, so that no collector of garbage closes its file.
+  /// Referenced so that garbage collection does not close its file.
   @SuppressWarnings("UnusedVariable")
   private static @Nullable FileLock lock;
 
@@ -81,7 +81,7 @@ public final class Main {
   }
 
   static void giveUp(Throwable failure) {
-    LOG.debug("the process gives up", failure);
+    LOG.debug("halting the process", failure);
     System.err.println("Ending, because of: " + Reasons.of(failure));
     Runtime.getRuntime().halt(1);
   }
@@ -104,7 +104,7 @@ public final class Main {
             directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     lock = file.tryLock();
     if (lock == null) {
-      LOG.warn("queries wait, because another Flink process uses {}", directory);
+      LOG.warn("queries are waiting, because another Flink process is using {}", directory);
       lock = file.lock();
     }
     empty(temporary);

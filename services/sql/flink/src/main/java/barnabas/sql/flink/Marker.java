@@ -14,10 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// How far a writer has come. It is committed with the records that it counts: beside an offset of
-/// the writer's group, and beside its tally in [Tally#TOPIC], where it outlives that offset.
+/// A writer's progress. It is committed atomically with the records that it counts, both in the
+/// offset metadata of the writer's group and in [Tally#TOPIC], where it outlives that offset.
 ///
-/// @param count of all results that the writer has dealt with, problems among them
+/// @param count the number of results that the writer has processed, including problems
 record Marker(long count, Tally tally) {
   static final Marker NONE = new Marker(0, Tally.NONE);
 
@@ -26,7 +26,7 @@ record Marker(long count, Tally tally) {
 
   private static final String HEADER = "marker";
 
-  /// The tally's problems are left out, because the metadata of an offset has little room.
+  /// The tally's problems are omitted, because offset metadata is limited in size.
   CommittedOffset offset() {
     String counts =
         count

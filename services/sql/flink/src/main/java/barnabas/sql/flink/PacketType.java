@@ -12,8 +12,8 @@ import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerial
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
-/// Tells Flink how a [Packet] travels between tasks: stage, key and payload, the last two behind
-/// their lengths. None is ever in a checkpoint.
+/// Flink's type information for [Packet]. Between tasks, a packet is serialized as its stage and
+/// its length-prefixed key and payload. Packets are never stored in checkpoints.
 final class PacketType extends TypeInformation<Packet> {
   static final PacketType INSTANCE = new PacketType();
 
@@ -128,7 +128,7 @@ final class PacketType extends TypeInformation<Packet> {
     }
   }
 
-  /// Flink makes it by reflection.
+  /// The serializer's snapshot, which Flink instantiates by reflection.
   public static final class Snapshot extends SimpleTypeSerializerSnapshot<Packet> {
     public Snapshot() {
       super(Serializer::new);

@@ -4,7 +4,7 @@ import barnabas.connect.Causes;
 import java.util.regex.Pattern;
 import org.apache.flink.util.SerializedThrowable;
 
-/// Finds among Flink's wrappings why a job has failed.
+/// Extracts the root cause of a job failure from Flink's wrapper exceptions.
 final class Reasons {
   private static final int CAUSES_MAX = 100;
 

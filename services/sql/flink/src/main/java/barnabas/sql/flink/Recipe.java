@@ -4,9 +4,9 @@ import barnabas.sql.engine.Job;
 import java.io.Serializable;
 import java.util.Map;
 
-/// What each task of a job is given.
+/// The serializable description that each task of a job receives.
 ///
-/// @param client for [Cluster#of]
+/// @param client the client settings for [Cluster#of]
 record Recipe(Job job, Map<String, String> client) implements Serializable {
   Recipe {
     client = Map.copyOf(client);

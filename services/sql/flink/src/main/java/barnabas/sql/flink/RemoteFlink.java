@@ -16,8 +16,8 @@ import org.apache.flink.runtime.jobmaster.JobResult;
 import org.apache.flink.runtime.operators.coordination.CoordinationResponse;
 import org.jspecify.annotations.Nullable;
 
-/// A session cluster, by its REST API. It has only Flink's own jars, so each job takes ours along.
-/// Any thread may call it.
+/// A remote Flink session cluster, accessed through its REST API. The cluster has only Flink's own
+/// jars, so each job ships ours. Thread-safe.
 final class RemoteFlink implements Flink {
   /// The names of the jars that every Flink has.
   private static final Pattern FLINKS =

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches over one job from `START` until it is stopped: submits it, passes on what it gives, and
-/// submits a persistent one again when it has failed. Owned by a thread of its own, but for [#more]
-/// and [#stop].
+/// Supervises one job from `START` until it is stopped: submits it, relays its results, and
+/// resubmits a persistent job after a failure. Owned by a dedicated thread, except for [#more] and
+/// [#stop].
 final class Run {
   private static final Logger LOG = LoggerFactory.getLogger(Run.class);
   private static final long STARTING_PAUSE_MS = 10;
@@ -39,7 +39,7 @@ final class Run {
   /// Completes when the listener can take the next results.
   private volatile CompletableFuture<Boolean> hunger = CompletableFuture.completedFuture(true);
 
-  /// Whether the server has been told so, since the last failure.
+  /// Whether `RUNNING` was sent to the server since the last failure.
   private boolean running;
 
   private long runningSinceNanos;
@@ -65,7 +65,7 @@ final class Run {
     hunger.complete(true);
   }
 
-  /// Ends the watch, and leaves the job to whoever has called.
+  /// Ends the supervision. The caller is then responsible for the job.
   void stop() {
     stopped.complete(true);
   }
@@ -105,10 +105,10 @@ final class Run {
         runs.leave();
       }
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("Flink fails query {}", job.id(), e);
+      LOG.debug("Flink reported a failure of query {}", job.id(), e);
       return runs.where() + Reasons.of(e);
     } catch (IOException | RuntimeException e) {
-      LOG.debug("query {} fails", job.id(), e);
+      LOG.debug("query {} failed", job.id(), e);
       return Reasons.of(e);
     }
   }
@@ -145,12 +145,12 @@ final class Run {
         return ending(Runs.await(flink.result(id)));
       }
       if (status == JobStatus.RESTARTING) {
-        return runs.where() + "it restarts the query, and its own log says why";
+        return runs.where() + "the query is restarting; see Flink's log for the cause";
       }
       if (status == JobStatus.RUNNING && relay(flink, id)) {
         pauseMs = STARTING_PAUSE_MS;
       } else if (System.nanoTime() - slotsDueNanos > 0 && Runs.await(flink.lacksSlots(id))) {
-        return runs.where() + "it has no free slot for this query";
+        return runs.where() + "no free slot for this query";
       }
       pause(pauseMs, stopped);
       pauseMs = Math.min(PAUSE_MS_MAX, pauseMs + pauseMs / 10);
@@ -158,9 +158,9 @@ final class Run {
     return "it was stopped";
   }
 
-  /// Passes on what the desk says, as long as that is that the job runs or has results.
+  /// Relays the coordinator's replies for as long as the job is running or has results.
   ///
-  /// @return whether it has said so at all
+  /// @return whether there was any such reply
   private boolean relay(Flink flink, JobID id)
       throws IOException, InterruptedException, TimeoutException {
     boolean any = false;
@@ -192,7 +192,7 @@ final class Run {
       Runs.await(CompletableFuture.anyOf(answer, stopped));
       return stopped.isDone() ? null : Desk.Reply.of(answer.get());
     } catch (ExecutionException e) {
-      LOG.trace("query {} has no desk", job.id(), e);
+      LOG.trace("query {} has no coordinator", job.id(), e);
       return null;
     }
   }

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All jobs of this process. Shared by the thread that takes orders and those that carry them out:
-/// one for each order, which begins when the last one for the same job has ended.
+/// All jobs of this process. Shared by the thread that receives commands and the threads that
+/// execute them: one per command, which starts when the previous command for the same job has
+/// finished.
 final class Runs {
   private static final Logger LOG = LoggerFactory.getLogger(Runs.class);
   private static final long ANSWER_SECONDS_MAX = 90;
@@ -57,7 +58,7 @@ final class Runs {
       case MORE -> Optional.ofNullable(byTicket.get(order.ticket())).ifPresent(Run::more);
       case STOP, REMOVE -> end(order);
       case BEGIN, RUNNING, FAILED, RESULTS, ENDED, HEARTBEAT ->
-          throw new IllegalArgumentException("no order: " + order);
+          throw new IllegalArgumentException("not a command: " + order);
     }
   }
 
@@ -93,7 +94,7 @@ final class Runs {
     }
   }
 
-  /// Takes the room for a job, until [#leave].
+  /// Reserves capacity for a job, until [#leave].
   ///
   /// @return null, or why there is none
   synchronized @Nullable String admit(Flink cluster) {
@@ -171,7 +172,7 @@ final class Runs {
         }
       }
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("the groups of query {} stay", id, e);
+      LOG.debug("cannot delete the consumer groups of query {}", id, e);
     }
   }
 
@@ -194,7 +195,7 @@ final class Runs {
       }
       deed.run();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts the thread of an order", e);
+      throw new IllegalStateException("a command thread was unexpectedly interrupted", e);
     } finally {
       lastOrders.remove(id, Thread.currentThread());
     }

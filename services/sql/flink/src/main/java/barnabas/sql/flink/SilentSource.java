@@ -15,8 +15,9 @@ import org.apache.flink.core.io.InputStatus;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A source that never gives a record and never ends. A job must begin with one; the reading is
-/// done by [IntakeOperator] behind it, because a source can't have the positions of all readers.
+/// A source that emits no records and never ends. Flink requires a job to start with a source, but
+/// the downstream [IntakeOperator] does the reading, because a source cannot see the positions of
+/// all readers.
 final class SilentSource implements Source<Packet, SourceSplit, Boolean> {
   @Override
   public Boundedness getBoundedness() {

@@ -5,7 +5,8 @@ import org.apache.flink.state.rocksdb.RocksDBOptionsFactory;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 
-/// What Flink's configuration can't say about RocksDB. Flink makes it by reflection.
+/// The RocksDB options that Flink's configuration cannot express. Flink instantiates this class by
+/// reflection.
 public final class SmallRocks implements RocksDBOptionsFactory {
   /// The manifest grows with each checkpoint and is copied into each, by default up to 1 GiB.
   private static final long MANIFEST_BYTES_MAX = 32 << 10;

@@ -15,8 +15,8 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Results that wait for a checkpoint, in batches. The oldest batch and the one that grows are on
-/// the heap, all others in temporary files. Owned by the task's thread.
+/// A queue of result batches that are waiting for a checkpoint. The oldest batch and the one being
+/// filled are on the heap; all others are in temporary files. Owned by the task's thread.
 final class Spool implements AutoCloseable {
   /// A batch ends with the result that takes it over this, or at a checkpoint.
   static final int BATCH_BYTES = 1 << 20;
@@ -45,7 +45,7 @@ final class Spool implements AutoCloseable {
     return freshBytes;
   }
 
-  /// Writes all into a checkpoint: the count of batches, and each behind its length.
+  /// Writes all into a checkpoint: the count of batches, and each with a length prefix.
   void snapshot(long checkpointId, DataOutputStream out) throws IOException {
     if (growing.bytes() > 0) {
       keep(growing.take());

@@ -66,7 +66,7 @@ final class StageOperator extends AbstractStreamOperator<Packet>
     stage = dataflow.stage(index);
   }
 
-  /// The backend is told of a key only when the cache needs it.
+  /// The backend's current key is set only when the cache needs it.
   @Override
   public void setKeyContextElement(StreamRecord<Packet> element) {}
 

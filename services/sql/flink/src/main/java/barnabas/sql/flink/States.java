@@ -6,8 +6,8 @@ import org.apache.flink.api.common.typeutils.base.LongSerializer;
 import org.apache.flink.api.common.typeutils.base.StringSerializer;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
 
-/// The names and types of the operators' states, which must never change. Under a name that its
-/// checkpoint lacks, Flink gives an empty state and reports nothing.
+/// The names and types of the operators' states, which must never change: for a name that is
+/// missing from a checkpoint, Flink silently returns an empty state.
 final class States {
   /// A stage's timers.
   static final String WAKES = "wakes";

@@ -20,8 +20,8 @@ import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a persistent job's results exactly once, by a [Ledger]. Owned by the task's thread, which
-/// does nothing else during a transaction: that is what slows a job down to its brokers' pace.
+/// Writes a persistent job's results to topics exactly once, using a [Ledger]. Owned by the task's
+/// thread, which blocks during a transaction and so applies backpressure to the job.
 @SuppressWarnings("NullAway.Init")
 final class TopicSink extends AbstractStreamOperator<Packet>
     implements OneInputStreamOperator<Packet, Packet> {

@@ -102,7 +102,7 @@ public final class TrainingRun {
     while (true) {
       Signal answer = heard.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (answer == null || answer.kind() == Signal.Kind.FAILED) {
-        throw new IllegalStateException(answer == null ? "no answer to " + order : answer.text(0));
+        throw new IllegalStateException(answer == null ? "no response to " + order : answer.text(0));
       }
       if (answer.kind() == expected && answer.ticket() == order.ticket()) {
         return;
@@ -117,7 +117,7 @@ public final class TrainingRun {
   private static void fill(Cluster cluster) {
     try (Admin admin = cluster.admin();
         Producer producer = cluster.producer()) {
-      // Somebody else may have made them.
+      // The topics may already exist.
       admin
           .createTopic(Tally.TOPIC, Tally.PARTITIONS, Map.of("cleanup.policy", "compact"))
           .handle((_, _) -> 0)

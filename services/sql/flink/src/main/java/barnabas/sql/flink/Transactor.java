@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One writer's dealings with the brokers. Owned by the task's thread, which it blocks until they
-/// answer or the task is cancelled.
+/// The transactional Kafka client of one sink writer. Owned by the task's thread, which it blocks
+/// until the brokers respond or the task is cancelled.
 final class Transactor implements Ledger.Topics, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Transactor.class);
   private static final int BUFFER_BYTES = 16 << 20;
@@ -37,10 +37,10 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
   private static final int EMPTY_POLLS_MAX = 6_000;
   private static final long LIMITS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// For an answer that one can do without, and between two looks at why a write takes long.
+  /// The timeout for an optional request, and the interval between checks on a slow write.
   private static final long PATIENCE_MS = 1_000;
 
-  /// What a broker says of a record that it will never take.
+  /// The error codes of records that a broker will never accept.
   private static final Set<ErrorCode> FOR_GOOD =
       Set.of(
           ErrorCode.MESSAGE_TOO_LARGE,
@@ -54,7 +54,7 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
   private final Producer producer;
   private final boolean compresses;
 
-  /// What each topic takes. It is forgotten now and then, since an operator may change it.
+  /// Each topic's size limit. Refreshed periodically, since an operator may change it.
   private final Map<String, Integer> limits = new HashMap<>();
 
   private long limitsNanos = System.nanoTime();
@@ -200,7 +200,7 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
     try {
       return answer.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("{} has no answer", id, e);
+      LOG.debug("{}: request failed or timed out", id, e);
       return null;
     }
   }
@@ -209,7 +209,7 @@ final class Transactor implements Ledger.Topics, AutoCloseable {
     try (clients) {
       producer.close();
     } catch (Refused e) {
-      LOG.debug("{} is not closed in order", id, e);
+      LOG.debug("{}: the producer did not close cleanly", id, e);
     }
   }
 

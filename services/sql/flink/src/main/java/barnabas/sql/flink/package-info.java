@@ -1,5 +1,7 @@
-/// The process that runs queries on Apache Flink's DataStream runtime, in its own JVM or on a
-/// session cluster. [Main] takes the SQL server's orders, a [Run] watches over each query, and
-/// [Graph] says what Flink runs.
+/// The process that runs queries on Apache Flink's DataStream runtime, embedded or on a session
+/// cluster.
+///
+/// Start with [Main], which receives the SQL server's commands. A [Run] supervises each query, and
+/// [Graph] builds its Flink job.
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.flink;

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Streams and tables as PostgreSQL's catalogue would show them: all are tables of the schema
-/// `public`. Owned by one query.
+/// An emulation of PostgreSQL's system catalogue, in which all streams and tables appear as tables
+/// of the schema `public`. Owned by one query.
 final class Catalogue {
-  /// The tables of things of which there are none here. They have any column that is asked for.
+  /// The catalogue tables that are always empty here. They appear to have any requested column.
   static final Set<String> EMPTY =
       Set.of(
           """

@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// The functions and operators of PostgreSQL that clients use on its catalogue. Owned by one query.
+/// The PostgreSQL functions and operators that clients use in catalogue queries. Owned by one
+/// query.
 final class CatalogueFunctions {
   /// Functions that are called without brackets.
   static final Set<String> KEYWORDS =
@@ -167,7 +168,7 @@ final class CatalogueFunctions {
       case "exists/1" -> !list(a).isEmpty();
       case "one/1" -> {
         if (list(a).size() > 1) {
-          throw new Refusal("21000", "A subquery that stands for a value has several rows.");
+          throw new Refusal("21000", "A scalar subquery returned more than one row.");
         }
         yield element(list(a), 1);
       }
@@ -268,7 +269,7 @@ final class CatalogueFunctions {
         default -> Math.divideExact(a, b);
       };
     } catch (ArithmeticException _) {
-      throw new Refusal(b == 0 ? "22012" : "22003", a + " " + sign + " " + b + " has no value.");
+      throw new Refusal(b == 0 ? "22012" : "22003", a + " " + sign + " " + b + " cannot be computed.");
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Reads one SELECT in PostgreSQL's dialect, as far as clients use it on the catalogue.
+/// Parses a SELECT in the subset of PostgreSQL's dialect that clients use for catalogue queries.
 final class CatalogueParser {
   /// Bounds how deep a chain of operators gets, and so the stack.
   private static final int TOKENS_MAX = 1_500;
@@ -32,7 +32,7 @@ final class CatalogueParser {
 
   static Select parse(List<Token> tokens) {
     if (tokens.size() > TOKENS_MAX) {
-      throw Refusal.notInCatalogue("more than " + TOKENS_MAX + " words and signs");
+      throw Refusal.notInCatalogue("more than " + TOKENS_MAX + " tokens");
     }
     return new CatalogueParser(new Tokens(tokens), 0).query();
   }
@@ -44,7 +44,7 @@ final class CatalogueParser {
     } catch (Refusal refusal) {
       // PostgreSQL may well understand it.
       if (refusal.state().equals(Refusal.SYNTAX) && !in.atEnd()) {
-        throw Refusal.notInCatalogue("\"" + in.peek().text() + "\" in that way");
+        throw Refusal.notInCatalogue("\"" + in.peek().text() + "\" at this position");
       }
       throw refusal;
     }

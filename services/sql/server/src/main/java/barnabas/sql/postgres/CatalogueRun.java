@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Answers one query of the catalogue, with nested loops. Clients word their questions anew with
-/// each release, so they are computed, and not recognised. Owned by the connection's thread.
+/// Evaluates one catalogue query with nested loops. Clients change their catalogue queries with
+/// each release, so the queries are evaluated, not pattern-matched. Owned by the connection's
+/// thread.
 final class CatalogueRun {
   private static final int STEPS_MAX = 20_000_000;
   private static final int SELECT_STEPS = 50;
@@ -296,14 +297,14 @@ final class CatalogueRun {
   }
 
   private static Refusal tooLarge() {
-    return new Refusal(Refusal.LIMIT, "This query of the catalogue needs too many rows or steps.");
+    return new Refusal(Refusal.LIMIT, "This catalogue query needs too many rows or steps.");
   }
 
   private record Keyed<T>(List<@Nullable Object> keys, T value) {}
 
-  /// One row of one table, behind those of the tables before it and of outer queries.
+  /// One row of one table, linked to the rows of the preceding tables and of outer queries.
   ///
-  /// @param row null where a LEFT JOIN has found none
+  /// @param row null if a LEFT JOIN found no match
   private record Scope(
       @Nullable Scope before,
       String alias,

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The columns of a query of the catalogue. Each is a BIGINT, a BOOLEAN, or else a STRING.
+/// Infers the result columns of a catalogue query. Each is a BIGINT, a BOOLEAN, or else a STRING.
 final class CatalogueTypes {
   private static final int COLUMNS_MAX = 1_000;
   private static final Set<String> NUMBERS =
@@ -25,7 +25,7 @@ final class CatalogueTypes {
     Map<String, List<Field>> tables = new LinkedHashMap<>();
     for (From from : query.from()) {
       if (tables.put(from.alias(), columns(from)) != null) {
-        throw new Refusal("42712", "The name \"" + from.alias() + "\" stands twice in a FROM.");
+        throw new Refusal("42712", "The name \"" + from.alias() + "\" appears twice in FROM.");
       }
     }
     List<Field> columns = new ArrayList<>();

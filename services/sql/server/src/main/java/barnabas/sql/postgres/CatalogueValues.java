@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Conversion and order of the values of a [Term]. As in PostgreSQL, a string stands for whatever
-/// it is compared with.
+/// Converts and compares the values of a [Term]. As in PostgreSQL, a string is coerced to the type
+/// that it is compared with.
 final class CatalogueValues {
   private CatalogueValues() {}
 
@@ -23,7 +23,7 @@ final class CatalogueValues {
     try {
       return value instanceof Long number ? number : Long.parseLong(text(value));
     } catch (NumberFormatException _) {
-      throw new Refusal("22P02", "\"" + text(value) + "\" is no integer.");
+      throw new Refusal("22P02", "\"" + text(value) + "\" is not a valid integer.");
     }
   }
 
@@ -31,7 +31,7 @@ final class CatalogueValues {
     return switch (text(value)) {
       case "t", "true", "on", "1" -> true;
       case "f", "false", "off", "0" -> false;
-      default -> throw new Refusal("22P02", "\"" + text(value) + "\" is no boolean.");
+      default -> throw new Refusal("22P02", "\"" + text(value) + "\" is not a valid boolean.");
     };
   }
 

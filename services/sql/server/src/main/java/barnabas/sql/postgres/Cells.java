@@ -22,7 +22,8 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/// Values in PostgreSQL's text and binary formats. A number may be of another class than its type.
+/// Encodes values in PostgreSQL's text and binary formats. A number's Java class may differ from
+/// its column's type.
 final class Cells {
   /// Binary dates and times count from here.
   static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A statement, by who answers it.
+/// A statement, classified by the component that executes it.
 sealed interface Command {
 
   static Command of(String statement) {
@@ -141,12 +141,12 @@ sealed interface Command {
 
   record Empty() implements Command {}
 
-  /// A statement of our own dialect.
+  /// A statement in Barnabas's own SQL dialect.
   record Dialect(String statement) implements Command {}
 
   record OfCatalogue(Term.Select query) implements Command {}
 
-  /// One that has nothing to do where nothing is written.
+  /// A statement that has no effect on a read-only connection.
   record Ignored(String tag) implements Command {}
 
   record Begin() implements Command {}
@@ -155,25 +155,35 @@ sealed interface Command {
 
   record RollbackToSavepoint() implements Command {}
 
+  /// SET or RESET of one setting.
+  ///
   /// @param value null for the default
   /// @param local whether it ends with the transaction
   record Set(String name, @Nullable String value, boolean local, String tag) implements Command {}
 
   record ResetAll() implements Command {}
 
-  /// @param name of a setting, or `all`
+  /// SHOW of a setting.
+  ///
+  /// @param name the setting, or `all`
   record Show(String name) implements Command {}
 
   record DiscardAll() implements Command {}
 
+  /// DEALLOCATE of a prepared statement.
+  ///
   /// @param name null for all
   record Deallocate(@Nullable String name) implements Command {}
 
-  /// @param hold whether the cursor outlasts the transaction
+  /// DECLARE of a cursor.
+  ///
+  /// @param hold whether the cursor outlives the transaction
   record Declare(String name, String query, boolean hold) implements Command {}
 
   record Fetch(String name, long count) implements Command {}
 
+  /// CLOSE of a cursor.
+  ///
   /// @param name null for all
   record Close(@Nullable String name) implements Command {}
 }

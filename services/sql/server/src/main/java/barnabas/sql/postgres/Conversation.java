@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The messages of a session behind its login, as the chapter "Message Flow" of PostgreSQL's manual
-/// orders them. Owned by the connection's thread, but for [#cancel].
+/// Handles a session's messages after authentication, following the chapter "Message Flow" of
+/// PostgreSQL's manual. Owned by the connection's thread, except for [#cancel].
 final class Conversation implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = Prepared.LETTERS_MAX;
 
@@ -49,7 +49,7 @@ final class Conversation implements AutoCloseable {
     ready();
     for (char type = wire.type(); type != 'X'; type = wire.type()) {
       if ("QPBDECHS".indexOf(type) < 0) {
-        throw new Refusal(Refusal.PROTOCOL, "Messages of the type '" + type + "' are not served.");
+        throw new Refusal(Refusal.PROTOCOL, "Messages of the type '" + type + "' are not supported.");
       }
       Wire.Body body = wire.body(MESSAGE_BYTES_MAX);
       if (idle) {
@@ -137,7 +137,7 @@ final class Conversation implements AutoCloseable {
     if (count != statement.oids().size()) {
       throw new Refusal(
           Refusal.PROTOCOL,
-          "Bind has %d parameters, and the statement %d."
+          "Bind has %d parameters, but the statement needs %d."
               .formatted(count, statement.oids().size()));
     }
     List<String> literals = new ArrayList<>();

@@ -3,7 +3,8 @@ package barnabas.sql.postgres;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which values are binary: none if the list is empty, else one flag for all, or one for each.
+/// The format codes of a Bind message: empty if all values are text, otherwise one binary flag for
+/// all values or one for each.
 record Formats(List<Boolean> binary) {
   static final Formats TEXT = new Formats(List.of());
 
@@ -12,7 +13,7 @@ record Formats(List<Boolean> binary) {
     for (int left = body.count(); left > 0; left--) {
       int code = body.count();
       if (code > 1) {
-        throw new Refusal("22023", "There is no format " + code + ".");
+        throw new Refusal("22023", "Unknown format code " + code + ".");
       }
       binary.add(code == 1);
     }

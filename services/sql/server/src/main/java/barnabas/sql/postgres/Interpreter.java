@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the commands of a session, and keeps the state of its transaction, which isolates nothing
-/// but bounds the life of cursors and settings. Owned by the connection's thread.
+/// Executes a session's commands and tracks its transaction state. A transaction provides no
+/// isolation; it only bounds the lifetime of cursors and settings. Owned by the connection's
+/// thread.
 final class Interpreter {
   private static final char IDLE = 'I';
   private static final char OPEN = 'T';

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Answers as rows.
+/// Converts an [Answer] into rows.
 final class Listings {
   private Listings() {}
 
@@ -96,7 +96,7 @@ final class Listings {
     return table(header, map.entrySet(), each -> row(each.getKey(), each.getValue().toString()));
   }
 
-  /// @param header the columns' names, with `#` behind a BIGINT and `?` behind a BOOLEAN
+  /// @param header the column names, with the suffix `#` for a BIGINT and `?` for a BOOLEAN
   private static <T> Rows table(
       String header, Collection<T> things, Function<T, List<@Nullable Object>> row) {
     return new Rows(

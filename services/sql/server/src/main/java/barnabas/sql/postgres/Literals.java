@@ -17,7 +17,8 @@ import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Parameters as literals of SQL. Only a string keeps letters of the client, and those in quotes.
+/// Converts bound parameters into SQL literals. Only strings keep the client's text, and they are
+/// always quoted.
 final class Literals {
   private static final int DIGITS_MAX = 1_000;
 
@@ -37,7 +38,7 @@ final class Literals {
     try {
       return fromText(type, binary ? toText(type, value) : Wire.Body.text(value));
     } catch (IllegalArgumentException | DateTimeException | SqlRefusal _) {
-      throw new Refusal(binary ? "22P03" : "22P02", "A parameter is no " + type.title + ".");
+      throw new Refusal(binary ? "22P03" : "22P02", "A parameter is not a valid " + type.title + ".");
     }
   }
 
@@ -73,7 +74,7 @@ final class Literals {
       // What is compared with ROWTIME is taken for a number, and may be a time.
       case NUMERIC -> plain.matches("\\d{4}-.*") ? string(plain) : decimal(plain);
       case BYTEA -> "TO_BYTES('" + Base64.getEncoder().encodeToString(hex(plain)) + "', 'base64')";
-      // JDBC puts a zone behind dates and times.
+      // JDBC puts a zone after dates and times.
       case DATE -> cast(plain.replaceFirst(" [+-][\\d:]+$", ""), Simple.DATE);
       case TIME -> cast(plain.replaceFirst("[+-][\\d:]+$", ""), Simple.TIME);
       case TIMESTAMP, TIMESTAMPTZ ->

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/// What a connection turns out to be after its first messages.
+/// The result of a connection's startup phase: an authenticated session or a cancel request.
 sealed interface Login {
   int VERSION = 3 << 16;
   int CANCEL_REQUEST = 80_877_102;
@@ -19,7 +19,7 @@ sealed interface Login {
   int GSS_REQUEST = 80_877_104;
   int STARTUP_BYTES_MAX = 10_000;
 
-  /// Room for a token in the place of a password.
+  /// Large enough for a token in place of a password.
   int PASSWORD_BYTES_MAX = 16 << 10;
 
   /// @throws Refusal which ends the connection
@@ -97,15 +97,17 @@ sealed interface Login {
     }
     Caller caller = gate.login(from, user, password);
     if (caller == null) {
-      // PostgreSQL's words, which some clients look for.
+      // PostgreSQL's exact text, which some clients look for.
       throw new Refusal("28P01", "password authentication failed for user \"" + user + "\"");
     }
     return new Admitted(caller, user, options);
   }
 
-  /// What names a session in a CancelRequest.
+  /// The key that identifies a session in a CancelRequest.
   record Key(int process, int secret) implements Login {}
 
-  /// @param options of the startup message
+  /// An authenticated session.
+  ///
+  /// @param options the options of the startup message
   record Admitted(Caller caller, String user, Map<String, String> options) implements Login {}
 }

@@ -5,7 +5,7 @@ import barnabas.sql.type.SqlType.Simple;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The types of PostgreSQL that results have, or that parameters may have.
+/// The PostgreSQL types of results and parameters.
 enum PgType {
   BOOL(16, 1, "boolean"),
   BYTEA(17, -1, "bytea"),

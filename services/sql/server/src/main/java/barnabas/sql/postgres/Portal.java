@@ -5,7 +5,8 @@ import barnabas.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A statement with its parameters, or a cursor. Owned by the connection's thread.
+/// A PostgreSQL portal: a statement with bound parameters, or a cursor. Owned by the connection's
+/// thread.
 final class Portal implements AutoCloseable {
   final Command command;
   final Formats formats;
@@ -13,7 +14,7 @@ final class Portal implements AutoCloseable {
   /// Whether it outlasts its transaction.
   final boolean held;
 
-  /// The columns that the client was told of before it gave the parameters, if it was.
+  /// The columns described to the client before it bound the parameters, if any.
   private final @Nullable List<Field> promised;
 
   private @Nullable Rows rows;
@@ -46,7 +47,7 @@ final class Portal implements AutoCloseable {
       kept = fits(actual.get(i), promised.get(i));
     }
     if (!kept) {
-      // PostgreSQL's words, at which drivers prepare the statement again.
+      // PostgreSQL's exact text, on which drivers prepare the statement again.
       throw new Refusal(Refusal.UNSUPPORTED, "cached plan must not change result type");
     }
     return promised;

@@ -21,8 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A listener that speaks PostgreSQL's protocol, with a virtual thread for each connection. Any
-/// thread may use it.
+/// A listener for PostgreSQL's wire protocol, with one virtual thread per connection. Thread-safe.
 public final class PostgresServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresServer.class);
   private static final int SESSIONS_MAX = 256;
@@ -89,7 +88,7 @@ public final class PostgresServer implements AutoCloseable {
     try {
       listener.close();
     } catch (IOException e) {
-      LOG.debug("The PostgreSQL listener did not close well", e);
+      LOG.debug("The PostgreSQL listener did not close cleanly", e);
     }
     deadlines.shutdownNow();
     sockets.forEach(Wire::close);
@@ -131,7 +130,7 @@ public final class PostgresServer implements AutoCloseable {
       } catch (RuntimeException e) {
         Refusal refusal = Refusal.of(e);
         if (refusal.state().equals(Refusal.BUG)) {
-          LOG.error("A bug ends the connection of {}", socket.getRemoteSocketAddress(), e);
+          LOG.error("An internal error closed the connection of {}", socket.getRemoteSocketAddress(), e);
         }
         wire.replies().error("FATAL", refusal);
         wire.flush();

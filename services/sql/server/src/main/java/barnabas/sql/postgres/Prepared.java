@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One statement with places for parameters.
+/// A prepared statement with parameter placeholders.
 ///
-/// @param oids the type of each parameter; 0 where the client has left that to us
+/// @param oids the type of each parameter; 0 if the client left it unspecified
 record Prepared(String text, List<Integer> oids) {
   /// Also with its parameters in it.
   static final int LETTERS_MAX = 256 << 10;
@@ -108,7 +108,7 @@ record Prepared(String text, List<Integer> oids) {
       if (out.length() > LETTERS_MAX) {
         throw new Refusal(
             Refusal.LIMIT,
-            "With its parameters, a statement has at most " + LETTERS_MAX + " characters.");
+            "With its parameters, a statement can have at most " + LETTERS_MAX + " characters.");
       }
       at = token.end();
       ofLimit = token.is("limit");

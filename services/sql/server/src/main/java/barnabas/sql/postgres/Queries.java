@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The statements of one session that read. Owned by the connection's thread.
+/// Runs a session's read-only statements. Owned by the connection's thread.
 ///
-/// @param process the number by which the client knows its session
+/// @param process the process id by which the client knows its session
 record Queries(Sql sql, Session session, Settings settings, int process) {
 
   /// Null for a command without rows, which is not run.

@@ -34,8 +34,8 @@ final class Refusal extends RuntimeException {
     return switch (e) {
       case Refusal refusal -> refusal;
       case SqlRefusal refusal -> new Refusal(state(refusal), refusal.getMessage());
-      case BufferUnderflowException _ -> new Refusal(PROTOCOL, "A message is cut short.");
-      default -> new Refusal(BUG, "An internal error has occurred. The server's log tells more.");
+      case BufferUnderflowException _ -> new Refusal(PROTOCOL, "A message is truncated.");
+      default -> new Refusal(BUG, "An internal error has occurred. See the server's log for details.");
     };
   }
 
@@ -51,7 +51,7 @@ final class Refusal extends RuntimeException {
     return new Refusal(
         UNSUPPORTED,
         "This server's catalogue does not support " + what + ".",
-        "SHOW STREAMS, SHOW TABLES, SHOW TOPICS and DESCRIBE tell what there is.",
+        "Use SHOW STREAMS, SHOW TABLES, SHOW TOPICS or DESCRIBE instead.",
         what);
   }
 

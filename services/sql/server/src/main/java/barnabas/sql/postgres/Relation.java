@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of PostgreSQL's catalogue that have rows here.
+/// The PostgreSQL catalogue tables that have rows here.
 ///
-/// Each is written as its columns. `#` marks a number and `?` a truth. A value behind `=` holds for
-/// all rows, and none there is NULL; the columns without `=` come first, and [Catalogue] fills
-/// them.
+/// Each is defined by its list of columns. The suffix `#` marks a number and `?` a boolean. A value
+/// after `=` is constant for all rows, and an empty one is NULL. The columns without `=` come
+/// first, and [Catalogue] fills them.
 enum Relation {
   PG_NAMESPACE("oid# nspname nspowner#=10 nspacl="),
   PG_CLASS(

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The server's messages, as the chapter "Message Formats" of PostgreSQL's manual draws them. Owned
-/// by the connection's thread.
+/// Encodes the server's messages, following the chapter "Message Formats" of PostgreSQL's manual.
+/// Owned by the connection's thread.
 final class Replies {
   static final char PARSE_COMPLETE = '1';
   static final char BIND_COMPLETE = '2';
@@ -147,7 +147,7 @@ final class Replies {
 
   private static void requireCountable(List<Field> columns) {
     if (columns.size() > COLUMNS_MAX) {
-      throw new Refusal("54011", "A result has at most " + COLUMNS_MAX + " columns.");
+      throw new Refusal("54011", "A result can have at most " + COLUMNS_MAX + " columns.");
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a statement, as far as it has not been sent. Owned by the connection's thread.
+/// The unsent part of a statement's result. Owned by the connection's thread.
 final class Rows implements AutoCloseable {
   private final List<Field> columns;
   private final Deque<Result> waiting = new ArrayDeque<>();

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Sends rows as they come, until they end or somebody has had enough. Owned by the connection's
-/// thread, but for [#cancel].
+/// Streams rows to the client until the result ends, the row limit is reached or the statement is
+/// cancelled. Owned by the connection's thread, except for [#cancel].
 final class Sender {
   /// How soon a query without rows notices a cancellation, or that its client has gone.
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
@@ -39,7 +39,7 @@ final class Sender {
     startNanos = System.nanoTime();
   }
 
-  /// @throws Refusal with PostgreSQL's words, by which drivers tell the two reasons apart
+  /// @throws Refusal with PostgreSQL's exact text, by which drivers tell the two reasons apart
   void checkCancelled() {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.statementTimeoutMs());
     if (cancelled) {

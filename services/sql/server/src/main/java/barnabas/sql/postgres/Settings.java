@@ -14,7 +14,7 @@ final class Settings {
   /// The release of PostgreSQL whose catalogue clients may expect.
   static final String VERSION = "15.0";
 
-  /// Those of which the client is told at the start, and when they change.
+  /// The settings that are reported to the client at startup and on each change.
   static final List<String> REPORTED =
       List.of(
           ("application_name client_encoding DateStyle default_transaction_read_only"
@@ -163,9 +163,9 @@ final class Settings {
         || (find(name) == null && values.size() + local.size() >= COUNT_MAX)) {
       throw new Refusal(
           Refusal.LIMIT,
-          "A session has at most %d settings of %d characters.".formatted(COUNT_MAX, LETTERS_MAX));
+          "A session can have at most %d settings of %d characters each.".formatted(COUNT_MAX, LETTERS_MAX));
     } else if (name.equalsIgnoreCase("statement_timeout") && millis(value) < 0) {
-      throw new Refusal("22023", "\"" + value + "\" is no duration.");
+      throw new Refusal("22023", "\"" + value + "\" is not a valid duration.");
     }
   }
 
@@ -193,7 +193,7 @@ final class Settings {
     return new Refusal(
         "42704",
         "There is no setting \"" + name + "\".",
-        "Properties of queries have quotes: SET 'auto.offset.reset' = 'earliest'.");
+        "Query properties must be quoted: SET 'auto.offset.reset' = 'earliest'.");
   }
 
   private static Map<String, String> copy(Map<String, String> settings) {

@@ -14,12 +14,14 @@ sealed interface Term {
 
   record Value(@Nullable Object value) implements Term {}
 
+  /// A column reference.
+  ///
   /// @param table empty if none is named
   /// @param column `*` for all
   record Name(String table, String column) implements Term {}
 
-  /// Of a function or an operator. The arguments of `case` are a value, pairs of what it may be and
-  /// a result, and then the result for all else.
+  /// A function or operator call. The arguments of `case` are a value, pairs of candidate and
+  /// result, and the default result.
   record Call(String name, List<Term> arguments) implements Term {}
 
   record Cast(Term term, String type) implements Term {}
@@ -32,12 +34,14 @@ sealed interface Term {
   /// @param name of the hidden column that holds it
   record RowNumber(String name, List<Term> partition, List<Order> order) implements Term {}
 
-  /// What we don't know. It refuses the query as soon as its value is needed, which it often is
-  /// not: most tables are empty.
+  /// An unsupported expression. It fails the query only if it is evaluated, which often does not
+  /// happen because most tables are empty.
   record Unknown(String what) implements Term {}
 
-  /// @param union the queries whose rows are added; order and limit hold for all together
-  /// @param numbers those among its items
+  /// A SELECT.
+  ///
+  /// @param union the queries whose rows are added; order and limit apply to the combined result
+  /// @param numbers the `row_number()` calls among its items
   record Select(
       boolean distinct,
       List<Item> items,
@@ -52,6 +56,8 @@ sealed interface Term {
 
   record Order(Term term, boolean descending) {}
 
+  /// An item of a FROM clause.
+  ///
   /// @param outer whether it is the right side of a LEFT JOIN
   record From(Origin origin, String alias, boolean outer, Term on) {
     /// Whether its query has no rows, whatever streams and tables there are.
@@ -66,14 +72,16 @@ sealed interface Term {
     }
   }
 
-  /// Where rows come from.
+  /// A row source in a FROM clause.
   sealed interface Origin {}
 
-  /// @param name with `information_schema.` in front, but never `pg_catalog.`
+  /// A catalogue table.
+  ///
+  /// @param name may have the prefix `information_schema.`, but never `pg_catalog.`
   record Table(String name) implements Origin {}
 
   record Subquery(Select query) implements Origin {}
 
-  /// The one column of a function.
+  /// A function in FROM, which produces one column.
   record Generated(Call call, String column) implements Origin {}
 }

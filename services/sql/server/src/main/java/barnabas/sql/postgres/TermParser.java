@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Reads expressions of PostgreSQL's dialect. What it does not understand between two brackets
-/// becomes a [Term.Unknown]. Owned by one [CatalogueParser].
+/// Parses expressions in PostgreSQL's dialect. Unsupported syntax inside brackets becomes a
+/// [Term.Unknown]. Owned by one [CatalogueParser].
 final class TermParser {
   static final int DEPTH_MAX = 40;
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=");
@@ -270,7 +270,7 @@ final class TermParser {
     } catch (Refusal refusal) {
       return new Term.Unknown(
           refusal.state().equals(Refusal.SYNTAX)
-              ? "\"" + inside.peek().text() + "\" in that way"
+              ? "\"" + inside.peek().text() + "\" at this position"
               : refusal.subject());
     }
   }
@@ -279,7 +279,7 @@ final class TermParser {
     return negated ? call("not", term) : term;
   }
 
-  /// What in the terms of one SELECT concerns all of its rows.
+  /// The aggregates and window functions found in the terms of one SELECT.
   static final class Found {
     final List<Term.RowNumber> numbers = new ArrayList<>();
 

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntPredicate;
 
-/// A word or sign of a statement, by rules that fit both PostgreSQL's dialect and ours.
+/// A word or symbol of a statement, lexed by rules that fit both PostgreSQL's dialect and ours.
 ///
-/// @param text in lower case for a word; without its quotes for a name or a string
-/// @param start its index in the script
-/// @param end the index behind it
+/// @param text a word in lower case, or a name or string without its quotes
+/// @param start its start index in the script
+/// @param end the index after it
 record Token(Kind kind, String text, int start, int end) {
   private static final List<String> LONG_SIGNS =
       List.of("!~*", "~~", "::", "<>", "!=", "<=", ">=", "||", "!~", "~*", "->");
 
-  /// The sorts of tokens. Blanks and comments are none.
+  /// The token types. Whitespace and comments produce no tokens.
   enum Kind {
     WORD,
     /// In double quotes or backticks.

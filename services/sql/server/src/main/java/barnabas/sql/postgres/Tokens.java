@@ -2,7 +2,7 @@ package barnabas.sql.postgres;
 
 import java.util.List;
 
-/// Tokens, and how far they have been read. Owned by one parser.
+/// A list of tokens and the read position in it. Owned by one parser.
 final class Tokens {
   private static final Token END = new Token(Token.Kind.END, "", 0, 0);
 
@@ -91,7 +91,7 @@ final class Tokens {
     return new Refusal(
         Refusal.SYNTAX,
         atEnd()
-            ? "The statement ends too early."
-            : "\"" + peek().text() + "\" is not understood at this place.");
+            ? "Syntax error at the end of the statement."
+            : "\"" + peek().text() + "\" is not expected here.");
   }
 }

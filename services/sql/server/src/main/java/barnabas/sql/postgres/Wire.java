@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/// The socket of a connection, and the framing of what comes in. Owned by the connection's thread.
+/// A connection's socket, and the framing of incoming messages. Owned by the connection's thread.
 final class Wire implements AutoCloseable {
   private static final int BUFFER_BYTES = 16 << 10;
 
@@ -55,7 +55,7 @@ final class Wire implements AutoCloseable {
   void secure(SSLContext context, SSLParameters parameters) throws IOException {
     // Else these bytes would count as if they had been encrypted: CVE-2021-23214.
     if (in.hasRemaining()) {
-      throw new Refusal(Refusal.PROTOCOL, "Unencrypted data has followed the request for TLS.");
+      throw new Refusal(Refusal.PROTOCOL, "Unencrypted data was received after the request for TLS.");
     }
     replies.letter('S');
     var secured = (SSLSocket) context.getSocketFactory().createSocket(socket, null, true);
@@ -83,9 +83,9 @@ final class Wire implements AutoCloseable {
     return new Body(read(length - Integer.BYTES));
   }
 
-  /// Looks for the end behind the messages that the client has sent ahead, such as a Sync.
+  /// Checks for end of stream after the messages that the client has pipelined, such as a Sync.
   ///
-  /// @throws IOException if the client has gone
+  /// @throws IOException if the client has disconnected
   void requireClient() throws IOException {
     socket.setSoTimeout(1);
     try {
@@ -124,7 +124,7 @@ final class Wire implements AutoCloseable {
     in.compact().flip();
     int count = socket.getInputStream().read(in.array(), in.limit(), in.capacity() - in.limit());
     if (count < 0) {
-      throw new EOFException("the client has gone");
+      throw new EOFException("the client has disconnected");
     }
     in.limit(in.limit() + count);
   }
@@ -167,7 +167,7 @@ final class Wire implements AutoCloseable {
       try {
         return UTF_8.newDecoder().decode(bytes).toString();
       } catch (CharacterCodingException _) {
-        throw new Refusal("22021", "A text is not in UTF-8.");
+        throw new Refusal("22021", "A string is not valid UTF-8.");
       }
     }
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The prepared statements and portals of a session. The empty name is taken over by whatever comes
-/// next. Owned by the connection's thread.
+/// The prepared statements and portals of a session. The unnamed statement or portal is replaced by
+/// the next one. Owned by the connection's thread.
 final class Workspace {
   private static final int STATEMENTS_MAX = 1_024;
   private static final int WEIGHT_MAX = 2 << 20;
@@ -24,12 +24,12 @@ final class Workspace {
     if (name.isEmpty()) {
       deallocate(name);
     } else if (statements.containsKey(name)) {
-      throw new Refusal("42P05", "The prepared statement \"" + name + "\" exists already.");
+      throw new Refusal("42P05", "The prepared statement \"" + name + "\" already exists.");
     } else if (statements.size() >= STATEMENTS_MAX
         || weight + weight(name, statement) > WEIGHT_MAX) {
       throw new Refusal(
           Refusal.LIMIT,
-          "A session has at most %d prepared statements, with %d characters in all."
+          "A session can have at most %d prepared statements, with %d characters in total."
               .formatted(STATEMENTS_MAX, WEIGHT_MAX));
     }
     statements.put(name, statement);
@@ -71,9 +71,9 @@ final class Workspace {
     if (name.isEmpty()) {
       close(name);
     } else if (portals.containsKey(name)) {
-      throw new Refusal("42P03", "The cursor \"" + name + "\" exists already.");
+      throw new Refusal("42P03", "The cursor \"" + name + "\" already exists.");
     } else if (portals.size() >= PORTALS_MAX) {
-      throw new Refusal(Refusal.LIMIT, "A session has at most " + PORTALS_MAX + " cursors.");
+      throw new Refusal(Refusal.LIMIT, "A session can have at most " + PORTALS_MAX + " cursors.");
     }
     portals.put(name, portal);
   }

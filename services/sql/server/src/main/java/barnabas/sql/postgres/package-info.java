@@ -1,3 +1,6 @@
-/// PostgreSQL's protocol 3.0 for reads, and as much of its catalogue as clients ask for.
+/// A read-only implementation of PostgreSQL's wire protocol 3.0, with as much of the system
+/// catalogue as clients need.
+///
+/// Start with [PostgresServer], then [Conversation], which handles one session's messages.
 @org.jspecify.annotations.NullMarked
 package barnabas.sql.postgres;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The permissions on the catalogue's names and entries. A refusal shows nothing of a stream or
-/// table that the caller may not describe. Any thread may use it.
+/// Authorizes access to the catalogue's names and entries. An error reveals nothing about a stream
+/// or table that the caller may not describe. Thread-safe.
 final class Access {
   /// As for topics.
   private static final int NAME_LENGTH_MAX = 249;
@@ -49,7 +49,7 @@ final class Access {
       }
       throw new SqlRefusal(
           e.kind(),
-          "%s lacks the right %s on the topic of %s."
+          "%s lacks the permission %s on the topic of %s."
               .formatted(caller.principal(), right, Field.shown(source.name())));
     }
   }
@@ -155,7 +155,7 @@ final class Access {
 
   private static void requireShort(String name) {
     if (name.length() > NAME_LENGTH_MAX) {
-      throw SqlRefusal.invalid("A name has at most " + NAME_LENGTH_MAX + " characters.");
+      throw SqlRefusal.invalid("A name can have at most " + NAME_LENGTH_MAX + " characters.");
     }
   }
 }

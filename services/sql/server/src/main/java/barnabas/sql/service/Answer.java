@@ -10,14 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement gives.
+/// The result of a statement.
 public sealed interface Answer {
 
-  /// @param commandId as ksqlDB forms it, such as ``stream/`ORDERS`/create``; empty for INSERT …
-  ///   VALUES and for statements that change only the session
-  /// @param queryId of the persistent query that was started, if one was
-  /// @param sequence rises with each change of the catalogue
-  /// @param warnings about a statement that was carried out
+  /// The result of a statement that returns no rows.
+  ///
+  /// @param commandId in ksqlDB's form, such as ``stream/`ORDERS`/create``; empty for INSERT …
+  /// VALUES and for statements that change only the session
+  /// @param queryId the id of the persistent query that was started, if any
+  /// @param sequence increases with each change of the catalogue
+  /// @param warnings warnings about the executed statement
   /// @param existed whether IF NOT EXISTS found the object, so that nothing changed
   record Done(
       String commandId,
@@ -41,10 +43,10 @@ public sealed interface Answer {
     }
   }
 
-  /// Of SELECT, and of PRINT, whose columns are ROWTIME (a TIMESTAMP), KEY, VALUE, PARTITION and
-  /// OFFSET.
+  /// The rows of a SELECT or a PRINT. PRINT's columns are ROWTIME (a TIMESTAMP), KEY, VALUE,
+  /// PARTITION and OFFSET.
   ///
-  /// @param keys the names of the columns that are keys
+  /// @param keys the names of the key columns
   record Rows(
       String queryId, Sql.Effect effect, List<Field> columns, Set<String> keys, Cursor cursor)
       implements Answer {}
@@ -74,12 +76,14 @@ public sealed interface Answer {
 
   record TypeList(Map<String, SqlType> types) implements Answer {}
 
-  /// ASSERT TOPIC has held.
+  /// The result of a successful ASSERT TOPIC.
   record Asserted(String topic, boolean exists) implements Answer {}
 
-  /// @param statement that created it
-  /// @param topic null if it is gone
-  /// @param skipped by the view that pull queries of a table use
+  /// The description of a stream or table.
+  ///
+  /// @param statement the statement that created it
+  /// @param topic null if the topic no longer exists
+  /// @param skipped the records skipped by the view that serves a table's pull queries
   record Description(
       Source source,
       String statement,
@@ -88,14 +92,18 @@ public sealed interface Answer {
       List<QueryFacts> writers,
       Tally skipped) {}
 
-  /// @param replicas how many each partition has
+  /// The description of a topic.
+  ///
+  /// @param replicas the replica count of each partition
   record TopicFacts(String name, List<Integer> replicas) {}
 
+  /// The description of a query.
+  ///
   /// @param id empty for a statement that was only explained
   /// @param state STARTING, RUNNING, PAUSED or ERROR; empty without an id
-  /// @param error why it is in ERROR, else empty
+  /// @param error the reason for the state ERROR; otherwise empty
   /// @param sink null for a push query
-  /// @param plan its steps, a line each
+  /// @param plan its steps, one per line
   record QueryFacts(
       String id,
       String statement,

@@ -2,12 +2,13 @@ package barnabas.sql.service;
 
 import barnabas.sql.type.SqlRefusal;
 
-/// Who sends a statement. Any thread may ask it, and may have to wait for the broker.
+/// The authenticated sender of a statement. Thread-safe; a permission check may block on the
+/// broker.
 public interface Caller {
-  /// The principal of everybody where there are no logins.
+  /// The principal of all callers if authentication is disabled.
   String ANONYMOUS = "User:ANONYMOUS";
 
-  /// As in Kafka's ACLs.
+  /// An operation on a topic, as in Kafka's ACLs.
   enum Right {
     DESCRIBE,
     READ,
@@ -19,17 +20,18 @@ public interface Caller {
   /// Such as `User:alice`.
   String principal();
 
-  /// Asks silently, to filter a list.
+  /// Checks a permission without auditing, to filter a list.
   ///
-  /// @throws SqlRefusal FORBIDDEN if the login no longer holds
+  /// @throws SqlRefusal FORBIDDEN if the credentials are no longer valid
   boolean may(Right right, String topic);
 
-  /// Asks silently for another principal, as if that came from the caller's address.
+  /// Checks another principal's permission without auditing, as if it came from the caller's
+  /// address.
   boolean otherMay(String other, Right right, String topic);
 
-  /// Has a refusal audited.
+  /// Requires a permission, and audits a denial.
   ///
-  /// @throws SqlRefusal FORBIDDEN with the right that is missing, or UNAVAILABLE
+  /// @throws SqlRefusal FORBIDDEN with the missing permission, or UNAVAILABLE
   void require(Right right, String topic);
 
   /// Notes in the audit log that the catalogue or a topic was changed.

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Streams, tables, types and persistent queries, with one record for each in a compacted topic. A
-/// record that can't be read costs only its own entry. Any thread may read; changes come from one
-/// at a time. The records are described in docs/format/sql.md.
+/// The catalogue of streams, tables, types and persistent queries, stored as one record each in a
+/// compacted topic (see docs/format/sql.md). An unreadable record affects only its own entry. Any
+/// thread may read; the caller serializes changes.
 final class Catalog implements AutoCloseable {
   static final String TOPIC = "_barnabas_sql";
 
@@ -81,13 +81,15 @@ final class Catalog implements AutoCloseable {
   /// The keys of entries that are in the topic and did not fit the heap.
   private volatile Set<String> leftOut = Set.of();
 
-  /// What the catalogue has under one key.
+  /// An entry of the catalogue.
   sealed interface Entry {
     String key();
 
     String owner();
   }
 
+  /// A stream or table.
+  ///
   /// @param statement as it was typed
   /// @param owner the principal that created it
   record SourceEntry(Source source, String statement, String owner) implements Entry {
@@ -128,7 +130,9 @@ final class Catalog implements AutoCloseable {
     }
   }
 
-  /// @param bytes of each entry
+  /// An immutable snapshot of the catalogue.
+  ///
+  /// @param bytes the stored size of each entry
   private record State(Map<String, Entry> entries, Map<String, Long> bytes, long sequence) {}
 
   /// Reads the topic, after it has fenced any earlier server.
@@ -174,7 +178,8 @@ final class Catalog implements AutoCloseable {
       throw SqlRefusal.unknown(
           SqlRefusal.Missing.RELATION,
           Field.shown(name)
-              + " does not exist as a stream or table. SHOW STREAMS and SHOW TABLES list those. A topic needs CREATE STREAM for this.");
+              + " does not exist as a stream or table. SHOW STREAMS and SHOW TABLES list"
+              + " them. To use a topic here, declare it with CREATE STREAM.");
     }
     return entry;
   }
@@ -242,7 +247,7 @@ final class Catalog implements AutoCloseable {
     long allMax = administrator ? BYTES_MAX : USERS_BYTES_MAX;
     if (growth > 0 && (all > allMax || (!administrator && own > OWNER_BYTES_MAX))) {
       throw SqlRefusal.limit(
-          "The definitions of %s may take %d KiB. DROP some, or raise -Xmx in sql.jvm.options."
+          "The definitions of %s are limited to %d KiB. DROP some, or raise -Xmx in sql.jvm.options."
               .formatted(
                   all > allMax ? "all users" : "one user",
                   (all > allMax ? allMax : OWNER_BYTES_MAX) >> 10));
@@ -352,7 +357,7 @@ final class Catalog implements AutoCloseable {
                     }
                   } catch (RuntimeException e) {
                     LOG.error(
-                        "the entry {} of the topic {} can't be read, and is left out: {}",
+                        "skipping the unreadable entry {} of the topic {}: {}",
                         CatalogLog.shortened(key),
                         TOPIC,
                         e.toString());

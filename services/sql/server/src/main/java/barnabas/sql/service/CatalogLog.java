@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the newest records of the catalogue's topic in bounded memory. Release 0.2 could store
-/// more than a heap holds.
+/// Reads the latest record of each key in the catalogue's topic, in bounded memory. Release 0.2
+/// could store more than fits in the heap.
 record CatalogLog(Topics topics) {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogLog.class);
 
@@ -32,7 +32,9 @@ record CatalogLog(Topics topics) {
 
   private static final int NAMED_MAX = 100;
 
-  /// @param key shortened
+  /// The location and size of a key's latest record.
+  ///
+  /// @param key possibly shortened
   private record Place(String key, long offset, long bytes, boolean longKey) {
     /// Lower ranks are loaded first. Queries and sources hold their own copies of types.
     int rank() {

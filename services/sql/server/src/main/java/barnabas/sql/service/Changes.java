@@ -30,10 +30,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One statement that changes the catalogue. It is checked whole before anything is stored. The
-/// caller lets one run at a time.
+/// Executes one statement that changes the catalogue. The statement is fully validated before
+/// anything is stored. The caller runs one at a time.
 ///
-/// @param text the statement, with its variables replaced
+/// @param text the statement, with its variables substituted
 record Changes(Catalog catalog, Access access, Topics topics, Session session, String text) {
 
   private static final String HIDDEN = "one that you may not describe";
@@ -71,9 +71,9 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
       throw SqlRefusal.invalid(
           "INSERT INTO with a query needs a stream that is not read-only, and "
               + sink.name()
-              + " is none.");
+              + " is not one.");
     } else if (!Set.of("QUERY_ID").containsAll(insert.properties().keySet())) {
-      throw SqlRefusal.invalid("INSERT INTO has only the property QUERY_ID.");
+      throw SqlRefusal.invalid("INSERT INTO supports only the property QUERY_ID.");
     }
     String id =
         insert
@@ -85,7 +85,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
         || (insert.properties().containsKey("QUERY_ID")
             && id.matches("(CSAS|CTAS|INSERTQUERY)_.*"))) {
       throw SqlRefusal.invalid(
-          "The QUERY_ID " + id + " is taken, or has more than letters, digits and _.");
+          "The QUERY_ID " + id + " is already in use, or has characters other than letters, digits and _.");
     }
     List<Source> sources = readable(insert.query());
     Definitions.Checked checked = definitions().insert(sources, sink);
@@ -108,7 +108,8 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
     Source old = before.source();
     if (creator(old.name()) != null) {
       throw SqlRefusal.invalid(
-          "ALTER is not supported for what a query has created. Use CREATE OR REPLACE.");
+          "ALTER is not supported for a stream or table that a query created. Use CREATE OR"
+              + " REPLACE.");
     }
     List<Source.Column> columns = new ArrayList<>(old.columns());
     alter
@@ -336,7 +337,7 @@ record Changes(Catalog catalog, Access access, Topics topics, Session session, S
       throw SqlRefusal.invalid(
           "The query would read the topic '"
               + sink.topic()
-              + "' that it writes, without end. Give it another KAFKA_TOPIC.");
+              + "' that it writes to, in an endless loop. Give it another KAFKA_TOPIC.");
     }
     List<String> statements =
         Jobs.statements(

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Starts the queries whose rows go to a client, and knows the open ones. Any thread may use it.
+/// Starts the queries whose rows go to a client, and tracks the open ones. Thread-safe.
 final class ClientQueries {
   /// Queries that read a topic at a time. Each may hold a fetch.
   private static final int READERS_MAX =
@@ -220,12 +220,14 @@ final class ClientQueries {
     if (Merge.isOverdrawn()) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
-          "The queries of other clients hold too many records. More need a larger heap in sql.jvm.options.");
+          "The queries of other clients are buffering too many records. Raise -Xmx in"
+              + " sql.jvm.options to run more.");
     } else if (!readers.tryAcquire()) {
       throw new SqlRefusal(
           SqlRefusal.Kind.LIMIT,
           READERS_MAX
-              + " queries read topics for clients already. More need a larger heap in sql.jvm.options.");
+              + " client queries are already reading topics. Raise -Xmx in sql.jvm.options to"
+              + " run more.");
     }
     try {
       return new FeedCursor(
@@ -261,7 +263,7 @@ final class ClientQueries {
     if (topic == null) {
       throw SqlRefusal.unknown(
           SqlRefusal.Missing.RELATION,
-          Field.shown(from.name()) + " does not exist, as a stream, a table or a topic.");
+          Field.shown(from.name()) + " does not exist as a stream, a table or a topic.");
     }
     return GuessedSource.of(topics, topic, select);
   }

@@ -6,13 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a query. One thread reads it; any may close it, and somebody must.
+/// A cursor over a query's rows. One thread reads it; any thread may close it, and it must be
+/// closed.
 public interface Cursor extends AutoCloseable {
 
-  /// The next rows and problems, in order. Of a flood of problems only the first are given;
-  /// [#tally] counts all.
+  /// The next rows and problems, in order. If there are many problems, only the first are returned;
+  /// [#tally] counts them all.
   ///
-  /// @return none if none came in time; null at the end
+  /// @return empty if nothing arrived in time; null at the end
   /// @throws SqlRefusal if the query has failed
   @Nullable List<Result> next(Duration wait);
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A push query that the engine runs. Shared with the engine's threads, and guarded by this object.
+/// The feed of a push query that runs on the engine. Shared with the engine's threads, and guarded
+/// by this object.
 final class EngineFeed implements Feed, Engine.Listener {
   private final Engine engine;
   private final String id;

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Where a [Cursor] gets its results. One thread uses it at a time.
+/// The source of a [Cursor]'s results. Used by one thread at a time.
 interface Feed extends AutoCloseable {
 
   /// Adds what it has. It waits only for what must come soon.
@@ -25,7 +25,7 @@ interface Feed extends AutoCloseable {
   @Override
   void close();
 
-  /// A query that ends by itself.
+  /// The feed of a pull query.
   record Pull(PullQuery query, Scan scan) implements Feed {
     @Override
     public boolean step(List<Result> results) {
@@ -44,7 +44,7 @@ interface Feed extends AutoCloseable {
     }
   }
 
-  /// A push query without state, which runs on its reader's thread.
+  /// The feed of a stateless push query, which runs on its reader's thread.
   record Local(Dataflow dataflow, Intake intake) implements Feed {
     @Override
     public boolean step(List<Result> results) {

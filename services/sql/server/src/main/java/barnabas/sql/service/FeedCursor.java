@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a feed's steps as [Task]s and counts their results. It ends the feed at its LIMIT, at a
-/// deadline, or when anybody closes it. One thread reads; this object guards what [#close] shares.
+/// A cursor that runs a feed's steps as [Task]s and counts their results. It ends the feed at the
+/// LIMIT, at a deadline, or on [#close]. One thread reads; this object guards the state shared with
+/// [#close].
 final class FeedCursor implements Cursor {
   /// After so many problems, one a second is given.
   private static final int PROBLEMS_MAX = 100;
@@ -43,16 +44,17 @@ final class FeedCursor implements Cursor {
   private long toldNanos;
   private long checkedNanos = System.nanoTime();
 
-  /// Time that a query may work. Waiting for its client or for new records does not count.
+  /// A query's processing time limit. Time spent waiting for the client or for new records is not
+  /// counted.
   ///
-  /// @param total of all steps, or else of each
+  /// @param total whether it applies to all steps together, or to each one
   record Deadline(Duration timeout, boolean total) {}
 
   private record Step(
       List<Result> results, boolean more, CompletableFuture<?> available, Duration took) {}
 
   /// @param limit -1 without one
-  /// @param check throws if the caller has lost the right to read
+  /// @param check throws if the caller has lost read permission
   FeedCursor(Feed feed, long limit, Deadline deadline, Runnable check, Runnable atClose) {
     this.check = check;
     this.feed = feed;

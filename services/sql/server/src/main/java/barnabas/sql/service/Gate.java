@@ -6,7 +6,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// TLS and logins of one listener, by the broker's users and rules. Any thread may use it.
+/// The TLS and authentication of one listener, based on the broker's users and ACLs. Thread-safe.
 public interface Gate {
   /// Null without TLS. It follows new certificates by itself.
   @Nullable SSLContext tls();
@@ -16,10 +16,10 @@ public interface Gate {
 
   boolean needsLogin();
 
-  /// Waits for the broker's verdict, or remembers it for some seconds. Without [#needsLogin], user
-  /// and password don't count.
+  /// Authenticates with the broker, caching the result for a few seconds. Unless it [#needsLogin],
+  /// user and password are ignored.
   ///
-  /// @return null if they are wrong
+  /// @return null if the credentials are wrong
   /// @throws SqlRefusal UNAVAILABLE
   @Nullable Caller login(InetSocketAddress from, String user, String password);
 

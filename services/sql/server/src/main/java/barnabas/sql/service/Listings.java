@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Answers SHOW, DESCRIBE and ASSERT. A caller sees only what is on topics that it may describe.
+/// Executes SHOW, DESCRIBE and ASSERT. A caller sees only objects on topics that it may describe.
 record Listings(
     Catalog catalog,
     Topics topics,
@@ -84,7 +84,7 @@ record Listings(
     if (!Set.of("PARTITIONS", "REPLICAS").containsAll(wanted.properties().keySet())
         || wanted.timeoutMs() > ASSERT_MS_MAX) {
       throw SqlRefusal.invalid(
-          "ASSERT TOPIC knows PARTITIONS and REPLICAS, and waits at most "
+          "ASSERT TOPIC supports only PARTITIONS and REPLICAS, and waits at most "
               + Durations.text(ASSERT_MS_MAX)
               + ".");
     }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has the engine run what the catalogue says, and knows how each query is. Any thread may ask;
-/// changes come from one at a time.
+/// Keeps the engine's jobs in line with the catalogue's persistent queries, and tracks each query's
+/// status. Any thread may read; the caller serializes changes.
 final class PersistentQueries implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PersistentQueries.class);
   private static final long STOP_MS_MAX = 30_000;
@@ -97,7 +97,7 @@ final class PersistentQueries implements AutoCloseable {
   void forget(String id) {
     await(
         inTime(List.of(engine.remove(id))),
-        "Flink has not deleted what an earlier query " + id + " has left");
+        "Flink has not deleted the state of an earlier query " + id + " yet");
   }
 
   Answer.QueryFacts facts(QueryEntry entry) {
@@ -177,7 +177,7 @@ final class PersistentQueries implements AutoCloseable {
                     .exceptionally(
                         e -> {
                           LOG.warn(
-                              "the counts of query {} stay in {}: {}",
+                              "cannot delete the counters of query {} from {}: {}",
                               id,
                               Tally.TOPIC,
                               e.toString());
@@ -185,7 +185,7 @@ final class PersistentQueries implements AutoCloseable {
                         }));
   }
 
-  /// Each value is a record's key and value. Nobody waits for it to load.
+  /// Each value is a record's key and value. Callers do not wait for it to load.
   private synchronized TableView tallies() {
     if (tallies == null || tallies.hasEnded()) {
       tallies =
@@ -204,7 +204,7 @@ final class PersistentQueries implements AutoCloseable {
 
   private record Status(String state, String error) {}
 
-  /// Hears of one query.
+  /// Tracks the status of one query.
   private static final class Watch implements Engine.Listener {
     private final QueryEntry entry;
     private final String plan;
@@ -218,14 +218,14 @@ final class PersistentQueries implements AutoCloseable {
 
     @Override
     public void running() {
-      LOG.info("query {} runs", entry.job().id());
+      LOG.info("query {} is running", entry.job().id());
       status = new Status("RUNNING", "");
     }
 
     @Override
     public void failed(String reason) {
       if (!reason.equals(status.error)) {
-        LOG.warn("query {} has failed, and is tried again: {}", entry.job().id(), reason);
+        LOG.warn("query {} has failed and will be retried: {}", entry.job().id(), reason);
       }
       status = new Status("ERROR", reason);
     }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// PRINT: the records of a topic as they are.
+/// The feed of PRINT: the raw records of a topic.
 final class PrintFeed implements Feed {
   static final List<Field> COLUMNS =
       List.of(

@@ -3,7 +3,8 @@ package barnabas.sql.service;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What SET and DEFINE change. Owned by one request or connection.
+/// A client's session: its caller, and the properties and variables changed by SET and DEFINE.
+/// Owned by one request or connection.
 public final class Session {
   private final Caller caller;
   private final Map<String, String> properties = new TreeMap<>();

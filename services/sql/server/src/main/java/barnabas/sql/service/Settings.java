@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The properties of a session that count.
+/// Validates and interprets a session's properties.
 public final class Settings {
   static final String TIMEOUT = "query.timeout.ms";
 
@@ -68,9 +68,9 @@ public final class Settings {
   static void check(String key, String value) {
     check(key);
     if (plain(key).equals(RESET) && !value.matches("(?i)earliest|latest")) {
-      throw SqlRefusal.invalid(RESET + " is 'earliest' or 'latest', not '" + value + "'.");
+      throw SqlRefusal.invalid(RESET + " must be 'earliest' or 'latest', not '" + value + "'.");
     } else if (plain(key).equals(SUBSTITUTION) && !value.matches("(?i)true|false")) {
-      throw SqlRefusal.invalid(SUBSTITUTION + " is 'true' or 'false', not '" + value + "'.");
+      throw SqlRefusal.invalid(SUBSTITUTION + " must be 'true' or 'false', not '" + value + "'.");
     } else if (plain(key).equals(TIMEOUT) && !value.matches("[1-9]\\d{0,11}")) {
       throw SqlRefusal.invalid(TIMEOUT + " needs a number above 0, not '" + value + "'.");
     }
@@ -117,7 +117,7 @@ public final class Settings {
             .sum();
     if (assign.value() != null && characters + assign.value().length() > CHARACTERS_MAX) {
       throw SqlRefusal.limit(
-          "The variables or properties of a session may have " + CHARACTERS_MAX + " characters.");
+          "The variables or properties of a session can have at most " + CHARACTERS_MAX + " characters.");
     } else if (!assign.variable()) {
       if (assign.value() == null) {
         check(assign.name());

@@ -21,9 +21,9 @@ record SourceTopics(Topics topics, Caller caller) {
     caller.require(right, topic);
   }
 
-  /// @param like the topic whose partitions, replicas and retention a new one gets; null if it must
-  ///   be told
-  /// @param windowRetentionMs -1 without one
+  /// @param like the topic whose partitions, replicas and retention a new topic inherits; null if
+  /// they must be specified
+  /// @param windowRetentionMs -1 if there is none
   void prepare(
       Source source,
       Map<String, String> properties,

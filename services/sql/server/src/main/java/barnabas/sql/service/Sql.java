@@ -4,11 +4,12 @@ import barnabas.sql.type.Field;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// SQL, as the protocols use it. Any thread may call it. Methods may block, and throw [SqlRefusal].
+/// The SQL service as the REST and PostgreSQL protocols see it. Thread-safe. Methods may block, and
+/// throw [SqlRefusal].
 public interface Sql {
 
-  /// Cuts a script into its statements, without comments in front or `;` behind. It finds only the
-  /// faults that make that impossible, such as an open quote.
+  /// Splits a script into statements, without leading comments or the trailing `;`. Reports only
+  /// the errors that prevent splitting, such as an unclosed quote.
   List<String> split(String script);
 
   /// What a statement would do, without doing it. Throws for a fault of its syntax.
@@ -34,7 +35,7 @@ public interface Sql {
 
   /// The kinds of statements.
   enum Effect {
-    /// A SELECT that ends by itself.
+    /// A pull query.
     PULL,
     /// A SELECT with EMIT.
     PUSH,
@@ -47,6 +48,8 @@ public interface Sql {
     CHANGE
   }
 
-  /// @param trouble why statements can't be executed now; empty if they can
+  /// The server's identity and health.
+  ///
+  /// @param trouble why statements cannot be executed now; empty if they can
   record Info(String release, String clusterId, String trouble) {}
 }

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Executes statements. Any thread may call it. Changes of the catalogue take turns; nothing else
-/// waits for them.
+/// Executes SQL statements. Thread-safe. Catalogue changes are serialized; no other statement waits
+/// for them.
 public final class SqlService implements Sql, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
 
@@ -230,7 +230,7 @@ public final class SqlService implements Sql, AutoCloseable {
     if (!Topics.await(answered.completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS))) {
       throw new SqlRefusal(
           SqlRefusal.Kind.UNAVAILABLE,
-          "The cluster has not answered for " + ANSWER_SECONDS_MAX + " s.");
+          "The cluster has not responded for " + ANSWER_SECONDS_MAX + " s.");
     }
   }
 

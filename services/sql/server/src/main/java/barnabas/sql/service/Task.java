@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Work that evaluates expressions, on a platform thread. The listeners' virtual threads are not
-/// preempted, so one long expression for each core would stop them all. Any thread may use it.
+/// Runs work that evaluates expressions on a platform thread. The listeners' virtual threads are
+/// not preempted, so one long expression per core would block them all. Thread-safe.
 public final class Task<T> {
   private static final Executor THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("query-", 0).daemon().factory());
@@ -75,7 +75,7 @@ public final class Task<T> {
             ? "-D" + Settings.TIMEOUT_MAX + " in sql.jvm.options"
             : "SET '" + Settings.TIMEOUT + "'";
     return SqlRefusal.limit(
-        "The query was cancelled after %d ms. %s allows more."
+        "The query was cancelled after %d ms. Raise the limit with %s."
             .formatted(timeout.toMillis(), remedy));
   }
 

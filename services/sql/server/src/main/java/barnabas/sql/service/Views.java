@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Keeps the views that pull queries have used of late. Any thread may use it.
+/// A cache of the table views that pull queries have used recently. Thread-safe.
 final class Views implements AutoCloseable {
   private static final long IDLE_NANOS_MAX = Duration.ofMinutes(30).toNanos();
 
