@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The libraries that Connect itself has. A second copy in a plugin's class loader breaks services
-/// that are looked up through both, such as Jackson's modules.
+/// The libraries that the Connect runtime already provides. A second copy in a plugin's class
+/// loader breaks services that are looked up through both loaders, such as Jackson's modules.
 ///
 /// @param majorVersions by `group.artifact`
 record ConnectJars(Map<String, String> majorVersions) {

@@ -80,7 +80,7 @@ final class LockFile {
           String sha256 = line.substring(0, 64).toLowerCase(Locale.ROOT);
           section.add(new Pin(Coordinates.parse(line.substring(64)), sha256));
         } else if (!line.isEmpty() && !line.startsWith("#")) {
-          throw new IllegalArgumentException("this is neither [PLUGIN] nor a checksum and a jar");
+          throw new IllegalArgumentException("expected [PLUGIN], or a checksum and a jar");
         }
       } catch (IllegalArgumentException e) {
         throw new IOException(file + ", line " + number + ": " + e.getMessage(), e);

@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Installs the plugins that the broker names, tells it the outcome of each, and ends.
+/// The entry point of the plugin installer: installs the plugins that the broker requests, reports
+/// each outcome, and exits.
 public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) throws IOException {
-    // A failure is told once, as the plugin's outcome.
+    // A failure is reported only once, as the plugin's outcome.
     System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
     Parent parent = Parent.listen();
     Path directory = Path.of(parent.option(Parent.DIRECTORY));

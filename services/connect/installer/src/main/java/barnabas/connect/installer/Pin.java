@@ -13,9 +13,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
-/// A jar and the bytes that it must have.
+/// A jar pinned to a checksum.
 ///
-/// @param sha256 in hexadecimal digits
+/// @param sha256 in hexadecimal
 record Pin(Coordinates jar, String sha256) {
 
   static Pin of(Coordinates jar, Path file) throws IOException {
@@ -47,7 +47,7 @@ record Pin(Coordinates jar, String sha256) {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 }

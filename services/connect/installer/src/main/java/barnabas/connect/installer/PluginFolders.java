@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/// A folder for each plugin, with exactly the jars that the lock file names. Owned by the
+/// Maintains one folder per plugin, with exactly the jars that the lock file lists. Owned by the
 /// installer's main thread.
 ///
-/// Nothing here is synced: every start checks all bytes, and fetches what is wrong anew.
+/// Nothing here is synced: every startup verifies all checksums, and downloads corrupt jars again.
 final class PluginFolders {
   private static final int CHECKSUM_DIGITS = 12;
 
@@ -72,7 +72,7 @@ final class PluginFolders {
       new ZipFile(file.toFile()).close();
     } catch (ZipException e) {
       Files.delete(file);
-      throw new NotInstalled("what was fetched as " + jar + " is no jar: " + e.getMessage());
+      throw new NotInstalled("the file fetched for " + jar + " is not a jar: " + e.getMessage());
     }
   }
 

@@ -41,8 +41,9 @@ import org.eclipse.aether.util.repository.AuthenticationBuilder;
 import org.eclipse.aether.util.repository.SimpleArtifactDescriptorPolicy;
 import org.jspecify.annotations.Nullable;
 
-/// The Maven repositories that the operator has named, and no others. Owned by the installer's main
-/// thread. Maven's resolver starts only when something is missing.
+/// Resolves and downloads jars from the Maven repositories that the operator has configured, and
+/// from no others. Owned by the installer's main thread. Maven's resolver starts only when
+/// something is missing.
 final class Repositories implements AutoCloseable {
   private static final String CENTRAL = "central";
   private static final int DOWNLOADS_MAX = 16;
@@ -195,7 +196,7 @@ final class Repositories implements AutoCloseable {
     URI uri = uri(address);
     boolean folder = "file".equals(uri.getScheme());
     if (folder && !Files.isDirectory(Path.of(uri))) {
-      throw new NotInstalled("connect.repositories: " + Path.of(uri) + " is no folder");
+      throw new NotInstalled("connect.repositories: " + Path.of(uri) + " is not a folder");
     }
     String login = uri.getUserInfo();
     String url = uri.toString();
@@ -235,7 +236,7 @@ final class Repositories implements AutoCloseable {
     }
   }
 
-  /// Parsed, since a POM is a stranger's word and these become names of files.
+  /// Parsed for validation, because a POM is untrusted input and these values become file names.
   private static Coordinates coordinates(Artifact found) {
     String text = found.getGroupId() + ":" + found.getArtifactId() + ":" + found.getBaseVersion();
     return Coordinates.parse(

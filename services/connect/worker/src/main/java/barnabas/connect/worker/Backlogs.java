@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the brokers how far sinks are behind, and how many dead letters they have. Each question is
-/// asked once for all sinks. One thread measures; any may read.
+/// Measures the lag and dead-letter count of sink connectors, with each broker request batched
+/// across all sinks. One thread measures; any thread may read.
 final class Backlogs {
   private static final Logger LOG = LoggerFactory.getLogger(Backlogs.class);
   private static final String ANSWER_MS_MAX = "5000";
@@ -38,11 +38,15 @@ final class Backlogs {
   private @Nullable Admin started;
   private volatile Map<String, Backlog> measured = Map.of();
 
-  /// @param deadLetters null if it has no topic for them
+  /// The backlog of one sink.
+  ///
+  /// @param deadLetters null if it has no dead-letter topic
   record Backlog(long lag, @Nullable Long deadLetters) {}
 
-  /// @param topics those of its topics that exist
-  /// @param dead its topic for dead letters, if that exists; null if it names none
+  /// A sink connector's group and topics.
+  ///
+  /// @param topics its input topics that exist
+  /// @param dead its dead-letter topic, if that exists; null if none is configured
   private record Sink(String name, String group, List<String> topics, @Nullable List<String> dead) {
     List<String> deadOrNone() {
       return dead == null ? List.of() : dead;
@@ -59,7 +63,7 @@ final class Backlogs {
     clientSettings.put("request.timeout.ms", ANSWER_MS_MAX);
   }
 
-  /// Null if that is no sink, or if it could not be measured last time.
+  /// Null if the connector is not a sink, or if its last measurement failed.
   @Nullable Backlog of(String connector) {
     return measured.get(connector);
   }
@@ -81,7 +85,7 @@ final class Backlogs {
       Set<String> topics = admin().listTopics().names().get();
       measured = backlogs(sinks.stream().map(info -> sink(info, topics)).toList());
     } catch (ExecutionException e) {
-      LOG.warn("no lag is known: {}", Secrets.reason(e));
+      LOG.warn("cannot measure the lag of sinks: {}", Secrets.reason(e));
       measured = Map.of();
     }
   }
@@ -187,7 +191,7 @@ final class Backlogs {
     return answered(keys.stream().collect(Collectors.toMap(key -> key, answer)));
   }
 
-  /// Leaves out what has failed, so that one sink's topic or group costs no other its figures.
+  /// Omits failed requests, so that one sink's topic or group does not affect the others' figures.
   private static <K, V> Map<K, V> answered(Map<K, ? extends Future<V>> answers)
       throws InterruptedException {
     Map<K, V> values = new HashMap<>();
@@ -197,7 +201,7 @@ final class Backlogs {
         values.put(answer.getKey(), answer.getValue().get());
       } catch (ExecutionException e) {
         if (!warned) {
-          LOG.warn("the lag of {} is not known: {}", answer.getKey(), Secrets.reason(e));
+          LOG.warn("cannot measure the lag of {}: {}", answer.getKey(), Secrets.reason(e));
           warned = true;
         }
       }

@@ -64,7 +64,7 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
   /// Null if it may go on to Connect.
   @Nullable Refusal refusal() throws IOException {
     if (creates && name.length() > NAME_LETTERS_MAX) {
-      return new Refusal(400, "a connector's name has at most " + NAME_LETTERS_MAX + " characters");
+      return new Refusal(400, "a connector's name can have at most " + NAME_LETTERS_MAX + " characters");
     }
     // The name is in the record's key, and among the settings.
     int bytesMax = RECORD_BYTES_MAX - OVERHEAD_BYTES - 2 * name.getBytes(UTF_8).length;
@@ -73,7 +73,7 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
         ? null
         : new Refusal(
             413,
-            "the settings have %d bytes as JSON; this connector's may have %d"
+            "the settings have %d bytes as JSON; the limit for this connector is %d"
                 .formatted(bytes, bytesMax));
   }
 
@@ -81,7 +81,7 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     try {
       return JSON.readTree(body);
     } catch (JacksonException _) {
-      // Connect refuses it in its own words.
+      // Connect rejects it with its own message.
       return JSON.missingNode();
     }
   }

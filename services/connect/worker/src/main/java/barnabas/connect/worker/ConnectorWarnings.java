@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Why something that Connect calls `RUNNING` does not work. Connect tells that only in its log, so
-/// this reads the warnings there. Shared by all threads.
+/// Tracks why a connector or task that Connect reports as `RUNNING` is not working. Connect reports
+/// this only in its log, so this class parses the warnings there. Thread-safe.
 final class ConnectorWarnings {
   /// Anything shorter is normal, as while a topic is being created.
   static final long PATIENCE_MS = 3_000;
@@ -28,13 +28,13 @@ final class ConnectorWarnings {
   private static final Pattern NO_TASKS =
       Pattern.compile("Failed to reconfigure connector's tasks \\((.+)\\), retrying");
 
-  /// Each counts for somewhat longer than Connect takes to say it again.
+  /// The kinds of warning. Each lasts somewhat longer than Connect takes to repeat it.
   enum Kind {
     MISSING_TOPIC(5_000),
     NO_TASKS(70_000),
     /// A task that has thrown may take 30 s to close its producer, and is `FAILED` only then.
     FAILING(35_000),
-    /// Said once, so it stays for somebody to see it.
+    /// Logged only once, so it is kept long enough for an operator to see it.
     LOST_RECORD(3_600_000);
 
     private final long lastsMs;
@@ -67,7 +67,7 @@ final class ConnectorWarnings {
     Matcher connector = NO_TASKS.matcher(message);
     if (connector.find()) {
       var key = new Key(connector.group(1), Part.CONNECTOR, Kind.NO_TASKS);
-      note(key, "it can't make its tasks: " + Secrets.reason(cause));
+      note(key, "it can't create its tasks: " + Secrets.reason(cause));
     } else if (task.matches() && message.contains("Task threw an uncaught")) {
       note(key(task, Kind.FAILING), "it is failing: " + Secrets.reason(cause));
     } else if (task.matches() && message.startsWith("Could not produce message to dead letter")) {
@@ -77,7 +77,7 @@ final class ConnectorWarnings {
     }
   }
 
-  /// Null if nothing is known against it.
+  /// The current warnings of a task; null if there are none.
   synchronized @Nullable String of(String connector, int task) {
     long nowMs = clockMs.getAsLong();
     String words =
@@ -107,7 +107,7 @@ final class ConnectorWarnings {
       if (!topics.isEmpty() && client.find()) {
         note(
             key(client, Kind.MISSING_TOPIC),
-            "it waits for a topic that does not exist: " + String.join(", ", topics));
+            "it is waiting for a topic that does not exist: " + String.join(", ", topics));
         return;
       }
     }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// Plugins from before KIP-898 are found only by a scan of all classes, which takes seconds.
+/// Decides whether plugin discovery needs a class scan. Plugins that predate KIP-898 are found only
+/// by scanning all classes, which takes seconds.
 final class Discovery {
   private static final String SERVICES = "META-INF/services/org.apache.kafka.connect.";
 
@@ -30,8 +31,8 @@ final class Discovery {
     return false;
   }
 
-  /// Each jar that the user has named must speak for itself: an old connector may depend on a
-  /// library that has service files, and an old transformation be added to a new connector.
+  /// Each jar that the user named is checked separately: an old connector may depend on a library
+  /// that has service files, and an old transformation may be added to a new connector.
   private static boolean needsAScan(Plugin plugin, Path folder) throws IOException {
     List<String> named =
         Stream.concat(Stream.of(plugin.main()), plugin.with().stream())

@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.connect.rest.ConnectRestExtension;
 import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
 
-/// What is added to Connect's REST API (KIP-285). Connect makes the instance, so what it needs is
-/// static.
+/// Barnabas's extension of Connect's REST API (KIP-285). Connect creates the instance, so its
+/// dependencies are static.
 public final class Extension implements ConnectRestExtension {
   private static final CompletableFuture<String> TOKEN = new CompletableFuture<>();
   private static final CompletableFuture<OwnResource> RESOURCE = new CompletableFuture<>();
@@ -57,7 +57,7 @@ public final class Extension implements ConnectRestExtension {
   @Override
   public void close() {}
 
-  /// Leads to the paths that Kafka Connect lacks.
+  /// The root of the additional REST paths.
   @Path("/barnabas")
   public static final class Own {
     @Path("/")
@@ -66,7 +66,7 @@ public final class Extension implements ConnectRestExtension {
     }
   }
 
-  /// Lets in only what has passed the broker.
+  /// Rejects requests that did not come through the broker.
   @PreMatching
   static final class Guard implements ContainerRequestFilter {
     @Override
@@ -78,8 +78,8 @@ public final class Extension implements ConnectRestExtension {
     }
   }
 
-  /// Takes [Secrets] out of errors, traces and the results of validation. Stored settings have only
-  /// the references, and stay as they are: tools send them back.
+  /// Redacts [Secrets] from errors, stack traces and validation results. Stored settings contain
+  /// only references and are left unchanged, because tools send them back.
   static final class Hiding implements ContainerResponseFilter {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> FIELDS = Set.of("message", "trace", "errors", "value");

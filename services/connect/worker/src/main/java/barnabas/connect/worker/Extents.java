@@ -10,7 +10,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Where the partitions of some topics start and end. What the brokers did not tell is left out.
+/// The start and end offsets of some topics' partitions. Partitions for which the brokers returned
+/// nothing are omitted.
 ///
 /// @param partitions by topic
 record Extents(

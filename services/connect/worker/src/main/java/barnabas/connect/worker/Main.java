@@ -12,7 +12,8 @@ import org.apache.kafka.connect.cli.ConnectDistributed;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
 
-/// A worker of Kafka Connect in distributed mode. Connect's own shutdown hook stops it.
+/// The entry point of a Kafka Connect worker in distributed mode. Connect's own shutdown hook stops
+/// it.
 public final class Main {
   private Main() {}
 

@@ -11,7 +11,8 @@ import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.isolation.PluginDesc;
 import org.jspecify.annotations.Nullable;
 
-/// What `./barnabas connect` asks of a worker, below `/barnabas`. Shared by the REST API's threads.
+/// The REST resource under `/barnabas`, which serves `./barnabas connect`. Shared by the REST API's
+/// threads.
 @Produces(MediaType.APPLICATION_JSON)
 public final class OwnResource {
   private final Herder herder;

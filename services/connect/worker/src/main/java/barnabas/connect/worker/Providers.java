@@ -16,8 +16,9 @@ import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 
-/// Kafka's three config providers, with two differences. They tell [Secrets] what they hand out.
-/// And they refuse a reference that leads nowhere, whose text would else become the password.
+/// Kafka's three config providers, with two changes. They register each resolved value with
+/// [Secrets], and they reject an unresolvable reference, whose literal text would otherwise be used
+/// as the password.
 public final class Providers {
   private Providers() {}
 
@@ -44,11 +45,11 @@ public final class Providers {
   /// Of a reference with one colon, Connect takes the path for the key.
   private static void requirePath(String path, String form) {
     if (path.isEmpty()) {
-      throw new ConfigException("a reference lacks a part; write it as " + form);
+      throw new ConfigException("a config reference is incomplete; write it as " + form);
     }
   }
 
-  /// `${file:PATH:KEY}`.
+  /// The provider for `${file:PATH:KEY}`.
   public static final class InFile extends FileConfigProvider {
     @Override
     public ConfigData get(String path, Set<String> keys) {
@@ -69,7 +70,7 @@ public final class Providers {
     }
   }
 
-  /// `${directory:FOLDER:FILE}`, without the end of its last line.
+  /// The provider for `${directory:FOLDER:FILE}`. It strips the file's trailing line break.
   public static final class InDirectory extends DirectoryConfigProvider {
     @Override
     public ConfigData get(String path, Set<String> keys) {
@@ -80,7 +81,7 @@ public final class Providers {
     }
   }
 
-  /// `${env:VARIABLE}`.
+  /// The provider for `${env:VARIABLE}`.
   public static final class InVariable extends EnvVarConfigProvider {
     @Override
     public ConfigData get(String path, Set<String> keys) {

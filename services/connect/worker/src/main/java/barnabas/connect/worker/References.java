@@ -8,9 +8,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 
-/// Follows the references in a connector's settings, so that [Secrets] knows their values. Every
-/// worker shows the stack trace of a task, but Connect follows them only where the task runs.
-/// Shared by all threads.
+/// Resolves the config references in a connector's settings, so that [Secrets] learns their values.
+/// Every worker shows a task's stack trace, but Connect resolves references only on the worker that
+/// runs the task. Thread-safe.
 final class References {
   private static final String PROVIDERS = "config.providers";
 
@@ -39,7 +39,7 @@ final class References {
           transformer.transform(Map.ofEntries(setting));
         }
       } catch (KafkaException | InvalidPathException _) {
-        // It leads nowhere on this machine. The others may.
+        // The reference does not resolve on this machine. The others may.
       }
     }
   }

@@ -3,15 +3,15 @@ package barnabas.connect.worker;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A connector as one worker sees it. All workers know all states. A number is known to one of
-/// them.
+/// A connector's status as one worker sees it. Every worker knows all states, but each figure is
+/// known to only one worker.
 ///
 /// @param type `source`, `sink` or `unknown`
-/// @param version of its class, as it runs
-/// @param parts the connector itself, which only plans the tasks, and then its tasks
-/// @param lag records that a sink has not committed yet
-/// @param lagMs how long after its commit in the database Debezium read the last change
-/// @param deadLetters records in a sink's dead-letter topic
+/// @param version the version of its running class
+/// @param parts the connector itself, which only plans the tasks, followed by its tasks
+/// @param lag the records that a sink has not committed yet
+/// @param lagMs the delay from the database commit to Debezium's read of the last change
+/// @param deadLetters the records in a sink's dead-letter topic
 public record Report(
     String name,
     String type,

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Turns reports into metrics and lines of the broker's log, for what runs on this worker. Owned by
-/// the watch's thread.
+/// Turns the reports for this worker's connectors and tasks into metrics and broker log lines.
+/// Owned by the thread of [Watch].
 final class Reporter {
   static final String FAILED = "FAILED";
   static final long SUMMARY_MS = 60_000;
@@ -50,7 +50,7 @@ final class Reporter {
     send(Kind.HEARTBEAT);
   }
 
-  /// Failures are told with their restart.
+  /// Failures are logged when their restart is scheduled.
   private void tellChanges(List<Report> reports) {
     Map<String, String> now = new HashMap<>();
     for (Report report : reports) {

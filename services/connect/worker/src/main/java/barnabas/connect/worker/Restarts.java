@@ -3,7 +3,7 @@ package barnabas.connect.worker;
 import barnabas.connect.Backoff;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Decides when one task or connector is restarted. Owned by the watch's thread.
+/// The restart policy for one task or connector. Owned by the thread of [Watch].
 final class Restarts {
   /// A status travels through a topic, so the old failure is still seen after a restart.
   static final long STATUS_DELAY_MS = 3_000;
@@ -12,11 +12,11 @@ final class Restarts {
   private Phase phase = new Well(0);
   private final AtomicLong count = new AtomicLong();
 
-  /// What to do now.
+  /// The action to take.
   sealed interface Step {
     record Nothing() implements Step {}
 
-    /// It has newly failed.
+    /// It has just failed; the restart follows after this backoff.
     record Pause(long ms) implements Step {}
 
     /// Restart it, and call [#restarted] when that is done.
@@ -55,7 +55,7 @@ final class Restarts {
   /// Connect has carried a restart out, or has refused it.
   void restarted(long nowMs) {
     if (!(phase instanceof Restarting)) {
-      throw new IllegalStateException("no restart is under way");
+      throw new IllegalStateException("no restart is in progress");
     }
     phase = new Restarting(nowMs + STATUS_DELAY_MS);
   }

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The values that settings have referred to, so that no text shows them. Shared by all threads. It
-/// is static because Connect makes the providers that fill it.
+/// The values resolved from config references, which are redacted from all output. Thread-safe, and
+/// static because Connect creates the providers that fill it.
 final class Secrets {
   static final String HIDDEN = "[hidden]";
 

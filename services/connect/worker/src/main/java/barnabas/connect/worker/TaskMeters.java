@@ -10,7 +10,7 @@ import javax.management.ObjectName;
 import org.apache.kafka.common.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 
-/// What Connect and Debezium have counted of the tasks of this worker, at one moment.
+/// A snapshot of Connect's and Debezium's metrics for this worker's tasks.
 final class TaskMeters {
   private static final Set<String> TOTALS =
       Set.of("source-record-write-total", "sink-record-send-total");

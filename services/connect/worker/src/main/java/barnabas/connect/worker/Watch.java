@@ -23,8 +23,8 @@ import org.apache.kafka.connect.util.ConnectorTaskId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at the connectors each second, restarts what has failed on this worker, and has [Reporter]
-/// pass it on. Owned by its own thread; any may ask for [#reports].
+/// Polls the connectors' status every second, restarts failed connectors and tasks on this worker,
+/// and passes the status to [Reporter]. Owned by its own thread; any thread may call [#reports].
 final class Watch {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
   private static final long READY_CHECK_MS = 20;
@@ -171,7 +171,7 @@ final class Watch {
       case Restarts.Step.Pause pause ->
           parent.tell(
               Kind.WARN,
-              "%s failed, and is restarted in %d s: %s"
+              "%s failed, and will be restarted in %d s: %s"
                   .formatted(
                       Reporter.name(id.connector(), part), pause.ms() / 1_000, part.reason()));
       case Restarts.Step.Restart _ -> {
@@ -199,7 +199,7 @@ final class Watch {
     void run() throws InterruptedException;
   }
 
-  /// An executor would drop a job that throws, without a word.
+  /// An executor would silently stop repeating a job that throws.
   private static void repeat(ScheduledExecutorService thread, long pauseMs, Job job) {
     Runnable guarded =
         () -> {
@@ -208,7 +208,7 @@ final class Watch {
           } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
           } catch (RuntimeException | LinkageError e) {
-            LOG.error("a look at the connectors failed", e);
+            LOG.error("the periodic connector check failed", e);
           }
         };
     var _ = thread.scheduleWithFixedDelay(guarded, 0, pauseMs, MILLISECONDS);

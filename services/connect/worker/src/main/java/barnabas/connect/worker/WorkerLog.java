@@ -22,8 +22,9 @@ import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 import org.apache.logging.log4j.core.layout.PatternLayout;
 import org.slf4j.LoggerFactory;
 
-/// `worker.log`: all that Connect and its connectors log or print, without [Secrets]. The backend
-/// is Log4j, because Connect's `/admin/loggers` knows no other.
+/// Sets up `worker.log`, which receives everything that Connect and its connectors log or print,
+/// with [Secrets] redacted. The backend is Log4j, because Connect's `/admin/loggers` supports no
+/// other.
 final class WorkerLog {
   private static final String PATTERN =
       "%d{yyyy-MM-dd HH:mm:ss.SSS} %p %X{connector.context}%c - %m%n";
@@ -35,8 +36,8 @@ final class WorkerLog {
 
   private WorkerLog() {}
 
-  /// @param troubles hears each warning and error
-  /// @param problems hears each error in a line
+  /// @param troubles receives each warning and error
+  /// @param problems receives each error as one line
   static void begin(Path directory, ConnectorWarnings troubles, Consumer<String> problems) {
     var empty = ConfigurationBuilderFactory.newConfigurationBuilder();
     // Log4j's own hook would close the file while Connect still stops.
@@ -67,7 +68,7 @@ final class WorkerLog {
   }
 
   static void failed(Exception cause) {
-    LoggerFactory.getLogger(Main.class).error("the worker ends", cause);
+    LoggerFactory.getLogger(Main.class).error("the worker is exiting after a failure", cause);
   }
 
   /// The last error that the calling thread has logged. Those of other threads may be its effects.

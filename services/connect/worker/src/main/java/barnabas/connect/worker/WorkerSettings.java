@@ -26,7 +26,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.connect.json.JsonConverter;
 
-/// Connect's settings: our defaults, then what the broker hands over, then what this process needs.
+/// Builds the worker's settings: our defaults, overridden by the broker's settings, overridden by
+/// the values that this process requires.
 final class WorkerSettings {
   private static final String GROUP = "barnabas-connect";
   private static final String HTTPS = "listeners.https.";

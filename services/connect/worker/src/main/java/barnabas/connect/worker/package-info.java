@@ -1,5 +1,6 @@
-/// The process that runs Apache Kafka's Connect runtime, unmodified. Beside it, `Watch` restarts
-/// what fails and measures, `Extension` guards and extends the REST API, and `Secrets` keeps what
-/// settings refer to out of logs and answers.
+/// The process that runs Apache Kafka's Connect runtime, unmodified.
+///
+/// Start with [Main]. [Watch] restarts failed tasks and collects metrics, [Extension] guards and
+/// extends the REST API, and [Secrets] redacts resolved config references from logs and responses.
 @org.jspecify.annotations.NullMarked
 package barnabas.connect.worker;

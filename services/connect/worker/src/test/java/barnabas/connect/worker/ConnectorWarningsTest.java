@@ -51,7 +51,7 @@ class ConnectorWarningsTest {
         new RuntimeException("no tables"));
     nowMs += ConnectorWarnings.PATIENCE_MS;
 
-    assertThat(troubles.of("a", -1)).isEqualTo("it can't make its tasks: no tables");
+    assertThat(troubles.of("a", -1)).isEqualTo("it can't create its tasks: no tables");
     troubles.over("a", -1, ConnectorWarnings.Kind.NO_TASKS);
     assertThat(troubles.of("a", -1)).isNull();
   }
