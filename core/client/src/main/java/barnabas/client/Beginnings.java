@@ -59,7 +59,7 @@ final class Beginnings {
     find(read);
   }
 
-  /// Goes where `auto.offset.reset` says.
+  /// Resets positions according to `auto.offset.reset`.
   void reset(List<FetchPosition> lost) {
     boolean earliest = settings.reset() == ConsumerSettings.Reset.EARLIEST;
     moveTo(

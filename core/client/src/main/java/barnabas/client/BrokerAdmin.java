@@ -33,7 +33,7 @@ public final class BrokerAdmin {
     admin.describe(List.of(), outcome);
   }
 
-  /// What a broker serves: APIs with their versions, and features with their levels.
+  /// Describes a broker's API versions and feature levels.
   public void apis(int brokerId, Reply<ApiVersionsResponse> outcome) {
     Call<ApiVersionsResponse> call = admin.call(ServedVersions.REQUEST, ApiVersionsResponse.class);
     Admin.Part<ApiVersionsResponse, ApiVersionsResponse> whole =

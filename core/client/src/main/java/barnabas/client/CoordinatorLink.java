@@ -119,7 +119,7 @@ final class CoordinatorLink {
             (code, words) -> tell(reply -> reply.failed(code, words))));
   }
 
-  /// In versions 0 to 3 the coordinator stands in the answer itself.
+  /// In versions 0 to 3 the coordinator is in the top-level fields.
   private static FindCoordinatorResponse.Coordinator found(FindCoordinatorResponse response) {
     return response.coordinators().isEmpty()
         ? FindCoordinatorResponse.Coordinator.DEFAULT

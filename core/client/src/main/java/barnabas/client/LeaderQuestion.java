@@ -23,8 +23,8 @@ final class LeaderQuestion<R extends ResponseMessage, A> {
   private final Function<List<TopicPartition>, Call<R>> call;
   private final Function<R, List<Part<A>>> parts;
 
-  /// @param call makes the request to a leader of these partitions
-  /// @param parts what a response says of each
+  /// @param call builds the request to the leader of these partitions
+  /// @param parts extracts each partition's result from a response
   LeaderQuestion(
       Cluster cluster,
       Function<List<TopicPartition>, Call<R>> call,

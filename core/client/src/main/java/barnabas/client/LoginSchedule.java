@@ -60,7 +60,7 @@ final class LoginSchedule {
     everServed = true;
   }
 
-  /// The broker has told its versions, and closed the connection at the next request.
+  /// Records that the broker answered ApiVersions, and closed the connection at the next request.
   void cut() {
     cuts++;
   }

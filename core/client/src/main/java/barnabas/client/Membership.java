@@ -6,7 +6,7 @@ import java.util.SortedSet;
 /// A consumer's membership in its group, by either protocol. Owned by its consumer.
 sealed interface Membership permits ClassicMember, ConsumerMember {
 
-  /// Who this member is at the moment, for commits.
+  /// The member's current identity, for commits.
   GroupOffsets.Member self();
 
   /// Reads these topics from now on, joining the group if need be.

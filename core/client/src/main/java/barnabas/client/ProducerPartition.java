@@ -31,7 +31,7 @@ final class ProducerPartition {
     this.name = name;
   }
 
-  /// The earliest round of a batch whose fate is open, or `latest` if that is earlier.
+  /// The earliest round of an incomplete batch, or `latest` if that is earlier.
   long oldestRound(long latest) {
     long oldest = latest;
     for (List<ProducerBatch> batches : List.of(inFlight, waiting)) {
@@ -62,7 +62,7 @@ final class ProducerPartition {
     nextSequence = 0;
   }
 
-  /// Goes on under this id and epoch: from number 0 if they are new.
+  /// Switches to this id and epoch. If they are new, sequence numbers restart at 0.
   void writeAs(long id, short epoch) {
     if (producerId != id || producerEpoch != epoch) {
       producerId(id, epoch);
@@ -132,7 +132,7 @@ final class ProducerPartition {
     leader = toLeader;
   }
 
-  /// Takes a batch out whose fate is known.
+  /// Removes a batch that has succeeded or failed for good.
   void settle(ProducerBatch batch) {
     inFlight.remove(batch);
     renewIfDue();

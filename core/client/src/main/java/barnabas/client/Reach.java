@@ -62,9 +62,9 @@ final class Reach {
     boolean first = trouble == null;
     trouble = words(reason);
     if (first && isKnown()) {
-      log.warn("broker at {} can't be reached, trying again and again: {}", address, reason);
+      log.warn("broker at {} can't be reached, retrying: {}", address, reason);
     } else if (first) {
-      log.warn("{}; trying again and again", trouble);
+      log.warn("{}; retrying", trouble);
     }
   }
 
@@ -73,14 +73,14 @@ final class Reach {
     return !reached && trouble != null;
   }
 
-  /// What is wrong, or null if nothing is or nobody cares.
+  /// The current error; null if there is none or the broker is not in use.
   ///
   /// @param waiting whether a request waits for a connection
   @Nullable String trouble(long nowNanos, boolean waiting) {
     return waiting || nowNanos - askedNanos < MISSED_NANOS ? trouble : null;
   }
 
-  /// What is wrong, and what the broker's settings have to do with it.
+  /// The error message, with a hint about `advertised.listeners` if the address has never worked.
   String words(String reason) {
     return isKnown()
         ? "%s: %s".formatted(address, reason)

@@ -37,7 +37,7 @@ public final class Transactions {
 
   private boolean epochDue = true;
 
-  /// Whether a broker may have heard of this transaction.
+  /// Whether a broker may know of this transaction.
   private boolean announced;
 
   private boolean adding;
@@ -192,7 +192,7 @@ public final class Transactions {
     return calls.raisesEpochs();
   }
 
-  /// The producer has given up its records because of [#problem], and none is in flight.
+  /// Called when the producer has failed its records because of [#problem], and none is in flight.
   void emptied() {
     if (!abortDue || adding) {
       return;
@@ -289,8 +289,8 @@ public final class Transactions {
 
   private void notAborted(ErrorCode code, String words) {
     if (code == ErrorCode.INVALID_TXN_STATE || code == ErrorCode.INVALID_PRODUCER_EPOCH) {
-      // The coordinator has never heard of it, or has aborted it. Whether this producer may go on
-      // shows when it asks for its next epoch.
+      // The coordinator does not know the transaction, or has aborted it. The request for the next
+      // epoch shows whether this producer may continue.
       epochDue = true;
       ended(identity);
       return;
@@ -338,7 +338,7 @@ public final class Transactions {
     }
   }
 
-  /// Ends the call under way: with the problem if there is one.
+  /// Completes the current call, with the stored error if there is one.
   private void answer() {
     if (problem != null) {
       tell(problem.code(), problem.words());

@@ -68,7 +68,7 @@ final class UnroutedRecords {
     }
   }
 
-  /// Gives up what has waited for longer than `max.block.ms`.
+  /// Fails the records that have waited longer than `max.block.ms`.
   void expire(long nowNanos, BiConsumer<Entry, ErrorCode> refused) {
     for (String name : List.copyOf(topics.keySet())) {
       Topology.Topic topic = cluster.topology().topic(name);
@@ -84,7 +84,7 @@ final class UnroutedRecords {
     }
   }
 
-  /// When the next one is given up, or `latest` if that is sooner.
+  /// The time of the next expiry, or `latest` if that is sooner.
   long nextNanos(long latest) {
     long next = latest;
     for (ArrayDeque<Entry> entries : topics.values()) {
@@ -94,7 +94,7 @@ final class UnroutedRecords {
     return next;
   }
 
-  /// Gives up everything.
+  /// Fails all waiting records.
   void clear(Consumer<Entry> refused) {
     List<ArrayDeque<Entry>> all = List.copyOf(topics.values());
     topics.clear();

@@ -291,7 +291,7 @@ public final class GroupCoordinator implements Coordinator {
     }
   }
 
-  /// Extends a member's session, and tells it of a rebalance.
+  /// Extends a member's session, and notifies it of a rebalance.
   public void heartbeat(HeartbeatRequest request, Consumer<HeartbeatResponse> answer) {
     ErrorCode refusal = refusal();
     if (refusal == null && isOfConsumers(request.groupId())) {
@@ -323,7 +323,7 @@ public final class GroupCoordinator implements Coordinator {
     commitOffsets(request, version, null, answer);
   }
 
-  /// The same inside a producer's transaction, which the caller has verified just now.
+  /// Commits offsets inside a producer's transaction, which the caller has just verified.
   public void commitOffsets(
       OffsetCommitRequest request,
       short version,

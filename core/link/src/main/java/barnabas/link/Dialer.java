@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a link to one peer: dials now, and again whenever the link closes. Owned by its loop.
+/// Maintains a link to one peer: connects now, and reconnects whenever the link closes. Owned by
+/// its loop.
 ///
-/// The first attempts follow at once, so that [Link#wasRefused] tells of a dead process within
-/// milliseconds. The handler hears of every attempt.
+/// The first retries are immediate, so that [Link#wasRefused] reveals a dead process within
+/// milliseconds. The handler is notified of every attempt.
 public final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final long PAUSE_MS_MAX = 250;
@@ -47,7 +48,7 @@ public final class Dialer {
     return link;
   }
 
-  /// Ends the pause between two attempts, since the peer is known to be back.
+  /// Skips the rest of the backoff, since the peer is known to be back.
   public void hurry() {
     if (pause != null && !closed) {
       pause.cancel();
@@ -56,7 +57,7 @@ public final class Dialer {
     }
   }
 
-  /// Closes the link and dials no more. The handler hears nothing further.
+  /// Closes the link and stops reconnecting. The handler is not notified.
   public void close() {
     closed = true;
     link.close("no longer needed");
@@ -76,7 +77,7 @@ public final class Dialer {
     pauseMs = Math.min(2 * pauseMs + 1, PAUSE_MS_MAX);
   }
 
-  /// Hears of each link before the handler does.
+  /// Observes each link's events before passing them to the handler.
   private final class Attempts implements LinkHandler {
     @Override
     public void opened(Link opened) {

@@ -43,7 +43,7 @@ final class DialledLogin extends LoginPhase {
   void take(Handshake step) {
     switch (step) {
       case Challenge challenge -> answer(challenge);
-      case Unwelcome unwelcome -> fail("not let in: " + Links.legible(unwelcome.reason()));
+      case Unwelcome unwelcome -> fail("rejected by the peer: " + Links.legible(unwelcome.reason()));
       case Hello _, Welcome _, Login _ -> throw Frames.noHandshake();
     }
   }
@@ -74,7 +74,7 @@ final class DialledLogin extends LoginPhase {
       case ClientExchange.Send next -> send(next.token());
       case ClientExchange.Done _ -> handOver(link);
       case ClientExchange.Failed failed ->
-          fail("the login has failed: " + Links.legible(failed.reason()));
+          fail("authentication failed: " + Links.legible(failed.reason()));
     }
   }
 

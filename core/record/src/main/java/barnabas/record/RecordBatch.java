@@ -58,8 +58,8 @@ public final class RecordBatch extends BatchHeader {
         && (bytes.getShort(start + ATTRIBUTES) & TRANSACTIONAL_BIT) != 0;
   }
 
-  /// The number of the codec of the batch whose header the bytes begin with; that of
-  /// [Compression#NONE] if it is no header. Accepts arbitrary bytes.
+  /// The codec id in the batch header at the start of `bytes`; that of [Compression#NONE] if there
+  /// is no valid header. Accepts arbitrary bytes.
   public static int compressionId(ByteBuffer bytes) {
     int start = bytes.position();
     return bytes.remaining() >= HEADER_BYTES && bytes.get(start + MAGIC) == CURRENT_MAGIC
@@ -67,8 +67,8 @@ public final class RecordBatch extends BatchHeader {
         : Compression.NONE.id();
   }
 
-  /// The timestamp of the first record of the batch whose header the bytes begin with, as far as
-  /// the header says it; [#NONE] if it is no header. Accepts arbitrary bytes.
+  /// The first record's timestamp according to the batch header at the start of `bytes`; [#NONE] if
+  /// there is no valid header. Accepts arbitrary bytes.
   public static long firstTimestamp(ByteBuffer bytes) {
     int start = bytes.position();
     if (bytes.remaining() < HEADER_BYTES || bytes.get(start + MAGIC) != CURRENT_MAGIC) {

@@ -162,7 +162,7 @@ final class RecordInput implements AutoCloseable {
     }
   }
 
-  /// Copies some of the next bytes, at most `count`, and says how many.
+  /// Copies at most `count` of the next bytes, and returns how many it copied.
   int copy(int count, RecordOutput target) {
     if (at == limit && !fill()) {
       throw new MalformedBatchException("the records are truncated: " + count + " bytes are missing");

@@ -7,8 +7,8 @@ public interface ConnectionHandler {
   /// The reason for [#closed] when the host answered that nothing listens at the port.
   String REFUSED = "connection refused";
 
-  /// How the reason for [#closed] begins if one end has refused the other's certificate or
-  /// protocol. With TLS 1.3 a client hears only after [#opened] that its certificate was refused.
+  /// The prefix of the reason for [#closed] if one side rejected the other's certificate or
+  /// protocol. With TLS 1.3 a client learns only after [#opened] that its certificate was rejected.
   String TLS_FAILED = "TLS failed: ";
 
   /// The reason for [#closed] when a server hung up on the first message of TLS. Listeners without
@@ -29,10 +29,9 @@ public interface ConnectionHandler {
   /// immediately.
   void drained();
 
-  /// The connection is gone or never came to be. Called once, last.
+  /// The connection has closed or could not be opened. Called once, last.
   ///
-  /// @param reason in words, for the log: `end of stream`, `reset by peer`, or what `close` was
-  ///   given
+  /// @param reason for the log: `end of stream`, `reset by peer`, or the argument of `close`
   void closed(String reason);
 
   /// Called instead of [#closed(String)] by a network that can classify the reason. A handler that

@@ -46,7 +46,8 @@ public interface Disk {
   /// belongs to the disk until the outcome.
   void write(Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome);
 
-  /// The same for bytes that are synced next and not read soon. They may bypass the page cache.
+  /// Like [#write], for bytes that are synced next and not read soon. They may bypass the page
+  /// cache.
   default void writeUncached(
       Loop owner, DiskFile file, long position, ByteBuffer bytes, Outcome<Long> outcome) {
     write(owner, file, position, bytes, outcome);

@@ -15,13 +15,13 @@ public interface LogLevels {
   enum Level {
     /// Every step.
     TRACE,
-    /// What explains a decision.
+    /// Details that explain a decision.
     DEBUG,
-    /// What changed.
+    /// State changes.
     INFO,
     /// Conditions that need an operator's attention.
     WARN,
-    /// What has failed.
+    /// Failures.
     ERROR,
     /// Nothing.
     FATAL

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hasTrustStore if false, it trusts the public CAs, which issue certificates to anyone
 public record ServerSecurity(
     ListenerSecurity sessions, @Nullable TlsContext tls, boolean hasTrustStore, LiveListener live) {
-  /// What it listens through, null without TLS.
+  /// The TLS network to listen on; null without TLS.
   public @Nullable Network network(HostNetwork tcp, Meter meter) {
     return tls == null ? null : new TlsNetwork(tcp, tls, meter);
   }

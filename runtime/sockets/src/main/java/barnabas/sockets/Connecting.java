@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// The next address is tried when one fails or is slow (RFC 8305). If all fail, the first error is
 /// reported.
 final class Connecting {
-  /// Linux would try for two minutes, while a node that dials a silent host adds socket to socket.
+  /// Linux would try for two minutes, during which a node's retries to a silent host would pile up
+  /// sockets.
   static final long TIMEOUT_MS = 10_000;
 
   private static final long HEAD_START_MS = 250;

@@ -167,7 +167,7 @@ final class HostConnection implements Connection, Waiting.Ready, Runnable {
     }
   }
 
-  /// What is left for the turn's end: to send what has gathered.
+  /// The end-of-turn task: sends the queued data.
   @Override
   public void run() {
     flush();

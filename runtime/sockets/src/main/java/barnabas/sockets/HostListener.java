@@ -67,7 +67,7 @@ final class HostListener implements Network.Listener, Waiting.Ready {
     this.failures = meter.counter("network_accept_failures");
   }
 
-  /// Begins to accept and says so.
+  /// Starts accepting, then runs `started`.
   void start(Runnable started) {
     owner()
         .post(

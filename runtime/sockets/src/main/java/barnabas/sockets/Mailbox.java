@@ -55,7 +55,7 @@ final class Mailbox {
     return oldestFirst;
   }
 
-  /// Says that the loop is about to sleep. False if there are messages, so that it must not. Only
+  /// Marks the loop as asleep. False if there are messages, in which case it must not sleep. Only
   /// on the loop's thread.
   boolean fallAsleep() {
     return newest.compareAndSet(null, SLEEPING);

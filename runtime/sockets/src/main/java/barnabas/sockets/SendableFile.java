@@ -16,7 +16,7 @@ public interface SendableFile extends DiskFile {
   /// Sends what the socket takes of these bytes, and gives their number.
   long transferTo(long position, int size, WritableByteChannel target) throws IOException;
 
-  /// Brings bytes into the page cache on a thread that may block, and tells `outcome` on the
+  /// Reads bytes into the page cache on a thread that may block, and delivers `outcome` on the
   /// owner's loop.
   void readIn(Loop owner, long position, int size, Outcome<Integer> outcome);
 }

@@ -34,6 +34,6 @@ public interface Transport {
   /// See [barnabas.world.Connection#peerCertificate].
   @Nullable Certificate peerCertificate();
 
-  /// Gives up what it holds. The socket is closed next.
+  /// Releases its buffers. The socket is closed next.
   void end();
 }

@@ -26,7 +26,7 @@ sealed interface Waiting {
   /// The sockets that became ready in the last wait.
   List<SelectionKey> ready();
 
-  /// Gives up what the wait holds.
+  /// Releases its resources.
   void close();
 
   /// Waits on a selector, for socket events too.

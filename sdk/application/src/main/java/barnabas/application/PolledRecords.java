@@ -78,7 +78,7 @@ final class PolledRecords implements ConsumerListener {
     committedNanos = loop.nanos();
   }
 
-  /// @param wanted says which topics
+  /// @param wanted subscribes the consumer to its topics
   void subscribe(java.util.function.Consumer<Consumer> wanted) {
     wish = wanted;
     polledNanos = loop.nanos();

@@ -45,8 +45,8 @@ public final class Producer implements AutoCloseable {
   /// Whether they wait for buffer memory, or for a transaction call to complete. Owned by the loop.
   private boolean held;
 
-  /// Why the last [#begin] failed, until its commit has said so. That commit must not reach the
-  /// state machine, where it could confirm an earlier transaction. Owned by the loop.
+  /// The error of the last [#begin], until its commit has reported it. That commit must not reach
+  /// the state machine, where it could confirm an earlier transaction. Owned by the loop.
   private @Nullable Refusal notBegun;
 
   Producer(ClientThread thread, Connector connector, ProducerSettings settings) {

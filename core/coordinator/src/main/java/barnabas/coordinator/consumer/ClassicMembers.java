@@ -50,7 +50,7 @@ public final class ClassicMembers {
     this.pending = pending;
   }
 
-  /// The subscription with which a consumer joined; null if it is no consumer.
+  /// The subscription with which a member joined; null if it cannot be parsed.
   static @Nullable ConsumerProtocolSubscription subscription(LiveMember member) {
     for (ClassicProtocol protocol : member.protocols) {
       ConsumerProtocolSubscription said = ConsumerProtocol.subscription(protocol.metadata());
@@ -76,7 +76,7 @@ public final class ClassicMembers {
         new ConsumerGroupMember.ClassicMember(member.sessionTimeoutMs, member.protocols));
   }
 
-  /// Extends a member's session, and sends the member to JoinGroup when it can go on.
+  /// Extends a member's session, and makes it rejoin when its reconciliation can advance.
   public void heartbeat(HeartbeatRequest request, Consumer<HeartbeatResponse> answer) {
     String id = request.memberId();
     ConsumerGroup stored = context.stored().consumer(request.groupId());

@@ -16,7 +16,7 @@ final class LiveConsumer {
   /// The rebalance timeout; null if the member has nothing to do. Written by [ConsumerSessions].
   Loop.@Nullable Timer duty;
 
-  /// Since when it has partitions to give up, by the loop's monotonic clock.
+  /// When it was asked to revoke partitions, by the loop's monotonic clock.
   long dutySinceNanos;
 
   /// The partitions that it last reported as owned; null if it has not done so since the groups

@@ -23,7 +23,7 @@ public final class TargetAssignments {
   private static final long HASH_SEED = 0xcbf29ce484222325L;
   private static final long HASH_FACTOR = 0x100000001b3L;
 
-  /// From so many members and partitions on, several changes share one run of the assignor.
+  /// From this many members plus partitions, several changes share one run of the assignor.
   private static final int LARGE = 500;
 
   private final TopicCatalogue topics;

@@ -21,7 +21,7 @@ public interface Coordinator {
   /// it.
   void committed(long offset);
 
-  /// Says that a producer's marker was appended to the log, before `endOffset`.
+  /// Reports that a producer's marker was appended to the log, before `endOffset`.
   void marked(long producerId, boolean committed, long endOffset);
 
   /// Reports that this broker no longer leads the partition, or that appended records may be lost.

@@ -150,8 +150,8 @@ public final class Engine<M extends Machine<E>, E> {
     }
   }
 
-  /// Says that the log's owner has appended a producer's marker. Answers wait for it as for an
-  /// event. A load that is under way finds it in the log.
+  /// Reports that the log's owner has appended a producer's marker. Responses wait for it as for an
+  /// event. A load in progress finds it in the log.
   public void marked(long producerId, boolean committed, long endOffset) {
     if (closed == null) {
       appendedOffset = Math.max(appendedOffset, endOffset);
@@ -164,8 +164,8 @@ public final class Engine<M extends Machine<E>, E> {
     return appendedOffset;
   }
 
-  /// Says that what was appended may be lost, or that this log is led elsewhere: every held answer
-  /// is refused, the state is dropped, and commands are refused until it is loaded again.
+  /// Reports that appended events may be lost, or that another broker leads this log. All held
+  /// responses fail, the state is dropped, and commands are rejected until it is reloaded.
   public void lost(Refusal refusal) {
     term++;
     closed = refusal;

@@ -91,7 +91,7 @@ public final class PartitionEvents<E> implements EventLog<E> {
     }
   }
 
-  /// What was appended before the replay began belongs to the state, but may not be committed yet.
+  /// Records appended before the replay began are part of the state, but may not be committed yet.
   private void awaitCommit(long offset, Replay<E> replay) {
     long committed = partition.highWatermark();
     boolean waits = partition.watch(committed, () -> replayFrom(offset, replay)) != null;

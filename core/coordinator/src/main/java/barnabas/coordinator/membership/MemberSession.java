@@ -57,7 +57,7 @@ public final class MemberSession {
     extend((int) Math.min(Integer.MAX_VALUE, (long) owner.timeoutMs() + graceMs));
   }
 
-  /// The member may be silent for so long from now on.
+  /// Sets the session's deadline to `ms` from now.
   public void extend(int ms) {
     deadlineNanos = loop.nanos() + ms * CoordinatorContext.NANOS_PER_MS;
     if (timer == null) {

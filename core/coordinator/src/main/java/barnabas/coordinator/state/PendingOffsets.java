@@ -50,7 +50,7 @@ public final class PendingOffsets {
     return List.copyOf(offsets.subMap(first, behind).keySet());
   }
 
-  /// The same of all groups.
+  /// The partitions with pending offsets in all groups.
   public Set<RemoveStored.Offset> all() {
     return Collections.unmodifiableSet(offsets.keySet());
   }

@@ -98,7 +98,7 @@ public final class TransactionCoordinator implements Coordinator {
         });
   }
 
-  /// Goes on with the transactions that were open.
+  /// Resumes the transactions that were open.
   private void resume() {
     expiry.begin();
     Map<String, Transaction> all = context.stored().all();
@@ -147,7 +147,7 @@ public final class TransactionCoordinator implements Coordinator {
     engine.lost(refusal);
   }
 
-  /// Says that partitions have new leaders, or are deleted.
+  /// Reports that partitions have new leaders, or were deleted.
   public void followLeaders() {
     loop.requireCurrent();
     markers.followLeaders();
@@ -240,10 +240,10 @@ public final class TransactionCoordinator implements Coordinator {
     };
   }
 
-  /// Commits or aborts a transaction. The answer waits for the markers too, so that the producer
+  /// Commits or aborts a transaction. The response waits for the markers too, so that the producer
   /// can read what it has committed.
   ///
-  /// @param raisesEpoch whether the client speaks transaction.version 2
+  /// @param raisesEpoch whether the client uses transaction.version 2
   public void end(
       String id,
       ProducerIdentity claimed,

@@ -17,7 +17,7 @@ enum TransactionState {
   /// As it is stored.
   final byte code;
 
-  /// As clients are told.
+  /// The name that clients see.
   final String kafkaName;
 
   TransactionState(int code, String kafkaName) {

@@ -75,7 +75,7 @@ final class ClientCredentials implements ProviderThread.Task<Renewed.Grant<Secre
     return passing ? new IOException(reason) : new DeniedException(reason);
   }
 
-  /// None if it is no JSON, such as a proxy's error page.
+  /// Empty if the body is not JSON, such as a proxy's error page.
   private static Map<String, Object> fields(String body) {
     try {
       return Objects.requireNonNullElse(JSONObjectUtils.parse(body), Map.of());

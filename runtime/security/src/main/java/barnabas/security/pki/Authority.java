@@ -34,7 +34,8 @@ public record Authority(Identity identity) {
     return issue(CertificateRequest.of(subject, hosts));
   }
 
-  /// A new key with a certificate. A server's is a client's too, since nodes dial each other.
+  /// A new key with a certificate. A server certificate also allows client authentication, since
+  /// nodes connect to each other.
   public Identity issue(CertificateRequest request) {
     List<String> extensions =
         request.hosts().isEmpty()

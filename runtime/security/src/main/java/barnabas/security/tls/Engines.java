@@ -65,7 +65,7 @@ final class Engines {
     return parameters;
   }
 
-  /// @param server as it was dialled: the name that its certificate must have
+  /// @param server the address connected to, whose host its certificate must name
   SSLEngine client(Network.Address server) {
     SSLEngine engine = context.createSSLEngine(server.host(), server.port());
     engine.setUseClientMode(true);

@@ -22,7 +22,7 @@ final class Places {
     admitNext();
   }
 
-  /// Gives up the place or the wait, whichever the applicant has.
+  /// Releases the applicant's slot, or removes it from the queue.
   synchronized void leave(Applicant applicant) {
     admitted.remove(applicant);
     waiting.remove(applicant.host(), applicant);

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLException;
 final class TlsWriter {
   private static final ByteBuffer[] NO_DATA = {};
 
-  /// What may pile up while a peer asks for new keys and does not read the answers.
+  /// The limit on unsent bytes while a peer requests key updates and does not read the responses.
   private static final int UNSENT_BYTES_MAX = 256 << 10;
 
   private final SSLEngine engine;
