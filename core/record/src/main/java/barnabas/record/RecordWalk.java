@@ -130,11 +130,9 @@ final class RecordWalk {
 
   private String outOfTime(long timestampMs) {
     return timestampMs > latestMs
-        ? "timestamp %d is too far in the future: message.timestamp.after.max.ms allows at"
-            + " most %d"
+        ? "timestamp %d is later than %d, the limit by message.timestamp.after.max.ms"
             .formatted(timestampMs, latestMs)
-        : "timestamp %d is too far in the past: message.timestamp.before.max.ms requires at"
-            + " least %d"
+        : "timestamp %d is earlier than %d, the limit by message.timestamp.before.max.ms"
             .formatted(timestampMs, earliestMs);
   }
 

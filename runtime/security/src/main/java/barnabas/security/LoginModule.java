@@ -50,8 +50,8 @@ record LoginModule(String className, Map<String, String> options) {
         case "GSSAPI" -> GSSAPI;
         default ->
             throw new IllegalArgumentException(
-                "%s has the unsupported mechanism %s; use SCRAM-SHA-256, SCRAM-SHA-512,"
-                    + " PLAIN, OAUTHBEARER or GSSAPI"
+                ("%s has the unsupported mechanism %s; use SCRAM-SHA-256, SCRAM-SHA-512,"
+                        + " PLAIN, OAUTHBEARER or GSSAPI")
                     .formatted(key, mechanism));
       };
     }

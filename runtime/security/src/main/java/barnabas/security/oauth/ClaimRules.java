@@ -74,8 +74,8 @@ record ClaimRules(String issuer, List<String> audiences, String userClaim, long 
   private static void requireExpectation(Options settings, String what) {
     if (settings.list(EXPECTED + what).isEmpty() && !settings.isOn(UNVERIFIED + what)) {
       throw new IllegalArgumentException(
-          "%s must be set, or tokens that are meant for others would be accepted; %s=true"
-              + " disables this check"
+          ("%s must be set, or tokens that are meant for others would be accepted; %s=true"
+                  + " disables this check")
               .formatted(EXPECTED + what, UNVERIFIED + what));
     }
   }
