@@ -83,7 +83,7 @@ final class BrokerLink {
     return reach.never();
   }
 
-  /// The reason why the broker is unreachable; null if it is reachable or not in use.
+  /// Why the broker can't be reached, or null if it can or nobody asks it for anything.
   @Nullable String trouble() {
     return reach.trouble(loop.nanos(), !queued.isEmpty());
   }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Splits incoming bytes into length-prefixed frames, each in its own buffer. Owned by its
-/// connection. Memory grows with the bytes received, not with a frame's declared length.
+/// Takes bytes as they arrive and gives whole frames, each in memory of its own. Owned by its
+/// connection. Memory grows with the bytes received, not with the length that a frame declares.
 final class FrameReader {
 
   /// Answers of more bytes than this are refused.
@@ -22,7 +22,7 @@ final class FrameReader {
 
   private ByteBuffer input = ByteBuffer.allocate(CAPACITY);
 
-  /// A buffer with free space to read into.
+  /// A buffer with room to read into.
   ByteBuffer room() {
     if (!input.hasRemaining()) {
       int needed = Math.max(LENGTH_BYTES + incompleteBytes(), input.capacity() + CAPACITY);
@@ -31,10 +31,10 @@ final class FrameReader {
     return input;
   }
 
-  /// The next complete frame without its length prefix, or null if it has not fully arrived.
+  /// The next whole frame without its length, or null if it is not all there yet.
   ///
-  /// @param lengthMax the longest valid frame
-  /// @throws MalformedMessageException if the length is invalid
+  /// @param lengthMax what is longer is no frame
+  /// @throws MalformedMessageException if no frame has that length
   @Nullable ByteBuffer next(int lengthMax) {
     int available = input.position();
     if (available < LENGTH_BYTES) {

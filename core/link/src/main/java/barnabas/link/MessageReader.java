@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Splits a stream into length-prefixed messages. Owned by its link. Its memory grows with the
-/// bytes received, not with a declared length.
+/// Cuts a stream into messages, each with its length in front. Owned by its link. Its own memory
+/// grows with the bytes that have come, not with a declared length.
 final class MessageReader {
   private static final int INPUT_BYTES = 4 << 10;
   private static final int GROWTH = 4;
