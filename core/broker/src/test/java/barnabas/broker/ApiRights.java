@@ -8,14 +8,14 @@ import java.util.Locale;
 final class ApiRights {
   private static final String INTRODUCTION =
       """
-      # Rights by API
+      # Permissions by API
 
       The [ACLs](../deploy/security/acls.md) that each request needs. A client that lacks one gets the error of that
       resource type: `TOPIC_`, `GROUP_`, `TRANSACTIONAL_ID_` or `CLUSTER_AUTHORIZATION_FAILED`.
 
-      `ApiRightsTest` writes this page. It sends every version of every API without each right of the
+      `ApiRightsTest` writes this page. It sends every version of every API without each permission in the
       second column, and checks that the request is refused, is audited and changes nothing. It also
-      checks that a client without rights gets the same answers from a broker in use as from an empty one.
+      checks that a client without permissions gets the same responses from a broker in use as from an empty one.
 
       | API | needs | notes |
       |---|---|---|
@@ -109,21 +109,21 @@ final class ApiRights {
 
   private static String note(ApiKey key) {
     return switch (key) {
-      case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> "Served before the login.";
+      case API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE -> "Served before authentication.";
       case PRODUCE -> "In a transaction also `WRITE` on the transactional id.";
-      case FETCH -> "Nobody may fetch as a replica.";
+      case FETCH -> "No client may fetch as a replica.";
       case METADATA ->
-          "Leaves other topics out. Creating a topic also needs what CreateTopics needs.";
+          "Omits other topics. Creating a topic also needs what CreateTopics needs.";
       case DESCRIBE_TOPIC_PARTITIONS, OFFSET_FETCH, DESCRIBE_TRANSACTIONS ->
-          "Leaves out topics without `DESCRIBE`.";
-      case FIND_COORDINATOR -> "For a transactional id, `DESCRIBE` on that.";
+          "Omits topics without `DESCRIBE`.";
+      case FIND_COORDINATOR -> "For a transactional id, `DESCRIBE` on that id.";
       case LIST_GROUPS -> "Lists the groups with `DESCRIBE`; all with `DESCRIBE` on the cluster.";
       case LIST_TRANSACTIONS -> "Lists the transactional ids with `DESCRIBE`.";
       case DESCRIBE_GROUPS -> "The last rebalances need `DESCRIBE` on the cluster.";
       case CONSUMER_GROUP_DESCRIBE ->
           "Also `DESCRIBE` on its topics. Rebalances as with DescribeGroups.";
       case CREATE_TOPICS ->
-          "Or `CREATE` on the cluster. The answer has configs only with `DESCRIBE_CONFIGS`.";
+          "Or `CREATE` on the cluster. The response has configs only with `DESCRIBE_CONFIGS`.";
       case DELETE_TOPICS -> "Or `DELETE` on the cluster.";
       case INIT_PRODUCER_ID ->
           "Without one, `WRITE` on any topic or `IDEMPOTENT_WRITE` on the cluster.";
@@ -133,11 +133,11 @@ final class ApiRights {
       case WRITE_TXN_MARKERS ->
           "To commit, an ACL for `CLUSTER_ACTION` instead, on the inter-broker listener.";
       case DESCRIBE_CONFIGS, ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS ->
-          "For a group on the group; for brokers and loggers on the cluster.";
-      case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty answer.";
+          "For a group's configs, on the group; for brokers and loggers, on the cluster.";
+      case DESCRIBE_LOG_DIRS -> "Before version 3, a refusal is an empty response.";
       case DESCRIBE_CLUSTER -> "On the controller listener, `DESCRIBE` on the cluster.";
       case DESCRIBE_NODE ->
-          "A user who has logged in needs nothing to ask for the SQL server's state and addresses alone.";
+          "Any authenticated user may ask for only the SQL server's state and addresses.";
       default -> "";
     };
   }

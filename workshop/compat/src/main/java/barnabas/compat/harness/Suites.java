@@ -59,13 +59,13 @@ public final class Suites {
             "security.LoginScenarios"),
         secured(
             "streams-rights",
-            "Kafka Streams with least rights",
+            "Kafka Streams with minimal ACLs",
             Pace.LONG,
             "streams",
             "streams.StreamsRightsScenarios"),
         secured(
             "connect-rights",
-            "Kafka Connect with least rights",
+            "Kafka Connect with minimal ACLs",
             Pace.LONG,
             "connect",
             "connect.ConnectRightsScenarios"));
