@@ -174,7 +174,7 @@ final class Backlogs {
     return offsets;
   }
 
-  /// Those of these partitions in which a transaction has ended.
+  /// The partitions among these in which a transaction has ended.
   private Set<TopicPartition> marked(Set<TopicPartition> partitions) throws InterruptedException {
     var answers = admin().describeProducers(partitions);
     return answered(partitions, answers::partitionResult).entrySet().stream()

@@ -22,7 +22,7 @@ public final class OwnResource {
   /// A connector's class that this worker has loaded.
   ///
   /// @param type `source` or `sink`
-  /// @param version as the class tells it
+  /// @param version as the class reports it
   /// @param plugin null if it is from the operator's `plugin.path`
   public record ConnectorClass(String name, String type, String version, @Nullable String plugin) {}
 

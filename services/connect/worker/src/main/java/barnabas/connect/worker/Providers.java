@@ -42,7 +42,7 @@ public final class Providers {
     return found;
   }
 
-  /// Of a reference with one colon, Connect takes the path for the key.
+  /// In a reference with only one colon, Connect treats the path as the key.
   private static void requirePath(String path, String form) {
     if (path.isEmpty()) {
       throw new ConfigException("a config reference is incomplete; write it as " + form);

@@ -86,7 +86,7 @@ public record Signal(Kind kind, long ticket, List<?> fields) {
         + ".\n";
   }
 
-  /// Of `START`.
+  /// The job of a `START` signal.
   public Job job() {
     return new Job(text(0), texts(1), (Boolean) fields.get(2), texts(3), texts(4));
   }

@@ -191,7 +191,7 @@ public record Compiler(
     long bytes = 0;
     for (int i = 0; i < result.length; i++) {
       result[i] = part(values.get(i), row);
-      // One value alone is no larger than it was.
+      // A single value needs no size check.
       bytes = result.length == 1 ? 0 : Work.requireSmall(bytes + Values.size(result[i]));
     }
     return result;

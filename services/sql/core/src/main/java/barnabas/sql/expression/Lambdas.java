@@ -28,10 +28,10 @@ final class Lambdas {
   private final Typed collection;
   private final Work work;
 
-  /// Of an element, or of a key and a value.
+  /// The type of an element, or the types of a key and a value.
   private final List<SqlType> types;
 
-  /// What the lambda is called with: the state of REDUCE, and then one value for each of [#types].
+  /// The lambda's arguments: the state of REDUCE, followed by one value for each of [#types].
   private final @Nullable Object[] current = new Object[3];
 
   Lambdas(Compiler compiler, Expression.Call call) {

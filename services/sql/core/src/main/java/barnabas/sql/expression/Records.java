@@ -171,7 +171,7 @@ public final class Records {
     return whole.putLong((Long) requireNonNull(key.get(keyIndexes.length))).flip();
   }
 
-  /// Whether a key stands for a record without one. Several columns that are all NULL are a key.
+  /// Whether a key is written as a null key. A key of several columns that are all NULL is not.
   private boolean isMissing(List<@Nullable Object> key) {
     return key.isEmpty()
         || ((keyIndexes.length < 2 || source.language() == Language.V1)
@@ -253,7 +253,7 @@ public final class Records {
     }
   }
 
-  /// Of several with one key, the last counts.
+  /// If several headers have the key, the last one is used.
   private static @Nullable Object header(List<Header> headers, @Nullable String key) {
     if (key == null) {
       return PackedHeaders.of(headers);

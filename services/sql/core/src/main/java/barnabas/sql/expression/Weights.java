@@ -11,7 +11,7 @@ public final class Weights {
 
   private Weights() {}
 
-  /// Of a value, or of a row as a list.
+  /// The size of a value, or of a row given as a list.
   public static long of(@Nullable Object value) {
     long bytes = OVERHEAD_BYTES;
     if (value instanceof List<?> list) {

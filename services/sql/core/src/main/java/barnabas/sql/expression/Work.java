@@ -6,7 +6,7 @@ import barnabas.sql.type.Values;
 /// The budget of a call with a lambda, including all nested lambdas. Owned by the thread that
 /// evaluates the call.
 final class Work {
-  /// Of the parts of one value that an expression builds, by [Values#size].
+  /// The size limit for one value that an expression builds, measured by [Values#size].
   private static final int BUILT_BYTES_MAX = 16 << 20;
 
   /// For one row. Each value that a lambda touches is a step, and so are 16 characters.

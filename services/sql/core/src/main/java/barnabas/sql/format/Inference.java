@@ -121,7 +121,8 @@ public final class Inference {
 
   /// The fields of an object whose names differ only in letter case.
   private static final class Spellings {
-    /// Spellings with values of one kind share a shape, so that one can stand in for another.
+    /// Spellings whose values are of one kind share a shape, so that one can substitute for
+    /// another.
     private final Map<String, Shape> shapes = new LinkedHashMap<>();
 
     private long lastObject;

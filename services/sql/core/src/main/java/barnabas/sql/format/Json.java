@@ -53,7 +53,7 @@ public final class Json {
     write(out, value, type, Times.TEXT);
   }
 
-  /// What [#write] writes.
+  /// The output of [#write] as a string.
   public static String text(@Nullable Object value, SqlType type) {
     var text = new StringWriter();
     try (JsonGenerator out = FACTORY.createGenerator(text)) {
@@ -85,7 +85,7 @@ public final class Json {
     }
   }
 
-  /// As [#tree], but ignores the text behind the first value.
+  /// Like [#tree], but ignores the text after the first value.
   public static JsonTree leadingTree(String json) {
     try (JsonParser in = FACTORY.createParser(json)) {
       return leadingTree(in);
@@ -107,7 +107,7 @@ public final class Json {
     return branch(in);
   }
 
-  /// Tells UTF-8 from UTF-16 and UTF-32 by the first bytes, and skips a byte order mark.
+  /// Detects UTF-8, UTF-16 or UTF-32 from the first bytes, and skips a byte order mark.
   static JsonParser parser(ByteBuffer bytes) throws IOException {
     if (bytes.remaining() > DOCUMENT_BYTES_MAX) {
       throw new SqlRefusal(
@@ -210,7 +210,7 @@ public final class Json {
     };
   }
 
-  /// How TIMESTAMP, DATE and TIME are written.
+  /// The encoding of TIMESTAMP, DATE and TIME.
   enum Times {
     TEXT,
     NUMBERS

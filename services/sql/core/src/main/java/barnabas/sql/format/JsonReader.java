@@ -38,7 +38,7 @@ final class JsonReader {
   private final boolean exactNumbers;
   private final List<GuessedValues.Fallback> fallbacks;
 
-  /// Of a struct's fields, an array's elements or a map's values.
+  /// The readers for a struct's fields, an array's elements or a map's values.
   private final JsonReader[] parts;
 
   private final Map<String, Match> matches = new ConcurrentHashMap<>();

@@ -115,7 +115,7 @@ final class Call {
     Evaluation.current().reserve(length);
   }
 
-  /// Checks the row's budget for an ARRAY of so many new texts.
+  /// Checks the row's budget for an ARRAY of `count` new strings.
   void boundParts(long count) {
     Evaluation.current().reserve(count * PART_BYTES);
   }

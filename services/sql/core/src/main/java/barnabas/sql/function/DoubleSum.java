@@ -16,7 +16,7 @@ final class DoubleSum {
   private long positiveInfinities;
   private long negativeInfinities;
 
-  /// Of the finite values. It takes 274 bytes at most.
+  /// The exact sum of the finite values, in at most 274 bytes.
   private Dyadic exact = Dyadic.ZERO;
 
   private DoubleSum() {}

@@ -12,7 +12,7 @@ record Dyadic(BigInteger digits, int exponent) {
 
   private static final int FRACTION_BITS = 52;
 
-  /// More than a double has, so that the lowest can stand for all that were cut off.
+  /// More bits than a double has, so that the lowest can serve as a sticky bit.
   private static final int ROUNDING_BITS = 62;
 
   Dyadic {

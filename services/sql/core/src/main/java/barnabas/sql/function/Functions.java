@@ -33,7 +33,7 @@ public final class Functions {
     return entry(name).scalar(arguments);
   }
 
-  /// The same as a language version defines it.
+  /// Binds a function as a given language version defines it.
   public static Scalar scalar(String name, List<Argument> arguments, Language language) {
     Entry earlier = language == Language.V1 ? Version1Functions.CATALOG.find(name) : null;
     return earlier == null ? scalar(name, arguments) : earlier.scalar(arguments);

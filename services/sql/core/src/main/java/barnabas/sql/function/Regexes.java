@@ -17,7 +17,7 @@ final class Regexes {
   private static final int CACHED_MAX = 256;
   private static final int LETTERS_MAX = 1_000;
 
-  /// Of an expression with its counted repetitions written out, as the compiler does.
+  /// The size limit of an expression with its counted repetitions expanded, as the compiler does.
   private static final int EXPANDED_MAX = 5_000;
 
   private static final Map<String, Pattern> CACHE = new ConcurrentHashMap<>();

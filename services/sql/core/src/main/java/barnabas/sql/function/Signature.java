@@ -104,7 +104,7 @@ final class Signature {
         && (pattern.startsWith("TIME") || pattern.equals("DATE"));
   }
 
-  /// A parameter's name tells what its literal must be.
+  /// Validates a literal according to its parameter's name.
   private static void check(String parameter, String literal) {
     switch (parameter) {
       case "pattern" -> TimePatterns.formatter(literal);

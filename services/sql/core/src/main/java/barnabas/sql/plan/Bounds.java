@@ -141,7 +141,7 @@ final class Bounds {
     if (typed.type() == SqlType.Simple.TIMESTAMP && type == SqlType.Simple.BIGINT) {
       typed = typed.then(type, time -> ((Instant) time).toEpochMilli());
     }
-    // A failure is told when the rows are checked.
+    // A failure is reported later, when the rows are checked.
     return Types.widens(typed.type(), type) ? typed.as(type).orNull(new Object[0], _ -> {}) : null;
   }
 }

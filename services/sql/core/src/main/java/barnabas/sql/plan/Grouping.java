@@ -101,7 +101,7 @@ final class Grouping {
     }
   }
 
-  /// What the aggregates need of a row: a list of arguments for each.
+  /// The aggregates' inputs from a row: a list of arguments for each.
   @Nullable Object[] arguments(@Nullable Object[] row, Typed.Failures failures) {
     try (var _ = Evaluation.open()) {
       return arguments.stream()

@@ -45,7 +45,7 @@ final class JoinPlanner {
   private final Relation.Link end = new Relation.Link();
   private final Joined joined;
 
-  /// Of the table in a join with a stream.
+  /// The number of the table's problems already reported, in a stream-table join.
   private long toldProblems;
 
   /// @param source the right side

@@ -59,7 +59,7 @@ final class Projection {
     }
   }
 
-  /// Those that are written out.
+  /// The explicitly written expressions, excluding stars.
   static List<Expression> expressions(Select select) {
     return select.items().stream()
         .flatMap(
@@ -84,9 +84,9 @@ final class Projection {
         .toList();
   }
 
-  /// What GROUP BY or ORDER BY means: a number and an alias stand for a column of the result.
+  /// Resolves a GROUP BY or ORDER BY item: a number or an alias refers to a result column.
   ///
-  /// @param aliasFirst whether an alias counts before a column of the same name
+  /// @param aliasFirst whether an alias takes precedence over a column of the same name
   Expression resolve(Expression expression, boolean aliasFirst) {
     if (expression instanceof Expression.Literal(Integer position, var _)) {
       // ksqlDB's users write GROUP BY 1 for one group of all rows.

@@ -184,7 +184,7 @@ public final class PullQuery {
     given.close();
   }
 
-  /// A scan of all rows also tells of the records that the view has skipped.
+  /// A full scan also reports the records that the view has skipped.
   private static Scan scan(TableView view, @Nullable List<List<@Nullable Object>> wanted) {
     Iterator<byte[]> prefixes =
         (wanted == null ? Stream.of(new byte[0]) : wanted.stream().map(Records::viewKey))
@@ -265,7 +265,7 @@ public final class PullQuery {
     }
     hold(result, 1);
     unsorted.add(result);
-    // With a LIMIT, only so many need to be kept.
+    // With a LIMIT, only the top rows need to be kept.
     if (left < unsorted.size() / 2 && unsorted.size() > STEP_ROWS_MAX) {
       unsorted.sort(this::compare);
       while (unsorted.size() > left) {

@@ -85,18 +85,20 @@ public final class Sources {
     }
   }
 
-  /// Of a statement with columns.
+  /// The source that a statement with columns declares.
   public static Source declared(Statement.Create create) {
     create.columns().forEach(column -> requireUnreserved(column.name()));
     return restored(create);
   }
 
-  /// Of a [#text], whose key may have the name of a pseudo column if a query has given it.
+  /// The source of a stored [#text]. Its key may have a pseudo column's name if a query produced
+  /// it.
   static Source restored(Statement.Create create) {
     return new Sources(create).declared();
   }
 
-  /// Of a statement with a query. What it leaves open is as in the query's first source.
+  /// The source that a statement with a query creates. Unspecified properties come from the query's
+  /// first source.
   public static Source derived(Statement.Create create, Planner query) {
     return new Sources(create).derived(query);
   }

@@ -104,7 +104,7 @@ record StreamJoin(Joined joined, long beforeMs, long afterMs, long graceMs, bool
     }
   }
 
-  /// How long after a row no partner can come.
+  /// The time after a row from which no match can arrive.
   private long patienceMs(boolean right) {
     return (right ? beforeMs : afterMs) + graceMs + 1;
   }

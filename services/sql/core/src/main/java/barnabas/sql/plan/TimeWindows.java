@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The stage for GROUP BY in tumbling or hopping windows, which start at multiples of their
 /// advance. One state slot per window start holds the group.
 record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs) implements Stage {
-  /// How many windows one row may lie in.
+  /// The maximum number of windows per row.
   static final int OVERLAP_MAX = 10_000;
 
   @Override

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// records, or the highest of all if there are none. It lags one end-offset check behind, because a
 /// producer's batches reach different partitions at different times.
 final class TopicIntake implements Intake {
-  /// A record from further ahead of the wall clock moves no clock: it would close all windows for
-  /// good.
+  /// A record that is further ahead of the wall clock does not advance stream time, since it would
+  /// close all windows permanently.
   static final long FUTURE_MS_MAX = 30 * 60_000;
 
   private static final int STEP_RECORDS_MAX = 256;

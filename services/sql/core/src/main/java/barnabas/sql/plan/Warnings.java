@@ -15,7 +15,7 @@ public final class Warnings {
 
   private Warnings() {}
 
-  /// Of an ALTER.
+  /// The warnings for an ALTER.
   public static List<String> ofAltered(Source source) {
     return source.readOnly()
         ? List.of(REFUSED + "a SOURCE " + source.kind() + " can't be altered there.")

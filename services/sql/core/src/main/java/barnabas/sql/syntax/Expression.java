@@ -37,7 +37,7 @@ public sealed interface Expression {
 
   /// The operators and other constructs with their own syntax.
   enum Operator {
-    /// Of two or more operands, as is AND.
+    /// Has two or more operands, like AND.
     OR,
     AND,
     NOT,

@@ -113,7 +113,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
     return null;
   }
 
-  /// An operand that stands in the tree once more than in the text.
+  /// Counts an operand that is duplicated in the tree.
   private Expression again(Expression operand) {
     tokens.expand(operand.tree().size());
     return operand;
@@ -187,7 +187,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
         : new Expression.Name("", name);
   }
 
-  /// What begins with a keyword; null if the word is none here.
+  /// Parses an expression that starts with a keyword; null if the word is not one here.
   private @Nullable Expression special(String word) {
     if (tokens.accept("NULL")) {
       return NULL;

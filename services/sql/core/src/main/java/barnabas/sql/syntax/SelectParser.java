@@ -180,7 +180,7 @@ record SelectParser(Tokens tokens, ExpressionParser expressions) {
     return new Select.Window(type, sizeMs, advanceMs, retentionMs, graceMs);
   }
 
-  /// The list may stand in parentheses.
+  /// The list may be in parentheses.
   private List<Expression> keys() {
     int open = 0;
     for (int i = 0; tokens.peek(i).kind() != Token.Kind.END && (i == 0 || open > 0); i++) {

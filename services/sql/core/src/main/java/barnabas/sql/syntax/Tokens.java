@@ -55,7 +55,7 @@ final class Tokens {
   private static final Set<String> BEHIND_NUMBERS =
       Set.of("IS", "IN", "BETWEEN", "LIKE", "ILIKE", "ESCAPE", "ORDER", "ASC", "DESC", "NULLS");
 
-  /// Words of other dialects, and what they stand for.
+  /// Keywords of other dialects, and their feature names for error messages.
   private static final Map<String, String> FOREIGN =
       Map.of(
           "UNION",
@@ -161,9 +161,9 @@ final class Tokens {
         || isDigitNameInExpression(0);
   }
 
-  /// Whether a name such as `1st` stands there, and no number before a keyword, as in `1AND`.
+  /// Whether the tokens form a name such as `1st`, and not a number before a keyword, as in `1AND`.
   ///
-  /// @param ahead negative for tokens that were taken
+  /// @param ahead negative for consumed tokens
   boolean isDigitNameInExpression(int ahead) {
     String word = peek(ahead + 1).text();
     return isDigitName(ahead) && !RESERVED.contains(word) && !BEHIND_NUMBERS.contains(word);
@@ -190,7 +190,7 @@ final class Tokens {
         && !sees("USING", "(");
   }
 
-  /// A name where no keyword could stand.
+  /// Parses a name at a position where no keyword is possible.
   String name() {
     Token next = peek(0);
     if (isDigitName(0)) {

@@ -67,7 +67,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
 
   private long heldBytes;
 
-  /// Of the record that was given last. It counts until the owner asks for the next.
+  /// The size of the last returned record. It counts until the owner asks for the next.
   private long givenBytes;
 
   private long polledMs;
@@ -172,7 +172,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
   /// Never waits for the network.
   ///
   /// @return null if the next one is not here yet, or there is none
-  /// @throws SqlRefusal if the broker refuses for good, or no memory becomes free
+  /// @throws SqlRefusal if the broker returns a permanent error, or no memory becomes free
   public @Nullable T next() {
     memory.addPolled(-givenBytes);
     givenBytes = 0;
@@ -283,7 +283,7 @@ public final class Merge<T extends Merge.Timed> implements AutoCloseable {
     offerAll();
   }
 
-  /// Needs that no poll is under way, whose records the positions would pass too.
+  /// No poll may be in flight, or the positions would skip its records too.
   private void passMarkers() {
     Map<Lane, CompletableFuture<Long>> positions = new LinkedHashMap<>();
     for (Lane lane : lanes.values()) {

@@ -51,7 +51,7 @@ public final class TableView implements AutoCloseable {
   private volatile List<TopicPartition> partitions = List.of();
   private volatile long currentMs;
 
-  /// Of its thread.
+  /// The view's size. Used only by its thread.
   private long bytes;
 
   /// A record's effect on the view.
@@ -92,7 +92,7 @@ public final class TableView implements AutoCloseable {
     return view;
   }
 
-  /// Of all views in this process.
+  /// The total size of all views in this process.
   public static long allBytes() {
     return ALL_BYTES.get();
   }
@@ -146,7 +146,7 @@ public final class TableView implements AutoCloseable {
         .iterator();
   }
 
-  /// Of the records that it has skipped.
+  /// The counts of the skipped records.
   public Tally tally() {
     return tally;
   }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Admin operations on the cluster's topics and offsets. Thread-safe.
 public final class Topics implements AutoCloseable {
-  /// Of the feature `barnabas.version`.
+  /// The level of the feature `barnabas.version` that enables language version 2.
   private static final int LANGUAGE_2_LEVEL = 4;
 
   private final Cluster cluster;
@@ -53,7 +53,8 @@ public final class Topics implements AutoCloseable {
     this.budget = budget;
   }
 
-  /// The same for clients' queries, which fail if they wait long for memory. It needs no closing.
+  /// A variant for clients' queries, which fail if they wait too long for memory. It need not be
+  /// closed.
   public Topics forClients() {
     return with(ReaderMemory.CLIENTS);
   }
@@ -113,7 +114,7 @@ public final class Topics implements AutoCloseable {
     };
   }
 
-  /// Those of these that exist, by name.
+  /// The topics among `names` that exist, by name.
   ///
   /// @param names null for all
   public CompletableFuture<SortedMap<String, Topic>> describe(@Nullable List<String> names) {

@@ -9,7 +9,7 @@ public sealed interface SqlType {
 
   /// A type without parameters, with the class of its values.
   enum Simple implements SqlType {
-    /// Of the literal NULL, which fits every type.
+    /// The type of the literal NULL, which fits every type.
     NULL,
     /// `Boolean`
     BOOLEAN,

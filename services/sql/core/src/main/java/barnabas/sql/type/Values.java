@@ -18,7 +18,7 @@ public final class Values {
   /// The maximum length of a STRING or BYTES that a function or operator extends.
   public static final int TEXT_LENGTH_MAX = 4 << 20;
 
-  /// What [#size] counts for each value, besides its characters and its parts.
+  /// The fixed overhead that [#size] counts for each value.
   public static final int VALUE_BYTES = 16;
 
   private static final DateTimeFormatter TIMESTAMP =

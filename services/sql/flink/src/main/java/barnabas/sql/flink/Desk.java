@@ -51,7 +51,7 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
   private long checkpointNanos;
   private byte[] batch = new byte[0];
 
-  /// Of the last batch that was offered and taken, from 1 up.
+  /// The number of the last accepted batch, starting at 1.
   private long number;
 
   private Desk(Context context, boolean persistent, Duration interval) {
@@ -167,7 +167,7 @@ final class Desk implements OperatorCoordinator, CoordinationRequestHandler {
     waited.complete(true);
   }
 
-  /// The wait is cut short for all at once, so that those who gave up leave nothing behind.
+  /// All waiters share one timeout, so that abandoned requests leak nothing.
   private CompletableFuture<CoordinationResponse> afterChange(Supplier<Reply> reply) {
     if (change.isDone()) {
       change = new CompletableFuture<>();

@@ -21,10 +21,10 @@ final class GroupPosition {
   private final String group;
   private final TreeMap<Long, Map<TopicPartition, Long>> byCheckpoint = new TreeMap<>();
 
-  /// Those of the last snapshot.
+  /// The offsets of the last snapshot.
   private Map<TopicPartition, Long> latest = Map.of();
 
-  /// The newest that are still to be committed. If there are any, one commit is under way.
+  /// The newest uncommitted offsets. If there are any, one commit is in flight.
   private @Nullable Map<TopicPartition, Long> due;
 
   GroupPosition(Admin admin, String group) {

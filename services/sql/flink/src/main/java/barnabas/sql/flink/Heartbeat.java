@@ -53,7 +53,7 @@ final class Heartbeat {
     trimHeap();
   }
 
-  /// The serial collector lets old garbage fill the whole heap before it looks at it.
+  /// The serial collector lets the old generation fill the whole heap before collecting it.
   private void trimHeap() {
     Runtime jvm = Runtime.getRuntime();
     if (jvm.totalMemory() > trimAtBytes) {

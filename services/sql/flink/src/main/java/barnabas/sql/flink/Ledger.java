@@ -55,7 +55,7 @@ final class Ledger {
     return writer;
   }
 
-  /// Of a record that is too large for its topic, only the problem is kept.
+  /// Adds a result. A record that is too large for its topic is replaced by a problem.
   void add(byte[] result, Topics topics) throws IOException, InterruptedException {
     if (result.length >= MEASURED_BYTES_MIN && Result.of(result) instanceof Result.Write write) {
       int bytes = Culprit.bytes(write.record());
@@ -69,7 +69,7 @@ final class Ledger {
     spool.add(result);
   }
 
-  /// Of the results that were added since the last snapshot.
+  /// The size of the results added since the last snapshot.
   long freshBytes() {
     return spool.freshBytes();
   }
@@ -134,7 +134,7 @@ final class Ledger {
     return spool.take().stream().map(Result::of).toList();
   }
 
-  /// The counts are those that were committed: only they tell of records that were refused.
+  /// Uses the committed counts, because only they include the records that the broker rejected.
   private void skip(List<Result> written, Marker found) {
     written.forEach(result -> marker = marker.with(result));
     Tally counts = found.tally();

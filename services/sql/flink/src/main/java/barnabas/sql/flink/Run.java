@@ -44,7 +44,7 @@ final class Run {
 
   private long runningSinceNanos;
 
-  /// Of the last batch of results.
+  /// The number of the last batch of results.
   private long number;
 
   Run(Runs runs, long ticket, Job job) {

@@ -75,7 +75,7 @@ final class Runs {
     return configuration;
   }
 
-  /// What a failure of the cluster begins with.
+  /// The prefix for the cluster's error messages.
   String where() {
     return configuration
         .getOptional(RestOptions.ADDRESS)
@@ -144,7 +144,7 @@ final class Runs {
       CheckpointFolder folder = CheckpointFolder.of(configuration, id);
       Optional<JobID> alive = await(flink().find(Graph.name(id, folder)));
       if (alive.isPresent()) {
-        // A job that is failing can't be cancelled, and ends all the same.
+        // A failing job cannot be cancelled, but ends anyway.
         await(flink().cancel(alive.get()).handle((_, _) -> true));
         await(flink().result(alive.get()));
       }
@@ -163,7 +163,7 @@ final class Runs {
     return true;
   }
 
-  /// What is left expires by itself.
+  /// Best effort: any remaining groups expire.
   private void forgetGroups(String id) throws InterruptedException {
     try (Clients clients = Clients.open(client)) {
       for (var group : clients.admin().groups().get(FORGET_SECONDS_MAX, TimeUnit.SECONDS)) {

@@ -40,7 +40,7 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  /// Of the results that were added since the last snapshot.
+  /// The size of the results added since the last snapshot.
   long freshBytes() {
     return freshBytes;
   }

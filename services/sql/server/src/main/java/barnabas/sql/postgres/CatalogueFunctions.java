@@ -43,7 +43,7 @@ final class CatalogueFunctions {
           "to_regtype",
           "to_regclass");
 
-  /// Names that need quotes although their letters don't.
+  /// Reserved words, which must be quoted as names.
   private static final Set<String> RESERVED =
       Set.of(
           ("all and array as between by case cast default distinct else emit end false from full"

@@ -149,7 +149,7 @@ final class CatalogueParser {
     return in.take("as") || bare ? in.name() : otherwise;
   }
 
-  /// What PostgreSQL calls a column without an alias.
+  /// PostgreSQL's name for a column without an alias.
   private static String name(Term term) {
     return switch (term) {
       case Term.Name name -> name.column();

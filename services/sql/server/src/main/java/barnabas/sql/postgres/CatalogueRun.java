@@ -25,7 +25,7 @@ final class CatalogueRun {
   private static final int ROWS_MAX = 100_000;
   private static final int CELLS_MAX = 4_000_000;
 
-  /// What is worth testing early, and can't be unknown.
+  /// The operators that are worth evaluating early, and are always supported.
   private static final Set<String> EARLY = Set.of("=", "~", "~~", "like", "in", "array");
 
   private final Catalogue catalogue;

@@ -71,7 +71,7 @@ final class Literals {
       case BOOL -> truth(plain) ? "TRUE" : "FALSE";
       case INT2, INT4, INT8, OID -> signed(Long.toString(Long.parseLong(plain)));
       case FLOAT4, FLOAT8 -> floating(plain);
-      // What is compared with ROWTIME is taken for a number, and may be a time.
+      // A parameter compared with ROWTIME is inferred as a number, but may be a time.
       case NUMERIC -> plain.matches("\\d{4}-.*") ? string(plain) : decimal(plain);
       case BYTEA -> "TO_BYTES('" + Base64.getEncoder().encodeToString(hex(plain)) + "', 'base64')";
       // JDBC puts a zone after dates and times.

@@ -74,7 +74,7 @@ record Queries(Sql sql, Session session, Settings settings, int process) {
         catalogue, new CatalogueFunctions(catalogue, settings, sql.info().release(), process));
   }
 
-  /// Those that the caller may see.
+  /// The sources that the caller may see.
   private List<Source> sources() {
     return Stream.of("SHOW STREAMS", "SHOW TABLES")
         .flatMap(show -> ((Answer.Sources) sql.execute(show, session)).sources().stream())

@@ -65,7 +65,7 @@ final class Rows implements AutoCloseable {
     return cursor == null && waiting.isEmpty();
   }
 
-  /// How many problems were only counted. It tells that once, after the end.
+  /// The number of problems that were counted but not sent. Returned once, after the end.
   long takeHiddenProblems() {
     long count = problemsHidden;
     problemsHidden = 0;

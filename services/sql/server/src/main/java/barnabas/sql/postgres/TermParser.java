@@ -260,7 +260,7 @@ final class TermParser {
     return new Term.Gather(new CatalogueParser(in, depth).query());
   }
 
-  /// Reads what stands between the next brackets.
+  /// Parses the content of the next pair of brackets.
   private Term within(Function<TermParser, Term> reader) {
     Tokens inside = in.bracketed();
     try {

@@ -135,7 +135,7 @@ final class Wire implements AutoCloseable {
       return (char) (rest.get() & 0xff);
     }
 
-    /// Of 16 bits, without a sign.
+    /// An unsigned 16-bit integer.
     int count() {
       return rest.getChar();
     }

@@ -17,7 +17,7 @@ final class Workspace {
   private final Map<String, List<Field>> promises = new HashMap<>();
   private final Map<String, Portal> portals = new HashMap<>();
 
-  /// Of all statements: their letters and parameters.
+  /// The total characters and parameters of all statements.
   private long weight;
 
   void prepare(String name, Prepared statement) {

@@ -48,7 +48,7 @@ final class Catalog implements AutoCloseable {
   private static final SqlType TEXTS = new SqlType.ArrayOf(Simple.STRING);
   private static final int VERSION = 1;
 
-  /// Of the stored form. Parsed, it takes several times as much.
+  /// The limit on the stored size. The parsed form is several times larger.
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
 
   /// Users who don't administer the catalogue leave half of it to those who do.
@@ -161,7 +161,7 @@ final class Catalog implements AutoCloseable {
     return (SourceEntry) state.entries.get("source/" + name);
   }
 
-  /// One whose name differs only in letter case counts if none has it exactly.
+  /// Looks up a source: an exact match first, then a case-insensitive one.
   @Nullable SourceEntry sourceLike(String name) {
     SourceEntry exact = source(name);
     return exact != null
@@ -197,7 +197,7 @@ final class Catalog implements AutoCloseable {
     return (TypeEntry) state.entries.get("type/" + name);
   }
 
-  /// What a query of these sources waits for: see [Job#upstream].
+  /// The upstream queries of a query on these sources; see [Job#upstream].
   List<String> upstream(List<Source> sources) {
     List<String> ids = new ArrayList<>();
     if (sources.size() > 1) {
@@ -256,7 +256,7 @@ final class Catalog implements AutoCloseable {
 
   /// Changes all of these or none, and raises the sequence.
   void change(List<? extends Entry> put, List<? extends Entry> removed) {
-    // What could not be read again would be gone after a restart.
+    // Checks that each entry can be parsed again; otherwise it would be lost at a restart.
     put.forEach(each -> entry(each.key(), values(each)));
     Producer writer = producer();
     long sequence = state.sequence + 1;

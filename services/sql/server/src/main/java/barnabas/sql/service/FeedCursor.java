@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// LIMIT, at a deadline, or on [#close]. One thread reads; this object guards the state shared with
 /// [#close].
 final class FeedCursor implements Cursor {
-  /// After so many problems, one a second is given.
+  /// After this many problems, only one per second is returned.
   private static final int PROBLEMS_MAX = 100;
 
   private static final long SECOND_NANOS = 1_000_000_000;
@@ -109,7 +109,7 @@ final class FeedCursor implements Cursor {
     hold(List.of());
   }
 
-  /// @return the step under way; null once it is closed
+  /// @return the step in progress; null once it is closed
   private synchronized @Nullable Task<Step> begin() {
     if (step == null && !closed) {
       step = new Task<>(this::step);
@@ -173,7 +173,7 @@ final class FeedCursor implements Cursor {
     return bytes;
   }
 
-  /// A step under way is cancelled, and the feed is closed after it.
+  /// A step in progress is cancelled, and the feed is closed after it.
   private void end() {
     Task<Step> running;
     synchronized (this) {

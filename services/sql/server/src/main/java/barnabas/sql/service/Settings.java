@@ -26,7 +26,7 @@ public final class Settings {
 
   static final Duration LONGEST_TIMEOUT = Duration.ofMillis(Long.getLong(TIMEOUT_MAX, 3_600_000));
 
-  /// Of the names and values of a session's variables, and of its properties.
+  /// The limit on the names and values of a session's variables, and separately of its properties.
   private static final int CHARACTERS_MAX = 1 << 20;
 
   private static final int ENTRY_CHARACTERS = 100;
@@ -40,8 +40,8 @@ public final class Settings {
           "ksql\\.(query\\.(pull|push|retry\\.backoff)\\..*|suppress\\..*|internal\\.topic\\.(min\\.insync\\.)?replicas"
               + "|(lambdas|headers\\.columns|rowpartition\\.rowoffset|create\\.or\\.replace)\\.enabled)");
 
-  /// Those of Kafka's clients and of Kafka Streams: mostly times, sizes and counts that leave
-  /// results as they are.
+  /// The ignorable keys of Kafka's clients and Kafka Streams: mostly times, sizes and counts that
+  /// do not affect results.
   private static final Pattern HARMLESS_OF_KAFKA =
       Pattern.compile(
           "processing\\.guarantee|(statestore\\.)?cache\\.max\\.bytes\\.buffering"

@@ -12,7 +12,7 @@ public interface Sql {
   /// the errors that prevent splitting, such as an unclosed quote.
   List<String> split(String script);
 
-  /// What a statement would do, without doing it. Throws for a fault of its syntax.
+  /// Classifies a statement without executing it. Throws on a syntax error.
   Effect effect(String statement, Session session);
 
   Answer execute(String statement, Session session);
@@ -44,7 +44,7 @@ public interface Sql {
     DESCRIBE,
     /// SET, UNSET, DEFINE, UNDEFINE.
     SESSION,
-    /// Of the catalogue or a topic.
+    /// A change to the catalogue or a topic.
     CHANGE
   }
 

@@ -205,7 +205,7 @@ public final class SqlService implements Sql, AutoCloseable {
     topics.close();
   }
 
-  /// Lets go of idle views, and finds out whether statements can be executed.
+  /// Releases idle views, and checks whether statements can be executed.
   void tidy() {
     sweep();
     String trouble = "";

@@ -87,7 +87,7 @@ public final class Task<T> {
         .join();
   }
 
-  /// Of a task that has ended. Throws what the work has thrown.
+  /// The result of a finished task. Rethrows the work's exception.
   T result() {
     try {
       return result.join();

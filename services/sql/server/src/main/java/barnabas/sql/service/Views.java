@@ -66,7 +66,7 @@ final class Views implements AutoCloseable {
             .exceptionally(_ -> false);
   }
 
-  /// Lets go of those that are idle, and those of tables that are gone.
+  /// Releases idle views, and those of dropped tables.
   void sweep(Predicate<Source> exists) {
     kept.forEach(
         (table, each) -> {
